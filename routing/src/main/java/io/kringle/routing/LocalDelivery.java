@@ -34,6 +34,7 @@ final class LocalDelivery {
   private final Codec codec;
   private final Upcalls upcalls;
   private final ReplyCache replies;
+  private final ReplayWindow sentOnce = new ReplayWindow();
   private final Acknowledgements acknowledgements;
   private final RouterCounters counters;
   private final int maxBodyBytes;
@@ -70,10 +71,14 @@ final class LocalDelivery {
     void underway(long request);
   }
 
-  /** Hands a message to its handler, unless it is repeated and may not be. */
+  /** Hands a message to its handler, unless it has come before. */
   void deliver(Journey journey) {
-    boolean isRemembered = journey.kind() != Kind.DIRECT || !upcalls.isRepeatable(journey);
-    if (isRemembered && isRepeated(journey)) {
+    boolean isRemembered = journey.kind() != Kind.DIRECT || !upcalls.isSentOnce(journey);
+    boolean isCopy =
+        isRemembered
+            ? isRepeated(journey)
+            : !sentOnce.add(journey.origin().id(), journey.request());
+    if (isCopy) {
       return;
     }
     Responder responder = isRemembered ? begin(journey) : new Asker(journey, false);

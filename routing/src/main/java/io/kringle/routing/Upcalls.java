@@ -59,10 +59,10 @@ final class Upcalls {
     return Optional.ofNullable(typeOf(journey)).map(hooks::get);
   }
 
-  /** Whether the handler may get a message twice. */
-  boolean isRepeatable(Journey journey) {
+  /** Whether a message is {@link SentOnce}. */
+  boolean isSentOnce(Journey journey) {
     Class<?> type = typeOf(journey);
-    return type != null && Repeatable.class.isAssignableFrom(type);
+    return type != null && SentOnce.class.isAssignableFrom(type);
   }
 
   private @Nullable Class<?> typeOf(Journey journey) {

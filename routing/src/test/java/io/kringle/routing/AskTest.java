@@ -149,7 +149,7 @@ class AskTest {
   }
 
   @Test
-  void aRepeatableRequestIsRememberedOnlyIfItWentToTheOwnerOfAKey() {
+  void aCopyOfARequestThatIsSentOnceIsNotHandledAndAnsweredOnlyIfItWentByKey() {
     Node peer = ring.nodes.get(2);
     List<Tally> seen = new ArrayList<>();
     peer.router.onDeliver(
@@ -165,8 +165,8 @@ class AskTest {
       peer.router.received(asker.peer, new Hop(10 + i, Kind.ASK, there, asker.peer, 78, 1, body));
     }
     ring.run(SECOND);
-    assertThat(seen).as("twice straight, and once by key").hasSize(3);
-    assertThat(ring.sent(Reply.class)).isEqualTo(4);
+    assertThat(seen).as("once straight, and once by key").hasSize(2);
+    assertThat(ring.sent(Reply.class)).isEqualTo(3);
     assertThat(peer.router.stats().repliesFromCache()).isEqualTo(1);
   }
 

@@ -4,7 +4,7 @@ import io.kringle.Retention;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.routing.Repeatable;
+import io.kringle.routing.SentOnce;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -20,7 +20,7 @@ public sealed interface LedgerMessage extends ClientMessage {
    * @param born as of {@link RecordMessage.Operate}, for all of them
    */
   record Add(Id ledger, List<OpId> ops, List<Bytes> payloads, long at, long born)
-      implements LedgerMessage, Mutation, Repeatable {
+      implements LedgerMessage, Mutation, SentOnce {
     public static final long ANYWHERE = 0;
 
     public Add {
@@ -56,7 +56,7 @@ public sealed interface LedgerMessage extends ClientMessage {
   }
 
   /** Reads items of a ledger. */
-  record ReadLedger(Id ledger, long after) implements LedgerMessage, Repeatable {
+  record ReadLedger(Id ledger, long after) implements LedgerMessage, SentOnce {
     public ReadLedger {
       FieldRanges.notNegative("a number of an item", after);
     }

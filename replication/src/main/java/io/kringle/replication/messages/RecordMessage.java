@@ -9,7 +9,7 @@ import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.routing.Repeatable;
+import io.kringle.routing.SentOnce;
 import io.kringle.spi.MediaType;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,7 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /** Reads a key. */
-  record Read(String key) implements ByKey, Repeatable {
+  record Read(String key) implements ByKey, SentOnce {
     public Read {
       FieldRanges.refuse(FieldRanges.wrongKey(key));
     }
@@ -41,7 +41,7 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /** Reads keys of whatever arcs the receiver leads. */
-  record ReadAll(List<String> keys) implements RecordMessage, Repeatable {
+  record ReadAll(List<String> keys) implements RecordMessage, SentOnce {
     public ReadAll {
       FieldRanges.atMost(Records.MAX_BATCH, "the number of keys", keys.size());
       keys = List.copyOf(keys);
@@ -49,7 +49,7 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /** Reads a key from any replica. */
-  record ReadStale(String key) implements RecordMessage, Repeatable {
+  record ReadStale(String key) implements RecordMessage, SentOnce {
     public ReadStale {
       FieldRanges.refuse(FieldRanges.wrongKey(key));
     }
@@ -60,7 +60,7 @@ public sealed interface RecordMessage extends ClientMessage {
    *
    * @param limit at most that many records
    */
-  record Browse(Id id, String key, String prefix, int limit) implements RecordMessage, Repeatable {
+  record Browse(Id id, String key, String prefix, int limit) implements RecordMessage, SentOnce {
     public Browse {
       FieldRanges.refuse(FieldRanges.wrongPrefix(prefix));
       FieldRanges.atLeast(1, "a limit", limit);
@@ -76,7 +76,7 @@ public sealed interface RecordMessage extends ClientMessage {
    *     callers have their answers, and records need not remember them; 0: nothing is said
    */
   record Operate(OpId op, Write write, long born, @Added long endedBefore)
-      implements ByKey, Mutation, Repeatable {
+      implements ByKey, Mutation, SentOnce {
     private static final int ENVELOPE_BYTES = 64;
 
     public Operate {
@@ -106,7 +106,7 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /** Writes keys of whatever arcs the receiver leads; each write is decided for itself. */
-  record OperateAll(List<Operate> writes) implements RecordMessage, Repeatable {
+  record OperateAll(List<Operate> writes) implements RecordMessage, SentOnce {
     public OperateAll {
       FieldRanges.atMost(Records.MAX_BATCH, "the number of writes", writes.size());
       writes = List.copyOf(writes);

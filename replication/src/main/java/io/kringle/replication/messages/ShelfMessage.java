@@ -2,7 +2,7 @@ package io.kringle.replication.messages;
 
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.routing.Repeatable;
+import io.kringle.routing.SentOnce;
 
 /** What the handler of a shelf is asked, and answers. */
 public sealed interface ShelfMessage extends ClientMessage {
@@ -13,7 +13,7 @@ public sealed interface ShelfMessage extends ClientMessage {
    * @param held whether the handler may hold the answer
    */
   record AskShelf(Id shelf, Bytes question, boolean held)
-      implements ShelfMessage, Mutation, Repeatable {
+      implements ShelfMessage, Mutation, SentOnce {
     @Override
     public AskShelf bornAt(long applied) {
       return this;

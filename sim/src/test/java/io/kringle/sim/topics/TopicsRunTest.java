@@ -69,6 +69,12 @@ class TopicsRunTest {
     assertThat(run(seed).wrong()).as(bug).isEmpty();
   }
 
+  /** A node refused a request, became the leader, and carried out a copy of the same request. */
+  @Test
+  void aMessageThatWasRefusedIsNotPublishedByACopy() {
+    assertThat(run(496, plan(496, 496, ALL)).wrong()).isEmpty();
+  }
+
   /** Its broadcast was to reach a node that the others were just about to miss. */
   @Test
   void anAbsentSubscriberIsWaitedForWhenTheFaultsEnd() {
