@@ -19,6 +19,7 @@ import io.kringle.replication.internal.group.DiskCheck;
 import io.kringle.replication.internal.group.DiskGossip;
 import io.kringle.replication.internal.group.Group;
 import io.kringle.replication.internal.group.Groups;
+import io.kringle.replication.internal.group.LaterVoters;
 import io.kringle.replication.internal.group.Merger;
 import io.kringle.replication.internal.group.Merges;
 import io.kringle.replication.internal.group.PlannedAbsence;
@@ -89,6 +90,7 @@ public final class Replication {
   private final List<Configuration> apart = new ArrayList<>();
 
   private final Transfers transfers;
+  private final LaterVoters laterVoters;
   private final DiskCheck diskCheck;
   private final SenderVerification verification;
   private final Server server;
@@ -118,10 +120,11 @@ public final class Replication {
     this.node =
         new ReplicationContext(world, codec, ring, routing, config, storage, new Registry());
     this.transfers = new Transfers(world, config.transfer());
-    this.diskCheck = new DiskCheck(node, groups.all());
-    node.sendPromisesBy(diskCheck);
     this.staleReplicas = new StaleReplicaCheck(node, groups.byArc());
     this.verification = new SenderVerification(node, staleReplicas);
+    this.laterVoters = new LaterVoters(node);
+    this.diskCheck = new DiskCheck(node, groups.all(), laterVoters::of);
+    node.sendPromisesBy(diskCheck);
     this.server = new Server(node, groups);
     this.creation =
         new ReplicaCreation(node, groups.byArc(), verification, this::adoptOffered, staleReplicas);
@@ -212,6 +215,9 @@ public final class Replication {
       creation.received(from, message);
     } else if (claims.isOfOurs(group, from, message)) {
       verification.received(group, from, message);
+      if (diskCheck.waitsInVain(group.replica.arc) && verification.isKnown(group, from)) {
+        laterVoters.ask(group, from);
+      }
     }
   }
 
@@ -334,6 +340,7 @@ public final class Replication {
     }
     underReplication.look(groups.all());
     verification.look();
+    laterVoters.keep(diskCheck::waitsInVain);
     staleReplicas.look();
     merger.look();
     claims.look();

@@ -169,7 +169,8 @@ public final class ReplicaFixture
 
   @Override
   public boolean isFellow(Id id, long incarnation) {
-    return true;
+    return replica.configurations.members().stream()
+        .anyMatch(member -> member.id().equals(id) && member.incarnation() == incarnation);
   }
 
   @Override

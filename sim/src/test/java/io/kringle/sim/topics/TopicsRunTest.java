@@ -69,10 +69,15 @@ class TopicsRunTest {
     assertThat(run(seed).wrong()).as(bug).isEmpty();
   }
 
-  /** A node refused a request, became the leader, and carried out a copy of the same request. */
-  @Test
-  void aMessageThatWasRefusedIsNotPublishedByACopy() {
-    assertThat(run(496, plan(496, 496, ALL)).wrong()).isEmpty();
+  /** The same, found with all kinds of faults. */
+  @Tag("long")
+  @ParameterizedTest(name = "seed {0}: {1}")
+  @CsvSource({
+    "496, a node refused a message and then published a copy of the same request",
+    "1741, a learner waited for an answer about its disk from voters that had left for good",
+  })
+  void aSeedThatHasFoundABugUnderAllFaultsDoesSoNoMore(long seed, String bug) {
+    assertThat(run(seed, plan(seed, seed, ALL)).wrong()).as(bug).isEmpty();
   }
 
   /** Its broadcast was to reach a node that the others were just about to miss. */

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -34,18 +35,21 @@ import org.slf4j.LoggerFactory;
  * it is from then on; docs/adr/0014 has the cases.
  *
  * <p>Invariants: in an arc that was there at the start, nothing is promised before a majority of
- * its voters, this node included, has answered. In one that a leader has offered since, nothing is
- * before each of its voters has answered or had the time for it: an old copy may know nothing of an
- * arc in which it has voted. While the disk is in doubt, which outlasts a restart, nothing is
- * promised but in arcs of two voters, where nothing is decided without the other one, which has
- * everything. A node gives its records up only if in each of its groups a majority of voters with
- * sound disks is left.
+ * its voters, this node included, has answered, by its log or by a later configuration ({@link
+ * LaterVoters}). In one that a leader has offered since, nothing is before each of its voters has
+ * answered or had the time for it: an old copy may know nothing of an arc in which it has voted.
+ * While the disk is in doubt, which outlasts a restart, nothing is promised but in arcs of two
+ * voters, where nothing is decided without the other one, which has everything. A node gives its
+ * records up only if in each of its groups a majority of voters with sound disks is left.
  */
 public final class DiskCheck implements ReplicationContext.Promises {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCheck.class);
 
   /** How long more than a majority is waited for: an election takes as long to begin. */
   private static final Duration FOR_THE_REST = Duration.ofMillis(200);
+
+  /** Voters that have not answered by then may have been replaced. */
+  private static final Duration IN_VAIN = Duration.ofSeconds(2);
 
   /** Of so many voters each has whatever was decided. */
   private static final int PAIR = 2;
@@ -63,6 +67,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   private final ReplicationContext node;
   private final Collection<Group> groups;
+  private final Function<Group, List<Configuration>> later;
 
   /** Takes the node away, once its records are given up. */
   private Consumer<String> outdated =
@@ -97,7 +102,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
    */
   private long known;
 
-  private long doubtedAt;
+  private Optional<Long> doubtedAt = Optional.empty();
   private boolean goesOn;
   private boolean over;
   private Timer timer = NONE;
@@ -115,10 +120,10 @@ public final class DiskCheck implements ReplicationContext.Promises {
   private record Relied(Name member, long life, long arc) {}
 
   /**
-   * A voter or leader that is asked, what it has last said of its own disk, and which arcs it leads
-   * that do without this node's records.
+   * A voter or leader that is asked, since when, what it has last said of its own disk, and which
+   * arcs it leads that do without this node's records.
    */
-  private record Fellow(Peer peer, Optional<Soundness> answer, List<Long> sparing) {
+  private record Fellow(Peer peer, long askedAt, Optional<Soundness> answer, List<Long> sparing) {
     boolean hasAnswered() {
       return answer.isPresent();
     }
@@ -132,10 +137,15 @@ public final class DiskCheck implements ReplicationContext.Promises {
    * Knows of nothing yet.
    *
    * @param groups those of this node, a live view
+   * @param later configurations of a group that its own log may not have come to
    */
-  public DiskCheck(ReplicationContext node, Collection<Group> groups) {
+  public DiskCheck(
+      ReplicationContext node,
+      Collection<Group> groups,
+      Function<Group, List<Configuration>> later) {
     this.node = node;
     this.groups = groups;
+    this.later = later;
   }
 
   /** Sets the listener that hears when this node has to become a new member. */
@@ -201,7 +211,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
   private Fellow fellow(Peer peer) {
     Fellow found = fellows.get(Name.of(peer));
     if (found == null) {
-      found = new Fellow(peer, Optional.empty(), List.of());
+      found = new Fellow(peer, node.world.now(), Optional.empty(), List.of());
       fellows.put(Name.of(peer), found);
       ask(found);
     }
@@ -224,6 +234,12 @@ public final class DiskCheck implements ReplicationContext.Promises {
       return;
     }
     node.transmit(member, promise.on(state()));
+  }
+
+  /** Whether the voters that this node knows of an arc have left it waiting for long. */
+  public boolean waitsInVain(long arc) {
+    return (isInDoubt() || closed.contains(arc))
+        && node.world.now() - startedAt >= IN_VAIN.toNanos();
   }
 
   private boolean isClosed(long arc) {
@@ -337,14 +353,15 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   /**
    * Hears how far this node's storage is known to have been. Only members of its groups can cast
-   * doubt on a disk that holds any.
+   * doubt on a disk that holds any, and those that were asked: an answer counts whole or not at
+   * all.
    */
   public void recalled(Peer from, DiskMessage.RestartReply message) {
     if (message.life() != life) {
       return;
     }
     answered(from, message.disk(), message.sparing());
-    if (isFellow(from) || groups.isEmpty()) {
+    if (fellows.containsKey(Name.of(from)) || isFellow(from) || groups.isEmpty()) {
       if (message.sequence() > start && goesOn) {
         node.transmit(from, new DiskMessage.RestartNotice(life, start, true));
       } else if (message.sequence() > known) {
@@ -362,11 +379,15 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   private void answered(Peer from, Soundness disk, List<Long> sparing) {
     fellows.computeIfPresent(
-        Name.of(from), (name, fellow) -> new Fellow(fellow.peer(), Optional.of(disk), sparing));
+        Name.of(from),
+        (name, fellow) -> new Fellow(fellow.peer(), fellow.askedAt(), Optional.of(disk), sparing));
   }
 
   private boolean isFellow(Peer peer) {
-    return node.replicas.isFellow(peer.id(), peer.incarnation());
+    return node.replicas.isFellow(peer.id(), peer.incarnation())
+        || groups.stream()
+            .flatMap(group -> later.apply(group).stream())
+            .anyMatch(configuration -> configuration.votes(peer));
   }
 
   // ---- what follows
@@ -407,12 +428,23 @@ public final class DiskCheck implements ReplicationContext.Promises {
             .allMatch(group -> haveAllAnswered(group.replica.configuration()));
   }
 
-  /** A majority is enough by which this node may be elected. */
+  /**
+   * A majority is enough by which this node may be elected, or may help to elect another: voters
+   * that it knows may have been replaced while it was away, and will never answer.
+   */
   private boolean isOpen(Group group, boolean isLate) {
     boolean isEnough =
         hasMajority(group.replica.configuration())
             || ChangeRollback.ofCandidate(group.replica).filter(this::hasMajority).isPresent();
-    return isEnough && (isLate || haveAllAnswered(group.replica.configuration()));
+    return (isEnough || later.apply(group).stream().anyMatch(this::isHeard))
+        && (isLate || haveAllAnswered(group.replica.configuration()));
+  }
+
+  /** Whether most of the voters have answered, and the rest have had the time. */
+  private boolean isHeard(Configuration group) {
+    long askedBy = node.world.now() - FOR_THE_REST.toNanos();
+    return hasMajority(group)
+        && others(group).stream().allMatch(each -> each.hasAnswered() || each.askedAt() <= askedBy);
   }
 
   private boolean haveAllAnswered(Configuration group) {
@@ -420,12 +452,13 @@ public final class DiskCheck implements ReplicationContext.Promises {
   }
 
   private boolean hasMajority(Configuration group) {
-    return others(group).stream().filter(Fellow::hasAnswered).count() + 1 >= group.majority();
+    int own = group.votes(node.self()) ? 1 : 0;
+    return others(group).stream().filter(Fellow::hasAnswered).count() + own >= group.majority();
   }
 
   private void decide() {
-    if (doubtedAt == 0) {
-      doubtedAt = node.world.now();
+    if (doubtedAt.isEmpty()) {
+      doubtedAt = Optional.of(node.world.now());
       held.clear();
       node.memberDisks.doubtOwn(Optional.of(new DiskState(life, start, known)), node.storage);
       LOG.warn("{}: {}", node.self(), reason());
@@ -434,7 +467,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
       over = true;
       timer.cancel();
       outdated.accept(reason());
-    } else if (node.world.now() - doubtedAt >= LONGEST_DOUBT.toNanos() || isIrreplaceable()) {
+    } else if (node.world.now() - doubtedAt.get() >= LONGEST_DOUBT.toNanos() || isIrreplaceable()) {
       goOn();
     }
   }
@@ -448,8 +481,14 @@ public final class DiskCheck implements ReplicationContext.Promises {
         .allMatch(
             group ->
                 isSparedByLeader(group)
-                    || isMajority(
-                        group.replica.configuration(), fellow -> fellow.is(Soundness.SOUND)));
+                    || isSound(List.of(group.replica.configuration()))
+                    || isSound(later.apply(group)));
+  }
+
+  private boolean isSound(List<Configuration> configurations) {
+    return !configurations.isEmpty()
+        && configurations.stream()
+            .allMatch(group -> isMajority(group, fellow -> fellow.is(Soundness.SOUND)));
   }
 
   private boolean isSparedByLeader(Group group) {

@@ -83,7 +83,8 @@ public final class SenderVerification {
     confirmed.values().removeIf(each -> each.until() - now <= 0 || !each.group().replica.isAlive());
   }
 
-  private boolean isKnown(Group group, Peer peer) {
+  /** Whether a node is a member by the log of the replica, or by a confirmation. */
+  public boolean isKnown(Group group, Peer peer) {
     return group.replica.configurations.know(peer)
         || confirmation(group)
             .filter(each -> Configuration.holds(each.members(), peer))

@@ -6,19 +6,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.internal.transfer.Transfers;
+import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ElectionMessage;
+import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.Soundness;
 import io.kringle.ring.Peer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a node promises in an arc that it was offered before it has heard from the voters. */
+/** What a node promises in an arc before it has heard from the voters. */
 final class DiskCheckTest {
   private static final Peer SELF = peer(1);
   private static final Peer A = peer(2);
   private static final Peer B = peer(3);
+  private static final Peer NEWCOMER = peer(4);
+  private static final Peer WITNESS = peer(5);
 
   private final ReplicaFixture here = new ReplicaFixture(SELF, A, B);
   private final Group group =
@@ -27,10 +32,18 @@ final class DiskCheckTest {
           new Transfers(here.world, here.node.config.transfer()),
           ARC,
           here.replica.meta());
-  private final DiskCheck check = new DiskCheck(here.node, List.of(group));
+  private final List<Configuration> later = new ArrayList<>();
+  private final DiskCheck check = new DiskCheck(here.node, List.of(group), any -> later);
 
   private List<DiskMessage.RestartNotice> questionsTo(Peer voter) {
     return here.world.take(DiskMessage.RestartNotice.class, voter);
+  }
+
+  private void hearOfVoters(Peer... voters) {
+    later.add(
+        here.replica
+            .configuration()
+            .after(new Entry.ChangeMembers(1, A, List.of(voters), List.of())));
   }
 
   private void promise() {
@@ -68,5 +81,81 @@ final class DiskCheckTest {
     assertThat(promisesTo(A)).isEmpty();
     here.world.run(Duration.ofMillis(1));
     assertThat(promisesTo(A)).hasSize(1);
+  }
+
+  /** Both others were replaced while it was away, and will never answer. */
+  @Test
+  void afterAStartAMajorityOfLaterVotersIsEnough() {
+    check.begin();
+    long life = questionsTo(A).get(0).life();
+    promise();
+    hearOfVoters(SELF, NEWCOMER, B);
+    here.world.run(Duration.ofSeconds(1));
+    assertThat(questionsTo(NEWCOMER)).isNotEmpty();
+    assertThat(promisesTo(A)).isEmpty();
+
+    check.recalled(NEWCOMER, new DiskMessage.RestartReply(life, 0, Soundness.SOUND, List.of()));
+    assertThat(promisesTo(A)).hasSize(1);
+  }
+
+  @Test
+  void aNodeThatVotesNoMoreNeedsAMajorityOfOthers() {
+    check.begin();
+    long life = questionsTo(A).get(0).life();
+    promise();
+    hearOfVoters(NEWCOMER, WITNESS);
+    here.world.run(Duration.ofSeconds(1));
+    answer(NEWCOMER, life, 0);
+    assertThat(promisesTo(A)).isEmpty();
+    answer(WITNESS, life, 0);
+    assertThat(promisesTo(A)).hasSize(1);
+  }
+
+  private void answer(Peer voter, long life, long sequence) {
+    check.recalled(voter, new DiskMessage.RestartReply(life, sequence, Soundness.SOUND, List.of()));
+  }
+
+  /** Starts, and hears much later that both others were replaced; returns its life. */
+  private long startAmongNewVoters() {
+    check.begin();
+    promise();
+    here.world.run(Duration.ofSeconds(10));
+    hearOfVoters(SELF, NEWCOMER, WITNESS);
+    while (questionsTo(WITNESS).isEmpty()) {
+      assertThat(here.world.now()).isLessThan(Duration.ofHours(1).toNanos());
+      here.world.run(Duration.ofMillis(10));
+    }
+    return questionsTo(NEWCOMER).get(0).life();
+  }
+
+  @Test
+  void laterVotersHaveTheirTimeToAnswerToo() {
+    long life = startAmongNewVoters();
+    answer(NEWCOMER, life, 0);
+    assertThat(promisesTo(A)).isEmpty();
+    here.world.run(Duration.ofSeconds(2));
+    assertThat(promisesTo(A)).hasSize(1);
+  }
+
+  @Test
+  void aVoterThatWasAskedCastsDoubtThoughItIsNamedNoMore() {
+    long life = startAmongNewVoters();
+    later.clear();
+    answer(peer(6), life, 1_000);
+    assertThat(check.problem()).as("a stranger does not").isEmpty();
+    answer(WITNESS, life, 1_000);
+    assertThat(check.problem()).isPresent();
+  }
+
+  @Test
+  void anOldCopyIsGivenUpIfTheLaterVotersAreSound() {
+    List<String> outdated = new ArrayList<>();
+    check.onOutdated(outdated::add);
+    long life = startAmongNewVoters();
+    answer(NEWCOMER, life, 1_000);
+    assertThat(outdated).isEmpty();
+    answer(WITNESS, life, 1_000);
+    assertThat(outdated).hasSize(1);
+    assertThat(promisesTo(A)).isEmpty();
   }
 }
