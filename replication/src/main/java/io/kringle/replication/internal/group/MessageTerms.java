@@ -62,13 +62,13 @@ record MessageTerms(Group group, Peer sender, ReplicationMessage message, boolea
   }
 
   /**
-   * Of members that have all missed what became of their arc, none can tell which one has its place
-   * now. Each would only keep the others from finding out.
+   * Of members that have all missed what became of their arc, none can tell which members it has
+   * now, or which arc has its place. Each would only keep the others from finding out.
    */
   @Override
   public boolean isAsLate(ConfigurationReport report) {
     return isInQuestion
-        && allegedSuccessor().isPresent()
+        && (allegedSuccessor().isPresent() || message.generation() > report.generation())
         && group.replica.leader().isEmpty()
         && report.arc() == group.replica.arc
         && report.isLeaderless();
