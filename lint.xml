@@ -178,6 +178,7 @@
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <configuration>
+          <skip>false</skip>
           <java>
             <includes>
               <include>*/src/*/java/**/*.java</include>

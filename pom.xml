@@ -331,6 +331,8 @@
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
           <configuration>
+            <!-- lint.xml formats all modules. Two that write a file at the same time can leave it empty. -->
+            <skip>true</skip>
             <java>
               <googleJavaFormat>
                 <version>${google.java.format.version}</version>
