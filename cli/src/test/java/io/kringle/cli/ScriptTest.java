@@ -397,6 +397,29 @@ class ScriptTest {
   }
 
   @Test
+  void aCollectorOfTheUserTakesThePlaceOfTheUsualOne() throws IOException, InterruptedException {
+    assertThat(bash("KRINGLE_JAVA_OPTS=-XX:+UseG1GC $K --version").exit()).isZero();
+  }
+
+  /** Here a Java that writes a small archive, and else tells its options. */
+  @Test
+  void anArchiveThatWasCutShortIsNotShownToJava() throws IOException, InterruptedException {
+    Path other = home(directory.resolve("cut"));
+    Files.writeString(
+        Files.createDirectories(other.resolveSibling("bin")).resolve("java"),
+"""
+#!/bin/sh
+for each; do case $each in *AtExit=*) echo classes >"${each#*=}" ;; esac; done
+echo "$@"
+""");
+    String run = "chmod +x cut/bin/java; JAVA_HOME=$PWD/cut '" + other + "' --version";
+    assertThat(bash(run).text()).contains("SharedArchiveFile");
+
+    Files.writeString(other.resolveSibling("cli/target/classes-0.jsa"), "cla");
+    assertThat(bash(run).text()).contains("--version").doesNotContain("SharedArchiveFile");
+  }
+
+  @Test
   void theVersionIsTheBuilds() throws IOException, InterruptedException {
     Run run = bash("$K --version");
 
