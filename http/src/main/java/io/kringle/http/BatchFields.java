@@ -50,6 +50,9 @@ final class BatchFields {
     if (text.isPresent() == base64.isPresent()) {
       throw refusal("there is either 'value' or 'base64'");
     }
+    if (text.isPresent() && !StandardCharsets.UTF_8.newEncoder().canEncode(text.get())) {
+      throw refusal("'value' has half a surrogate pair; bytes go by 'base64'");
+    }
     try {
       return text.map(value -> value.getBytes(StandardCharsets.UTF_8))
           .orElseGet(() -> Base64.getDecoder().decode(base64.orElseThrow()));

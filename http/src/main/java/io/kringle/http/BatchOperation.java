@@ -91,7 +91,10 @@ sealed interface BatchOperation {
 
   private static String mediaType(BatchFields fields, String text) {
     if (!MediaType.isOne(text)) {
-      throw fields.refusal("'contentType' has up to " + MediaType.MOST + " characters");
+      throw fields.refusal(
+          "'contentType' has up to "
+              + MediaType.MOST
+              + " characters, is not blank, and has no control characters");
     }
     return text;
   }

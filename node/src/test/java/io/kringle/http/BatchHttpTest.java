@@ -112,6 +112,7 @@ final class BatchHttpTest extends GatewayTest {
         "{\"get\":\"a\",\"put\":\"b\"} | operation 1: one of 'get', 'put' and 'delete' has the key",
         "{\"put\":\"a\"} | operation 1: there is either 'value' or 'base64'",
         "{\"put\":\"a\",\"base64\":\"?\"} | operation 1: 'base64' is not Base64",
+        "{\"put\":\"a\",\"value\":\"\\ud800\"} | operation 1: 'value' has half a surrogate pair",
         "{\"put\":\"a\",\"value\":7} | operation 1: 'value' is text",
         "{\"put\":\"a\",\"value\":\"\",\"ttl\":\"7\"} | operation 1: 'ttl' is a time",
         "{\"put\":\"a\",\"value\":\"\",\"tll\":\"7s\"} | operation 1: unknown field 'tll'",
