@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records that were read or written last. Each write reads its record at each replica, and
- * RocksDB searches its memtable for that: a fifth of the processor time of a put.
+ * The records that were read last. Each write reads its record at each replica, and RocksDB
+ * searches its memtable for that: a fifth of the processor time of a put.
  *
  * <p>Records move from {@code recent} to {@code older} all at once, and leave with it unless they
  * are asked for meanwhile. So a look-up changes nothing in order to keep an order.
@@ -65,7 +65,10 @@ final class RecordCache {
         continue;
       }
       if (change instanceof Change.Put put) {
-        read(put.key(), put.value());
+        // Most items of shelves and ledgers are never read, and would push the others out.
+        if (recent.containsKey(put.key()) || older.containsKey(put.key())) {
+          read(put.key(), put.value());
+        }
       } else if (change instanceof Change.Remove remove) {
         remove(remove.key());
       } else {

@@ -40,6 +40,8 @@ final class RecordCacheTest {
       } else if (cache.find(key).isPresent()) {
         found++;
         assertThat(cache.find(key)).containsSame(tables.get(key));
+      } else if (tables.containsKey(key)) {
+        cache.read(key, tables.get(key));
       }
     }
     assertThat(found).isPositive();
@@ -54,6 +56,13 @@ final class RecordCacheTest {
       cache.read(key(i), Bytes.of(new byte[10_000]));
       assertThat(cache.find(key(1))).isPresent();
     }
+    assertThat(cache.find(key(0))).isEmpty();
+  }
+
+  @Test
+  void whatIsOnlyWrittenTakesNoRoom() {
+    RecordCache cache = new RecordCache();
+    cache.written(List.of(new Change.Put(Table.RECORDS, key(0), key(1))));
     assertThat(cache.find(key(0))).isEmpty();
   }
 }
