@@ -94,6 +94,18 @@ class KringleTest {
     assertThat(syncs(node) - before).isBetween(1L, 500L);
   }
 
+  /** The entry of the log is synced; the record is not, as the log has it. */
+  @Test
+  void withFsyncASingleWriteTakesOneSync() {
+    Kringle node = start(Kringle.builder().data(temporary).durability(Durability.FSYNC));
+    join(node.store().put("first", "value"));
+    long before = syncs(node);
+    for (int i = 0; i < 50; i++) {
+      join(node.store().put("key " + i, "value"));
+    }
+    assertThat(syncs(node) - before).isBetween(50L, 60L);
+  }
+
   private static long syncs(Kringle node) {
     return join(node.metrics())
         .lines()

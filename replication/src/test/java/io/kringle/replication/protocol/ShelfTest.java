@@ -2,11 +2,13 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.RecoveryConsent;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Shelves;
 import io.kringle.replication.Shelves.Change;
 import io.kringle.replication.Shelves.Item;
 import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.Places;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -22,6 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Items that change together, and the handler at their leader. */
 final class ShelfTest {
@@ -269,5 +273,41 @@ final class ShelfTest {
     shelves(leader()).handleBy(handler);
     cluster.run(Duration.ofMinutes(11));
     assertThat(handler.found).containsExactly(SHELF);
+  }
+
+  @ParameterizedTest(name = "at the leader: {0}")
+  @ValueSource(booleans = {true, false})
+  void anAuditMendsItemsThatHaveRottedOrAreLost(boolean isAtLeader) {
+    grow(3);
+    List<Item> items = List.of(item("a", "1"), item("b", "2"));
+    change(leader(), items);
+    settle();
+    Cluster.Node damaged =
+        cluster.live().stream()
+            .filter(node -> node.equals(leader()) == isAtLeader)
+            .findFirst()
+            .orElseThrow();
+    damaged.disk.rot(Places.ofShelfItem(SHELF, "a"));
+    damaged.disk.forget(Places.ofShelfItem(SHELF, "b"));
+    assertThat(cluster.replicasAgree()).isFalse();
+    cluster.run(ReplicationConfig.DEFAULT.auditEvery().multipliedBy(2));
+    assertThat(cluster.replicasAgree()).isTrue();
+    assertThat(all(leader())).isEqualTo(items);
+  }
+
+  @Test
+  void theLastOfThreeHasTheItemsOnceItsArcsAreRecovered() {
+    grow(3);
+    change(leader(), List.of(item("a", "1"), item("b", "2")));
+    change(leader(), List.of(), "a");
+    settle();
+    cluster.node(1).kill();
+    cluster.node(2).kill();
+    cluster.run(Duration.ofSeconds(3));
+    Cluster.Node last = cluster.node(0);
+    last.groups().forEach(group -> last.recover(group.replica.arc, RecoveryConsent.LOSE_WRITES));
+    cluster.run(Duration.ofSeconds(3));
+    assertThat(change(last, List.of(item("c", "3")))).isEmpty();
+    assertThat(all(last)).containsExactly(item("b", "2"), item("c", "3"));
   }
 }
