@@ -73,12 +73,14 @@ public final class GrowthBenchmark {
       System.out.printf(
           Locale.ROOT,
           "result what=growth records=%d in-flight=%d rate=%.0f median-us=%.1f p99-us=%.1f"
-              + " cpu-us=%.1f ratio=%.2f heap-mib=%d restart-seconds=%.1f holds=%b load=%.1f%n",
+              + " p999-us=%.1f cpu-us=%.1f ratio=%.2f heap-mib=%d"
+              + " restart-seconds=%.1f holds=%b load=%.1f%n",
           records,
           IN_FLIGHT,
           writes.rate(),
           writes.medianMicros(),
           writes.p99Micros(),
+          writes.p999Micros(),
           writes.processorMicros(),
           ratio,
           heap,

@@ -142,7 +142,9 @@ final class PendingRequests {
         tryNow();
       } else {
         requests.remove(journey.request());
-        end(Result.failed(Failure.Kind.TIMEOUT, "no answer within " + options.timeout()));
+        end(
+            Result.failed(
+                Failure.Kind.TIMEOUT, "no answer within " + options.timeout().toMillis() + " ms"));
       }
     }
 
