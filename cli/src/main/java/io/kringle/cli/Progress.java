@@ -60,6 +60,11 @@ final class Progress implements LongConsumer {
     }
   }
 
+  /** Draws it with a remark, as a line that stays. */
+  synchronized void remark(String text) {
+    draw(System.nanoTime(), "  " + text + "\n");
+  }
+
   /** Draws the end. */
   synchronized void finish() {
     draw(System.nanoTime(), "\n");

@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.sim.seeds.SeedOutcome;
 import io.kringle.sim.seeds.SeedPlan;
+import io.kringle.sim.seeds.SeedProgress;
 import io.kringle.sim.seeds.SeedReport;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -79,7 +80,7 @@ abstract class SeedsCommand<R extends SeedReport<?>> implements Callable<Integer
    *
    * @throws IllegalArgumentException saying what is out of its range
    */
-  abstract Function<Progress, R> prepare(SeedPlan plan);
+  abstract Function<SeedProgress, R> prepare(SeedPlan plan);
 
   /** The command line's options of its own that are not as they are by default. */
   abstract String ownOptions();
@@ -93,10 +94,10 @@ abstract class SeedsCommand<R extends SeedReport<?>> implements Callable<Integer
   @Override
   public final Integer call() {
     SeedPlan plan = plan();
-    Function<Progress, R> run = inRange(() -> prepare(plan));
+    Function<SeedProgress, R> run = inRange(() -> prepare(plan));
     long start = System.nanoTime();
     Progress progress = Progress.of("explored", plan.count());
-    R report = run.apply(progress);
+    R report = run.apply(new Shown(progress));
     progress.finish();
     double wallSeconds = (System.nanoTime() - start) / 1e9;
     PrintWriter out = spec.commandLine().getOut();
@@ -109,6 +110,19 @@ abstract class SeedsCommand<R extends SeedReport<?>> implements Callable<Integer
       text(report, wallSeconds).forEach(out::println);
     }
     return report.failures().isEmpty() ? Exit.DONE : Exit.FAILED;
+  }
+
+  /** The bar, and above it the seeds that have failed so far. */
+  private record Shown(Progress bar) implements SeedProgress {
+    @Override
+    public void accept(long done) {
+      bar.accept(done);
+    }
+
+    @Override
+    public void failed(SeedOutcome outcome) {
+      bar.remark("seed " + outcome.seed() + " has failed");
+    }
   }
 
   private SeedPlan plan() {

@@ -2,6 +2,7 @@ package io.kringle.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.sim.seeds.SeedPlan;
+import io.kringle.sim.seeds.SeedProgress;
 import io.kringle.sim.services.ExploreServices;
 import io.kringle.sim.services.ServicesCounts;
 import io.kringle.sim.services.ServicesPlan;
@@ -31,7 +32,7 @@ final class SimServicesCommand extends SeedsCommand<ServicesReport> {
   private int tasks = DEFAULT_TASKS;
 
   @Override
-  Function<Progress, ServicesReport> prepare(SeedPlan seeds) {
+  Function<SeedProgress, ServicesReport> prepare(SeedPlan seeds) {
     ServicesPlan plan = new ServicesPlan(seeds, tasks);
     return progress -> new ExploreServices(plan).run(progress);
   }

@@ -2,6 +2,7 @@ package io.kringle.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.sim.seeds.SeedPlan;
+import io.kringle.sim.seeds.SeedProgress;
 import io.kringle.sim.store.ExploreStore;
 import io.kringle.sim.store.StoreCounts;
 import io.kringle.sim.store.StorePlan;
@@ -50,7 +51,7 @@ final class SimStoreCommand extends SeedsCommand<StoreReport> {
   private @Nullable String history;
 
   @Override
-  Function<Progress, StoreReport> prepare(SeedPlan seeds) {
+  Function<SeedProgress, StoreReport> prepare(SeedPlan seeds) {
     StorePlan plan = new StorePlan(seeds, clients, keys);
     if (history != null && seeds.count() > MOST_HISTORIES) {
       throw CommandFailure.usage("--history is for at most " + MOST_HISTORIES + " seeds");
@@ -58,7 +59,7 @@ final class SimStoreCommand extends SeedsCommand<StoreReport> {
     return progress -> run(plan, progress);
   }
 
-  private StoreReport run(StorePlan plan, Progress progress) {
+  private StoreReport run(StorePlan plan, SeedProgress progress) {
     if (history == null) {
       return new ExploreStore(plan).run(progress);
     }

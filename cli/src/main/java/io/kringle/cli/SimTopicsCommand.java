@@ -2,6 +2,7 @@ package io.kringle.cli;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.sim.seeds.SeedPlan;
+import io.kringle.sim.seeds.SeedProgress;
 import io.kringle.sim.topics.ExploreTopics;
 import io.kringle.sim.topics.TopicsCounts;
 import io.kringle.sim.topics.TopicsPlan;
@@ -50,7 +51,7 @@ final class SimTopicsCommand extends SeedsCommand<TopicsReport> {
   private int messages = DEFAULT_MESSAGES;
 
   @Override
-  Function<Progress, TopicsReport> prepare(SeedPlan seeds) {
+  Function<SeedProgress, TopicsReport> prepare(SeedPlan seeds) {
     TopicsPlan plan = new TopicsPlan(seeds, subscribers, topics, messages);
     return progress -> new ExploreTopics(plan).run(progress);
   }

@@ -15,8 +15,15 @@ public final class SeedRuns {
   private SeedRuns() {}
 
   /** Runs the seeds of a plan, as {@link #run(long, int, int, LongFunction, LongConsumer)} does. */
-  public static <T> List<T> run(SeedPlan plan, LongFunction<T> one, LongConsumer progress) {
-    return run(plan.first(), plan.count(), plan.threads(), one, progress);
+  public static <T extends SeedOutcome> List<T> run(
+      SeedPlan plan, LongFunction<T> one, SeedProgress progress) {
+    LongFunction<T> told =
+        seed -> {
+          T outcome = one.apply(seed);
+          outcome.wrong().ifPresent(wrong -> progress.failed(outcome));
+          return outcome;
+        };
+    return run(plan.first(), plan.count(), plan.threads(), told, progress);
   }
 
   /**

@@ -3,8 +3,8 @@ package io.kringle.sim.services;
 import io.kringle.node.Schemas;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.WorldFilter;
+import io.kringle.sim.seeds.SeedProgress;
 import io.kringle.sim.seeds.SeedRuns;
-import java.util.function.LongConsumer;
 
 /**
  * Tasks that are added and run in small rings under random faults, one ring for each seed: {@link
@@ -23,7 +23,7 @@ public final class ExploreServices {
    *
    * @param progress is told, by several threads, how many are over
    */
-  public ServicesReport run(LongConsumer progress) {
+  public ServicesReport run(SeedProgress progress) {
     return new ServicesReport(SeedRuns.run(plan.seeds(), this::outcomeOf, progress));
   }
 

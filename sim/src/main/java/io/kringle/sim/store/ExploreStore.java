@@ -3,11 +3,11 @@ package io.kringle.sim.store;
 import io.kringle.node.Schemas;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.WorldFilter;
+import io.kringle.sim.seeds.SeedProgress;
 import io.kringle.sim.seeds.SeedRuns;
 import io.kringle.testkit.history.Operation;
 import java.util.List;
 import java.util.function.BiConsumer;
-import java.util.function.LongConsumer;
 
 /**
  * Random clients against the store of small rings under random faults, one ring for each seed:
@@ -37,7 +37,7 @@ public final class ExploreStore {
    *
    * @param progress is told, by several threads, how many are over
    */
-  public StoreReport run(LongConsumer progress) {
+  public StoreReport run(SeedProgress progress) {
     return new StoreReport(SeedRuns.run(plan.seeds(), this::outcomeOf, progress));
   }
 

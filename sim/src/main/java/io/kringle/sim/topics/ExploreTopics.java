@@ -3,8 +3,8 @@ package io.kringle.sim.topics;
 import io.kringle.node.Schemas;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.WorldFilter;
+import io.kringle.sim.seeds.SeedProgress;
 import io.kringle.sim.seeds.SeedRuns;
-import java.util.function.LongConsumer;
 
 /**
  * Random publishers, subscribers and anycasts in small rings under random faults, one ring for each
@@ -23,7 +23,7 @@ public final class ExploreTopics {
    *
    * @param progress is told, by several threads, how many are over
    */
-  public TopicsReport run(LongConsumer progress) {
+  public TopicsReport run(SeedProgress progress) {
     return new TopicsReport(SeedRuns.run(plan.seeds(), this::outcomeOf, progress));
   }
 
