@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param lastTask the id of that
  * @param added how many tasks have been added
  * @param leftOut how many times were left out: missed, or while the task before had no outcome
+ * @param why it adds no task now, in words
  */
 public record ScheduleStatus(
     String name,
@@ -21,4 +22,5 @@ public record ScheduleStatus(
     Optional<Instant> last,
     Optional<String> lastTask,
     long added,
-    long leftOut) {}
+    long leftOut,
+    String why) {}

@@ -175,7 +175,7 @@ final class ArchitectureTest {
         .that()
         .areNotAssignableTo(World.class)
         .and()
-        .resideOutsideOfPackage("io.kringle.services..")
+        .haveNameNotMatching("io.kringle.services.internal.shard.(Shard|Schedules)([$].*)?")
         .should()
         .callMethod(World.class, "wallClock")
         .check(KRINGLE);

@@ -53,8 +53,9 @@ final class ScheduleCommand implements Runnable {
   /** A schedule in a line. */
   static String line(JsonNode schedule) {
     String next = schedule.path("next").asText();
+    String why = schedule.path("why").asText();
     long leftOut = schedule.path("leftOut").asLong();
-    return "%s: %s, %s, %s so far%s"
+    return "%s: %s, %s, %s so far%s%s"
         .formatted(
             Escaped.text(schedule.path("schedule").asText()),
             Escaped.text(schedule.path("times").asText()),
@@ -62,7 +63,8 @@ final class ScheduleCommand implements Runnable {
                 ? "paused"
                 : next.isEmpty() ? "never again" : "next at " + next,
             Counted.of(schedule.path("added").asLong(), "task"),
-            leftOut == 0 ? "" : ", " + Counted.of(leftOut, "time") + " left out");
+            leftOut == 0 ? "" : ", " + Counted.of(leftOut, "time") + " left out",
+            why.isEmpty() ? "" : "; " + Escaped.text(why));
   }
 
   /** {@code schedule list}. */

@@ -119,7 +119,8 @@ class QueueCommandTest {
         .contains("nightly: 0 3 * * * UTC, next at 2", "T03:00:00Z, 0 tasks so far");
     assertThat(output("schedule", "list")).contains("reports: nightly: 0 3 * * * UTC");
     output("schedule", "pause", "reports", "nightly");
-    assertThat(output("schedule", "list", "reports")).contains("paused");
+    assertThat(output("schedule", "list", "reports"))
+        .contains("paused", "; it waits to be resumed");
     output("schedule", "resume", "reports", "nightly");
     output("schedule", "remove", "reports", "nightly");
     assertThat(run("schedule", "remove", "reports", "nightly")).isEqualTo(Exit.NOT_FOUND);

@@ -438,6 +438,8 @@ public final class NodeStack implements ProtocolStack {
 
   private static void add(TasksStats stats, MetricsSnapshot metrics) {
     metrics
+        .counter("tasks.attempts.done", stats.done())
+        .counter("tasks.attempts.failed", stats.failed())
         .gauge("tasks.waiting", (double) stats.waiting())
         .gauge("tasks.running", (double) stats.running())
         .gauge("tasks.dead", (double) stats.dead())

@@ -33,11 +33,6 @@ public sealed interface TaskItem extends Message {
       long late = task.startWithin() == 0 ? 0 : now + task.startWithin();
       return new Waiting(id, task, 0, late, why);
     }
-
-    /** Whether it has not begun in time. */
-    public boolean isLate(long now) {
-      return expires != 0 && expires <= now && attempt == 0;
-    }
   }
 
   /**

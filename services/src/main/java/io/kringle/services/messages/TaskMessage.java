@@ -280,6 +280,7 @@ public sealed interface TaskMessage extends Message {
    *
    * @param next when it adds a task next, in milliseconds since 1970; 0: never
    * @param last the time for which it has last; 0: it has not yet
+   * @param why it adds no task now, in words
    */
   record KnownSchedule(
       String name,
@@ -289,7 +290,8 @@ public sealed interface TaskMessage extends Message {
       long last,
       String lastTask,
       long added,
-      long leftOut) {}
+      long leftOut,
+      @Added String why) {}
 
   private static void requireAtMost(int most, int count) {
     if (count < 0 || count > most) {

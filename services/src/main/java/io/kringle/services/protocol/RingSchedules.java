@@ -54,7 +54,7 @@ final class RingSchedules implements Schedules {
   }
 
   private static final TaskMessage.KnownSchedule NONE =
-      new TaskMessage.KnownSchedule("", "", false, 0, 0, "", 0, 0);
+      new TaskMessage.KnownSchedule("", "", false, 0, 0, "", 0, 0, "");
 
   private static Result<TaskMessage> question(
       String queue, String name, Schedule schedule, Bytes body, TaskOptions options) {
@@ -107,7 +107,8 @@ final class RingSchedules implements Schedules {
             .filter(task -> !task.isEmpty())
             .map(task -> Shards.outer(Shards.ofName(name), task)),
         known.added(),
-        known.leftOut());
+        known.leftOut(),
+        known.why());
   }
 
   private static Optional<Instant> time(long millis) {

@@ -4,6 +4,7 @@ import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.services.TasksStats;
 import io.kringle.services.internal.shard.QueueShard;
+import io.kringle.services.internal.worker.AttemptCounts;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
 import java.util.Collection;
@@ -38,7 +39,7 @@ final class Surveys {
   }
 
   /** The same of shards that are led here, of any queues. */
-  static TasksStats stats(Collection<QueueShard> shards) {
+  static TasksStats stats(Collection<QueueShard> shards, AttemptCounts attempts) {
     long open = 0;
     long running = 0;
     long dead = 0;
@@ -63,6 +64,8 @@ final class Surveys {
         running,
         dead,
         oldest,
+        attempts.done(),
+        attempts.failed(),
         warnings.stream().limit(MOST_WARNINGS).toList());
   }
 

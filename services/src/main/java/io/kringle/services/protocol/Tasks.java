@@ -25,6 +25,7 @@ import io.kringle.services.internal.Shards;
 import io.kringle.services.internal.origin.Enqueuing;
 import io.kringle.services.internal.origin.Questions;
 import io.kringle.services.internal.shard.QueueShard;
+import io.kringle.services.internal.worker.AttemptCounts;
 import io.kringle.services.internal.worker.QueueWork;
 import io.kringle.services.messages.ReplyMessage;
 import io.kringle.services.messages.TaskMessage;
@@ -54,6 +55,7 @@ public final class Tasks implements TaskQueues {
   private final Questions questions;
   private final RingSchedules schedules;
   private final RingReplies replies;
+  private final AttemptCounts attempts = new AttemptCounts();
 
   /** The next session of work; what this life of the node is known by is in its upper half. */
   private long sessions;
@@ -134,7 +136,7 @@ public final class Tasks implements TaskQueues {
     if (sessions == 0) {
       sessions = node.world().random().nextLong() << Integer.SIZE;
     }
-    QueueWork begun = new QueueWork(node, queue, atOnce, performer, sessions++);
+    QueueWork begun = new QueueWork(node, queue, atOnce, performer, sessions++, attempts);
     work.removeIf(QueueWork::isOver);
     work.add(begun);
     return begun;
@@ -279,7 +281,7 @@ public final class Tasks implements TaskQueues {
 
   @Override
   public TasksStats stats() {
-    return Surveys.stats(shards.all());
+    return Surveys.stats(shards.all(), attempts);
   }
 
   @Override

@@ -7,6 +7,7 @@ import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.ring.Failure;
 import io.kringle.services.TaskQueues.Run;
+import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -84,5 +85,24 @@ final class ExpiryTest {
     assertThat(story.cancel(other.id())).isTrue();
     assertThat(story.retry(dead.id())).isTrue();
     assertThat(story.enqueue("c", TaskOptions.DEFAULT.unique("k")).isNew()).isFalse();
+  }
+
+  @Test
+  void aTaskForATimeLongAgoIsTooLate() {
+    story.work(1, 2, QueueStory::succeed);
+    EnqueuedTask task = story.enqueue("a", SOON.at(Simulation.BEGIN.minusSeconds(60)));
+    pass(2);
+    assertThat(story.runs).isEmpty();
+    assertThat(story.find(task.id()).state()).isEqualTo(TaskState.EXPIRED);
+  }
+
+  @Test
+  void clocksThatAreSetBackHaveNoTaskExpireBeforeItIsDue() {
+    story.work(1, 2, QueueStory::succeed);
+    story.enqueue("a", SOON.at(Simulation.BEGIN.plusSeconds(5)));
+    story.cluster.nodes.forEach(
+        node -> story.cluster.simulation.setTimeOfDay(node.peer.id(), Duration.ofSeconds(-20)));
+    pass(30);
+    assertThat(story.runs).hasSize(1);
   }
 }

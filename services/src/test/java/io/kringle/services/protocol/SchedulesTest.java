@@ -328,4 +328,17 @@ final class SchedulesTest {
     }
     return all;
   }
+
+  @Test
+  void aScheduleSaysWhyItAddsNoTask() {
+    assertThat(why()).startsWith("it is due in ");
+    cluster.run(MINUTE.multipliedBy(3));
+    assertThat(why())
+        .startsWith("times are left out until task ")
+        .endsWith("no node works on this queue");
+  }
+
+  private String why() {
+    return tryPut(Schedule.every("1m")).fold(ScheduleStatus::why, Object::toString);
+  }
 }

@@ -242,4 +242,29 @@ final class TasksTest {
     story.awaitRuns(12_016);
     assertThat(new LinkedHashSet<>(story.runs.stream().map(Run::id).toList())).hasSize(12_016);
   }
+
+  /** The next one is due before the leader would look again by itself. */
+  @Test
+  void eachOfManyTimersBeginsWithinMilliseconds() {
+    story.work(1, 512, run -> Optional.empty());
+    story.cluster.run(Duration.ofSeconds(1));
+    long asked = story.cluster.simulation.now();
+    for (int millis = 1_000; millis < 1_900; millis += 30) {
+      story.node(0).enqueue(String.valueOf(millis), TaskOptions.in(millis + "ms"));
+    }
+    story.awaitRuns(30);
+    for (int i = 0; i < 30; i++) {
+      long millis = Long.parseLong(story.runs.get(i).body().toUtf8());
+      assertThat((story.begun.get(i) - asked) / 1_000_000).isBetween(millis, millis + 20);
+    }
+  }
+
+  @Test
+  void aNodeCountsWhatCameOfItsAttempts() {
+    story.work(1, 2, run -> run.attempt() < 3 ? QueueStory.fail(run) : QueueStory.succeed(run));
+    story.enqueue("a", TaskOptions.DEFAULT);
+    story.cluster.run(Duration.ofSeconds(10));
+    assertThat(story.node(1).tasks.stats().done()).isEqualTo(1);
+    assertThat(story.node(1).tasks.stats().failed()).isEqualTo(2);
+  }
 }

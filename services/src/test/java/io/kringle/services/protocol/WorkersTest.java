@@ -131,4 +131,19 @@ final class WorkersTest {
     assertThat(story.cancel(task.id())).isTrue();
     assertThat(story.find(task.id()).attempt()).isEqualTo(1);
   }
+
+  /** What it has taken ahead goes back, and costs no attempt. */
+  @Test
+  void quickTasksThatTurnSlowDoNotWaitAtOneNode() {
+    story.work(1, 8, run -> QueueStory.succeed(run).filter(any -> story.runs.size() <= 100));
+    enqueue(100, TaskOptions.DEFAULT);
+    story.awaitRuns(100);
+    for (int i = 0; i < 300; i++) {
+      story.node(0).enqueue("slow", TaskOptions.DEFAULT.attempts(1));
+    }
+    story.cluster.run(Duration.ofSeconds(1));
+    assertThat(story.runs).hasSize(108);
+    story.work(2, 64, QueueStory::succeed);
+    story.awaitRuns(400);
+  }
 }

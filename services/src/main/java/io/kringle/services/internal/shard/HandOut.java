@@ -9,7 +9,6 @@ import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -176,7 +175,6 @@ final class HandOut {
    * @return false if it is to be tried again soon
    */
   boolean handOut(Predicate<List<String>> expired) {
-    long now = shard.now();
     Map<Worker, List<Shard.Attempt>> given = new LinkedHashMap<>();
     ShelfView.Draft draft = shard.items.draft();
     List<String> late = new ArrayList<>();
@@ -192,7 +190,7 @@ final class HandOut {
         break;
       }
       TaskItem.Waiting task = next.get().item();
-      if (task.isLate(now)) {
+      if (shard.isLate(next.get().key(), task)) {
         late.add(task.id());
         continue;
       }
@@ -249,9 +247,13 @@ final class HandOut {
   }
 
   private Optional<Worker> withMostRoom() {
-    return workers.values().stream()
-        .filter(worker -> worker.room() > 0)
-        .max(Comparator.comparingInt(Worker::room));
+    Worker most = null;
+    for (Worker worker : workers.values()) {
+      if (worker.room() > (most == null ? 0 : most.room())) {
+        most = worker;
+      }
+    }
+    return Optional.ofNullable(most);
   }
 
   private void decided(Map<Worker, List<Shard.Attempt>> given) {
@@ -295,6 +297,11 @@ final class HandOut {
   private boolean isGone(Worker worker, long now) {
     return now - worker.heardAt > ServicesContext.LEASE.toNanos()
         || workers.values().stream().anyMatch(worker::isBefore);
+  }
+
+  /** Whether any node waits for a task. */
+  boolean hasRoom() {
+    return withMostRoom().isPresent();
   }
 
   /** Whether any node works on this shard. */

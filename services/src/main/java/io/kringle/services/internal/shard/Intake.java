@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.LongConsumer;
 
 /**
  * Takes new tasks in, each once: a node asks one question after the other, and what it was told
@@ -46,13 +45,8 @@ final class Intake {
         .forEach(found -> sessions.put(found.key(), found.item().at()));
   }
 
-  /**
-   * Adds tasks.
-   *
-   * @param added told when tasks wait that did not before: in how many milliseconds the first is
-   *     due
-   */
-  void add(TaskMessage.Enqueue request, Consumer<Message> answer, LongConsumer added) {
+  /** Adds tasks. */
+  void add(TaskMessage.Enqueue request, Consumer<Message> answer) {
     UnderWay current = underWay.get(request.session());
     if (current != null && current.number() == request.number()) {
       current.asking().add(answer);
@@ -70,13 +64,12 @@ final class Intake {
                   () -> new TaskMessage.NotNow(Failure.Kind.CLOSED, "this question was answered")));
       return;
     }
-    take(request, key, answer, added);
+    take(request, key, answer);
   }
 
-  private void take(
-      TaskMessage.Enqueue request, String key, Consumer<Message> answer, LongConsumer added) {
+  private void take(TaskMessage.Enqueue request, String key, Consumer<Message> answer) {
     long now = shard.now();
-    request.tasks().forEach(task -> expireRival(task, now));
+    request.tasks().forEach(this::expireRival);
     ShelfView.Draft draft = shard.items.draft();
     Map<String, TaskItem.Waiting> waiting = new LinkedHashMap<>();
     List<TaskMessage.Accepted> told =
@@ -95,17 +88,21 @@ final class Intake {
       old.forEach(sessions::remove);
       sessions.put(key, now);
       waiting.forEach(shard.lines::add);
-      waiting.keySet().stream().mapToLong(shard::untilDue).min().ifPresent(added);
     }
   }
 
   /** A task that did not begin in time keeps its unique key from no other, also without workers. */
-  private void expireRival(TaskMessage.NewTask task, long now) {
+  private void expireRival(TaskMessage.NewTask task) {
     Places.unique(task)
         .flatMap(key -> shard.items.find(TaskItem.Pointer.class, key))
         .map(TaskItem.Pointer::to)
         .filter(id -> !shard.attempts.containsKey(id))
-        .filter(id -> shard.waiting(id).filter(rival -> rival.isLate(now)).isPresent())
+        .filter(
+            id ->
+                shard
+                    .waiting(id)
+                    .filter(rival -> shard.isLate(shard.placeOf(id).orElse(id), rival))
+                    .isPresent())
         .ifPresent(id -> endings.expired(List.of(id)));
   }
 

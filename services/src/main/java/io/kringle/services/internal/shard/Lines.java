@@ -16,7 +16,8 @@ import java.util.Optional;
  * priority go by tenants, which take turns; those of one tenant by when they are due.
  *
  * <p>So with {@code c} tenants in a priority, a task that is due and the first of its tenant is
- * next after 15 · c others at the most.
+ * next after 15 · c others at the most. The tasks of a tenant that are due at times of day have
+ * their own turn, and count as another tenant.
  */
 final class Lines {
   private static final int[] SHARES = {8, 4, 2, 1};

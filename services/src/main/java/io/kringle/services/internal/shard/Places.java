@@ -2,7 +2,7 @@ package io.kringle.services.internal.shard;
 
 import io.kringle.ring.Id;
 import io.kringle.services.messages.TaskMessage;
-import java.util.Locale;
+import java.util.HexFormat;
 import java.util.Optional;
 
 /**
@@ -44,6 +44,7 @@ final class Places {
   private static final int LINE = 4;
 
   private static final int DUE = 12;
+  private static final int NUMBER = 6;
   private static final long MOST_DUE = (1L << (4 * DUE)) - 1;
 
   private Places() {}
@@ -59,14 +60,12 @@ final class Places {
   static String of(TaskMessage.NewTask task, boolean isByDate, long due, long number, int salt) {
     int tenant =
         task.tenant().isEmpty() ? 0 : Math.floorMod(Id.ofKey(task.tenant()).hashCode(), TENANTS);
-    return String.format(
-        Locale.ROOT,
-        "%x%03x%012x%06x%04x",
-        Math.floorMod(task.priority(), BY_DATE) + (isByDate ? BY_DATE : 0),
-        tenant,
-        Math.max(0, Math.min(MOST_DUE, due)),
-        number & 0xFFFFFF,
-        salt & 0xFFFF);
+    long priority = Math.floorMod(task.priority(), BY_DATE) + (isByDate ? BY_DATE : 0);
+    HexFormat hex = HexFormat.of();
+    return hex.toHexDigits(priority * TENANTS + tenant, LINE)
+        + hex.toHexDigits(Math.max(0, Math.min(MOST_DUE, due)), DUE)
+        + hex.toHexDigits(number, NUMBER)
+        + hex.toHexDigits((short) salt);
   }
 
   /** Where it is written which task has this unique key: one of the queue, or of the lane. */
@@ -91,6 +90,6 @@ final class Places {
 
   /** When the task at a place is due. */
   static long due(String place) {
-    return Long.parseLong(place.substring(LINE, LINE + DUE), 16);
+    return Long.parseLong(place, LINE, LINE + DUE, 16);
   }
 }

@@ -3,6 +3,7 @@ package io.kringle.services.internal.shard;
 import io.kringle.replication.Shelves;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Timer;
 import io.kringle.services.internal.LedShelves;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.messages.TaskItem;
@@ -33,8 +34,12 @@ public final class QueueShard implements LedShelves.Led {
   private final Reports reports;
   private final Shelves.Term term;
   private boolean isLooking;
-  private boolean isTryingAgain;
   private boolean isOver;
+
+  /** Hands out again before the next look; and when, by the time of the node. */
+  private Timer alarm = () -> {};
+
+  private long alarmAt = Long.MAX_VALUE;
 
   /** The shard as its items say. */
   public QueueShard(ServicesContext node, Id shelf, Shelves.Term term) {
@@ -45,8 +50,8 @@ public final class QueueShard implements LedShelves.Led {
     this.handOut = new HandOut(shard, allowance);
     this.endings = new Endings(shard, allowance);
     this.intake = new Intake(shard, endings);
-    this.schedules = new Schedules(shard);
     this.reports = new Reports(shard, allowance, handOut, endings);
+    this.schedules = new Schedules(shard, reports);
     lookLater();
   }
 
@@ -79,7 +84,8 @@ public final class QueueShard implements LedShelves.Led {
   public void asked(TaskMessage question, Consumer<Message> answer) {
     if (question instanceof TaskMessage.Enqueue enqueue) {
       shard.named(enqueue.queue());
-      intake.add(enqueue, answer, this::added);
+      intake.add(enqueue, answer);
+      handOut();
     } else if (question instanceof TaskMessage.Take take) {
       handOut.asked(take, answer);
       handOut();
@@ -135,32 +141,35 @@ public final class QueueShard implements LedShelves.Led {
     return shard.tally().queue();
   }
 
-  /** Tasks wait that did not before, the first of which is due in so many milliseconds. */
-  private void added(long millis) {
-    if (millis <= 0) {
-      handOut();
-    } else if (millis < LOOK_EVERY.toMillis()) {
-      shard.node.world().after(Duration.ofMillis(millis), this::handOut);
-    }
-  }
-
   private void handOut() {
     boolean mayBegin = !isOver && !shard.tally().isPaused() && handOut.hasWorkers();
     if (!isOver && !mayBegin) {
       allowance.release();
     }
-    if (mayBegin && !handOut.handOut(endings::expired) && !isTryingAgain) {
-      isTryingAgain = true;
+    if (mayBegin && !handOut.handOut(endings::expired)) {
+      handOutIn(SOON);
+    } else if (mayBegin && handOut.hasRoom()) {
       shard
-          .node
-          .world()
-          .after(
-              SOON,
-              () -> {
-                isTryingAgain = false;
-                handOut();
-              });
+          .lines
+          .untilDue()
+          .filter(millis -> millis >= 0 && millis < LOOK_EVERY.toMillis())
+          .ifPresent(millis -> handOutIn(Duration.ofMillis(Math.max(1, millis))));
     }
+  }
+
+  /** There is one alarm, the earliest: whatever it hands out, it sets the next. */
+  private void handOutIn(Duration delay) {
+    long at = shard.node.world().now() + delay.toNanos();
+    if (at < alarmAt) {
+      alarm.cancel();
+      alarmAt = at;
+      alarm = shard.node.world().after(delay, this::ring);
+    }
+  }
+
+  private void ring() {
+    alarmAt = Long.MAX_VALUE;
+    handOut();
   }
 
   private boolean isInUse() {
@@ -194,7 +203,6 @@ public final class QueueShard implements LedShelves.Led {
       endings.lost(lost);
     }
     handOut();
-    shard.lines.untilDue().ifPresent(millis -> added(Math.max(1, millis)));
     lookLater();
   }
 

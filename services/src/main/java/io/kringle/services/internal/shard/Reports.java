@@ -116,7 +116,7 @@ final class Reports {
 
   private TaskMessage.Described open(String place, TaskItem.Waiting task) {
     Shard.Attempt attempt = shard.attempts.get(task.id());
-    if (attempt == null && task.isLate(shard.now())) {
+    if (attempt == null && shard.isLate(place, task)) {
       // Without a worker that is decided only when another task wants its unique key.
       return told(task, TaskState.EXPIRED, 0, Endings.LATE);
     }
@@ -152,15 +152,34 @@ final class Reports {
     return task.why().isEmpty() ? waits : waits + "; the last attempt failed: " + task.why();
   }
 
+  /** Why a schedule adds no task now; its next time is in so many milliseconds. */
+  String whyWaits(TaskItem.Recurring schedule, long untilNext) {
+    if (schedule.isPaused() || schedule.next() == 0) {
+      return schedule.isPaused() ? "it waits to be resumed" : "its last time is over";
+    }
+    String last = schedule.lastTask();
+    return shard
+        .placeOf(last)
+        .filter(open -> !schedule.overlaps())
+        .flatMap(open -> find(last))
+        .map(
+            task ->
+                "times are left out until task %s has its outcome: %s"
+                    .formatted(Shards.outer(Shards.ofName(schedule.name()), last), task.why()))
+        .orElseGet(() -> "it is due in " + brief(Duration.ofMillis(Math.max(0, untilNext))));
+  }
+
   private String whyNotRun() {
     return allowance.isWanting()
         ? "as many have begun as the limits of the queue allow"
         : "all workers are busy";
   }
 
-  /** Such as 3h2m1.5s. */
+  /** Such as 3h2m1.5s, or 12 days. */
   private static String brief(Duration time) {
-    return time.toString().substring(2).toLowerCase(Locale.ROOT);
+    return time.toDays() > 2
+        ? time.toDays() + " days"
+        : time.toString().substring(2).toLowerCase(Locale.ROOT);
   }
 
   private static TaskMessage.Described ended(

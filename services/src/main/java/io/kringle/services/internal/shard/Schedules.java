@@ -33,12 +33,14 @@ final class Schedules {
   private static final int MOST_COUNTED = 200;
 
   private final Shard shard;
+  private final Reports reports;
   private final Map<String, Known> byName = new TreeMap<>();
 
   private record Known(TaskItem.Recurring item, Recurrence times) {}
 
-  Schedules(Shard shard) {
+  Schedules(Shard shard, Reports reports) {
     this.shard = shard;
+    this.reports = reports;
     shard
         .items
         .from(TaskItem.Recurring.class, Places.SCHEDULE, Places.SCHEDULE, Integer.MAX_VALUE)
@@ -278,6 +280,7 @@ final class Schedules {
         item.last(),
         item.lastTask(),
         item.added(),
-        item.leftOut());
+        item.leftOut(),
+        reports.whyWaits(item, wait));
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.services.internal.shard;
 
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
+import io.kringle.services.internal.Pace;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.ShelfView;
 import io.kringle.services.messages.TaskItem;
@@ -166,6 +167,15 @@ final class Shard implements Line.Source {
     return task.at() == 0
         ? newPlace(task, now() + task.delay())
         : Places.of(task, true, task.at(), places++, salt);
+  }
+
+  /** Whether a task has not begun in time, by the clock that it is due by. */
+  boolean isLate(String place, TaskItem.Waiting task) {
+    boolean mayExpire = task.expires() != 0 && task.attempt() == 0;
+    return mayExpire
+        && (Places.isByDate(place)
+            ? -untilDue(place) >= task.task().startWithin()
+            : task.expires() <= now());
   }
 
   /** An attempt was decided, or is about to be. */

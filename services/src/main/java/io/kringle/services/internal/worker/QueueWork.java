@@ -1,6 +1,7 @@
 package io.kringle.services.internal.worker;
 
 import io.kringle.services.TaskQueues;
+import io.kringle.services.internal.Pace;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.Shards;
 import io.kringle.services.messages.TaskMessage;
@@ -13,10 +14,11 @@ import java.util.List;
 /**
  * This node's work on one queue: so many tasks at a time. Which shard has some is not known, so
  * each may hand out one at least while there is any room. Those that came too many wait a moment,
- * and go back if there is no room for them by then: another node may have some.
+ * and go back if there is no room for them by then: another node may have some. Quick tasks make
+ * room as fast as they come, so of these each shard may fill all that is free.
  *
- * <p>Invariant: at most {@link #atOnce} are being run, and as many and {@value Shards#COUNT} more
- * wait at the most, as each shard may still answer by the room that there was when it was asked.
+ * <p>Invariant: at most {@link #atOnce} are being run, and {@value Shards#COUNT} times as many wait
+ * at the most, as each shard may still answer by the room that there was when it was asked.
  */
 public final class QueueWork implements TaskQueues.Work {
   private static final Duration PATIENCE = Duration.ofMillis(100);
@@ -26,6 +28,8 @@ public final class QueueWork implements TaskQueues.Work {
   private final int atOnce;
   private final List<ShardTaker> takers = new ArrayList<>();
   private final Deque<Attempt> waiting = new ArrayDeque<>();
+  private final Pace pace = new Pace();
+  private final AttemptCounts counts;
   private int running;
   private boolean isStopped;
 
@@ -39,7 +43,9 @@ public final class QueueWork implements TaskQueues.Work {
       String queue,
       int atOnce,
       TaskQueues.Performer performer,
-      long session) {
+      long session,
+      AttemptCounts counts) {
+    this.counts = counts;
     this.queue = queue;
     this.atOnce = atOnce;
     this.performer = performer;
@@ -52,7 +58,8 @@ public final class QueueWork implements TaskQueues.Work {
   /** How many more tasks one shard may hand to this node. */
   int roomOfShard() {
     int free = atOnce - running - waiting.size();
-    int share = Math.min(TaskMessage.MOST_TASKS, Math.max(1, free / Shards.COUNT));
+    long ahead = (long) free * Math.min(Shards.COUNT, pace.together());
+    int share = (int) Math.min(TaskMessage.MOST_TASKS, Math.max(1, ahead / Shards.COUNT));
     return isStopped || free <= 0 ? 0 : share;
   }
 
@@ -68,6 +75,13 @@ public final class QueueWork implements TaskQueues.Work {
     if (!waiting.isEmpty()) {
       attempt.waitFor(isStopped ? Duration.ZERO : PATIENCE);
     }
+  }
+
+  /** An attempt has come to this, in so many microseconds. */
+  void ended(TaskQueues.Outcome outcome, long micros) {
+    counts.add(outcome);
+    // Tasks go back if those before them were not as quick as was thought.
+    pace.took(outcome instanceof TaskQueues.Outcome.Returned ? PATIENCE.toNanos() / 1_000 : micros);
   }
 
   /** An attempt is over, or will not be made. */

@@ -160,6 +160,7 @@ final class ShardTaker {
   }
 
   private void ended(TaskMessage.Handed task, TaskQueues.Outcome outcome, long micros) {
+    work.ended(outcome, micros);
     finished.add(finished(task, outcome, micros));
     running--;
     finishSoon();

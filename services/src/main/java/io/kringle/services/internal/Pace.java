@@ -1,12 +1,12 @@
-package io.kringle.services.internal.shard;
+package io.kringle.services.internal;
 
 import java.time.Duration;
 
 /**
- * How long the tasks of a shard take. Quick ones are handed to one node together: their outcomes
+ * How long the tasks of a queue take. Quick ones are handed to one node together: their outcomes
  * come together too, which costs far less.
  */
-final class Pace {
+public final class Pace {
   /** A node gets as many tasks at once as it runs in this time, one after the other. */
   private static final long SPAN = Duration.ofMillis(5).toNanos() / 1_000;
 
@@ -17,12 +17,12 @@ final class Pace {
   private double mean = SPAN;
 
   /** An attempt took so long. */
-  void took(long micros) {
+  public void took(long micros) {
     mean += (micros - mean) / WEIGHT;
   }
 
-  /** How many tasks one node is given before the next node gets one. */
-  int together() {
+  /** How many tasks are run one after the other in a moment; one at least. */
+  public int together() {
     return (int) Math.max(1, Math.min(MOST, SPAN / Math.max(1, mean)));
   }
 }
