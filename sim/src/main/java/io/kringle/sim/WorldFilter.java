@@ -5,6 +5,7 @@ import io.kringle.replication.Shelves;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
@@ -33,5 +34,26 @@ public interface WorldFilter {
   /** The shelves that the services of a node are given, of those that they would have. */
   default Shelves around(World world, Shelves shelves) {
     return shelves;
+  }
+
+  /** The same, with something else between it and the shelves. */
+  default WorldFilter overShelves(BiFunction<World, Shelves, Shelves> below) {
+    WorldFilter above = this;
+    return new WorldFilter() {
+      @Override
+      public World around(Peer self, World world, Supplier<Inbound> node) {
+        return above.around(self, world, node);
+      }
+
+      @Override
+      public ArcStorage around(ArcStorage storage) {
+        return above.around(storage);
+      }
+
+      @Override
+      public Shelves around(World world, Shelves shelves) {
+        return above.around(world, below.apply(world, shelves));
+      }
+    };
   }
 }

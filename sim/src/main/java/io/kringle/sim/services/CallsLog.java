@@ -3,6 +3,7 @@ package io.kringle.sim.services;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import io.kringle.services.Replies;
+import io.kringle.services.TaskQueues.Run;
 import io.kringle.sim.ExploreDice;
 import io.kringle.sim.stack.StackNode;
 import java.time.Duration;
@@ -37,11 +38,24 @@ final class CallsLog {
   /** Brings the next request, or a late copy of one before, to a node. */
   void call(StackNode node) {
     int number = Math.max(0, ++calls / TIMES - dice.between(0, TIMES));
-    String request = "call " + number;
+    call(node, "key " + number % KEYS, "call " + number, "call " + number);
+  }
+
+  /**
+   * Each attempt at one task in ten has an effect by the key of its run, which is to happen once.
+   */
+  void affect(StackNode node, Run run) {
+    String task = run.body().toUtf8();
+    if (task.endsWith("0")) {
+      call(node, "effects", run.id(), "the effect of " + task);
+    }
+  }
+
+  private void call(StackNode node, String key, String name, String request) {
     node.replies()
         .once(
-            "key " + number % KEYS,
-            request,
+            key,
+            name,
             MEMORY,
             given -> handle(node, request, given),
             result -> result.map(answer -> answered(request, answer)));

@@ -38,6 +38,7 @@ import java.util.function.Consumer;
  *   <li>Healing: the nodes are one ring again, with all replicas equal.
  *   <li>Within {@link #LONGEST_HEALING} each acknowledged task has its outcome, as {@link TaskLog}
  *       says.
+ *   <li>In a fourth of the runs a {@link Flood} follows.
  * </ol>
  */
 final class ServicesRun {
@@ -67,6 +68,8 @@ final class ServicesRun {
   private static final double FAILS = 0.2;
   private static final double IS_RETURNED = 0.05;
   private static final double IS_FORGOTTEN = 0.02;
+  private static final double IS_NEWER = 0.3;
+  private static final double IS_FLOODED = 0.25;
 
   private final ServicesPlan plan;
   private final ExploreStage stage;
@@ -97,11 +100,19 @@ final class ServicesRun {
     dice = new ExploreDice(seed);
     simulation = ExploreNetwork.of(seed, codec);
     stage = new ExploreStage(simulation, dice, filter, new ExploreStory(simulation));
+    log = new TaskLog(simulation::now);
+    WorldFilter watched =
+        filter.overShelves(
+            (world, shelves) ->
+                new ClaimWatch(
+                    new MixedReleases(shelves, dice.chance(IS_NEWER), codec, log),
+                    world,
+                    codec,
+                    log));
     ExploredStack stack =
-        new ExploredStack(codec, StackSettings.draw(dice).stack(), filter, node -> {});
+        new ExploredStack(codec, StackSettings.draw(dice).stack(), watched, node -> {});
     exploration = new StackExploration(stage, stack, plan.seeds().nodes(), LOOK);
     ring = exploration.ring();
-    log = new TaskLog(simulation::now);
     schedules = new SchedulesLog(simulation, log, QUEUE);
     calls = new CallsLog(dice, log);
   }
@@ -118,7 +129,8 @@ final class ServicesRun {
         exploration
             .grow(plan.seeds().nodes())
             .or(this::workUnderFaults)
-            .or(() -> exploration.within(LONGEST_HEALING, this::unfinished));
+            .or(() -> exploration.within(LONGEST_HEALING, this::unfinished))
+            .or(() -> dice.chance(IS_FLOODED) ? flood() : Optional.empty());
     if (plan.seeds().faults().isEmpty() && log.counts().overlapping() > 0) {
       log.wrong("two attempts of a task were under way without any fault");
     }
@@ -141,6 +153,10 @@ final class ServicesRun {
     exploration.disturb(plan.seeds().faults(), plan.seeds().lasts());
     isQuiet = true;
     return exploration.within(LONGEST_HEALING, exploration::unhealed);
+  }
+
+  private Optional<String> flood() {
+    return exploration.unsettled(LONGEST_HEALING).or(() -> new Flood(stage, ring).wrong());
   }
 
   /** Has every node work on the queue, also those that come or start anew. */
@@ -292,6 +308,7 @@ final class ServicesRun {
         return;
       }
       TaskLog.Attempt attempt = log.begin(run, () -> isAlive() && !revoked.contains(run.token()));
+      calls.affect(life, run);
       if (schedules.areClocksRight()) {
         log.checkTime(run);
       }

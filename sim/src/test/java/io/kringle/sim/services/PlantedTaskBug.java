@@ -12,7 +12,7 @@ import io.kringle.ring.World;
 import io.kringle.services.messages.ReplyMessage;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
-import io.kringle.sim.FaultyShelves;
+import io.kringle.sim.ForwardingShelves;
 import io.kringle.sim.WorldFilter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /** Bugs that queues may have, as shelves that make a sound queue behave as if it had them. */
 enum PlantedTaskBug {
@@ -29,7 +30,7 @@ enum PlantedTaskBug {
   HANDED_OUT_TOO_EARLY {
     @Override
     Shelves around(Codec codec, World world, Shelves shelves) {
-      return new FaultyShelves(shelves) {
+      return new ForwardingShelves(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           if (!holds(codec, change, TaskItem.Claim.class)) {
@@ -49,31 +50,16 @@ enum PlantedTaskBug {
   OUTCOME_WITHOUT_TOKEN {
     @Override
     Shelves around(Codec codec, World world, Shelves shelves) {
-      return new FaultyShelves(shelves) {
+      return new ForwardingShelves(shelves) {
         @Override
-        public void handleBy(Handler handler) {
-          super.handleBy(
-              new Handler() {
-                @Override
-                public void asked(Id shelf, Message question, Consumer<Message> answer) {
-                  handler.asked(
-                      shelf,
-                      question instanceof TaskMessage.Finish finish
-                          ? ofPresentAttempts(shelf, finish)
-                          : question,
-                      answer);
-                }
-
-                @Override
-                public void changed() {
-                  handler.changed();
-                }
-
-                @Override
-                public void found(Id shelf) {
-                  handler.found(shelf);
-                }
-              });
+        protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
+          super.pass(
+              handler,
+              shelf,
+              question instanceof TaskMessage.Finish finish
+                  ? ofPresentAttempts(shelf, finish)
+                  : question,
+              answer);
         }
 
         private TaskMessage ofPresentAttempts(Id shelf, TaskMessage.Finish finish) {
@@ -111,11 +97,77 @@ enum PlantedTaskBug {
     }
   },
 
+  /** The search for tasks stops at the first one that is not due, though others lie behind it. */
+  SCAN_STOPS_AT_THE_FIRST_FRESH_ONE {
+    @Override
+    Shelves around(Codec codec, World world, Shelves shelves) {
+      return new ForwardingShelves(shelves) {
+        @Override
+        public List<Item> items(Id shelf, String after, int maxBytes) {
+          return super.items(shelf, after, maxBytes).stream()
+              .takeWhile(item -> !isFresh(shelf, item.key()))
+              .toList();
+        }
+
+        private boolean isFresh(Id shelf, String key) {
+          return key.matches("t[0-3].{25}") && Long.parseLong(key, 5, 17, 16) > time(shelf);
+        }
+      };
+    }
+  },
+
+  /** A node that runs tasks is not heard, as if they kept it from saying that it lives. */
+  BUSY_WORKER_NOT_HEARD {
+    @Override
+    Shelves around(Codec codec, World world, Shelves shelves) {
+      return new ForwardingShelves(shelves) {
+        @Override
+        protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
+          if (!(question instanceof TaskMessage.Take take) || take.holding().isEmpty()) {
+            super.pass(handler, shelf, question, answer);
+          }
+        }
+      };
+    }
+  },
+
+  /** All tenants stand in one line. */
+  TENANTS_IN_ONE_LINE {
+    @Override
+    Shelves around(Codec codec, World world, Shelves shelves) {
+      return takingIn(shelves, task -> with(task, "", task.delay()));
+    }
+  },
+
+  /** Tasks for later are noticed two seconds after their time. */
+  TIMERS_LATE {
+    @Override
+    Shelves around(Codec codec, World world, Shelves shelves) {
+      return takingIn(
+          shelves, task -> with(task, task.tenant(), task.delay() == 0 ? 0 : task.delay() + 2_000));
+    }
+  },
+
+  /** A page of items ends before one of a newer release. */
+  UNKNOWN_ITEM_ENDS_A_SCAN {
+    @Override
+    Shelves around(Codec codec, World world, Shelves shelves) {
+      return new ForwardingShelves(shelves) {
+        @Override
+        public List<Item> items(Id shelf, String after, int maxBytes) {
+          return super.items(shelf, after, maxBytes).stream()
+              .takeWhile(item -> !item.key().equals(MixedReleases.NEW_KEY))
+              .toList();
+        }
+      };
+    }
+  },
+
   /** How often a task has failed is known in the memory of its leader alone. */
   ATTEMPTS_COUNTED_IN_MEMORY {
     @Override
     Shelves around(Codec codec, World world, Shelves shelves) {
-      return new FaultyShelves(shelves) {
+      return new ForwardingShelves(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           List<Item> puts = new ArrayList<>();
@@ -136,7 +188,7 @@ enum PlantedTaskBug {
   TIME_WITHOUT_TASK {
     @Override
     Shelves around(Codec codec, World world, Shelves shelves) {
-      return new FaultyShelves(shelves) {
+      return new ForwardingShelves(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           boolean isOfSchedule = holds(codec, change, TaskItem.Recurring.class);
@@ -157,7 +209,7 @@ enum PlantedTaskBug {
   TIMES_COUNTED_IN_MEMORY {
     @Override
     Shelves around(Codec codec, World world, Shelves shelves) {
-      return new FaultyShelves(shelves) {
+      return new ForwardingShelves(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           List<Item> puts =
@@ -179,7 +231,7 @@ enum PlantedTaskBug {
   ANSWERS_KEPT_IN_MEMORY {
     @Override
     Shelves around(Codec codec, World world, Shelves shelves) {
-      return new FaultyShelves(shelves) {
+      return new ForwardingShelves(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           List<Item> puts =
@@ -196,7 +248,7 @@ enum PlantedTaskBug {
   UNIQUE_KEY_FORGOTTEN {
     @Override
     Shelves around(Codec codec, World world, Shelves shelves) {
-      return new FaultyShelves(shelves) {
+      return new ForwardingShelves(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           List<String> removed = new ArrayList<>(change.removed());
@@ -228,13 +280,45 @@ enum PlantedTaskBug {
     };
   }
 
+  /** Shelves at whose leader each new task is altered. */
+  private static Shelves takingIn(Shelves shelves, UnaryOperator<TaskMessage.NewTask> altered) {
+    return new ForwardingShelves(shelves) {
+      @Override
+      protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
+        Message heard =
+            question instanceof TaskMessage.Enqueue each
+                ? new TaskMessage.Enqueue(
+                    each.queue(),
+                    each.session(),
+                    each.number(),
+                    each.tasks().stream().map(altered).toList())
+                : question;
+        super.pass(handler, shelf, heard, answer);
+      }
+    };
+  }
+
+  private static TaskMessage.NewTask with(TaskMessage.NewTask task, String tenant, long delay) {
+    return new TaskMessage.NewTask(
+        task.body(),
+        task.unique(),
+        tenant,
+        task.priority(),
+        task.attempts(),
+        delay,
+        task.at(),
+        task.startWithin(),
+        task.runWithin(),
+        task.lane());
+  }
+
   private static boolean holds(Codec codec, Shelves.Change change, Class<?> type) {
     return change.puts().stream()
         .anyMatch(put -> type.isInstance(codec.decode(put.value().array())));
   }
 
   /** Lists only those items of a type which this node has put there itself. */
-  private static final class Forgetting extends FaultyShelves {
+  private static final class Forgetting extends ForwardingShelves {
     private final Codec codec;
     private final Class<?> type;
     private final Set<String> own = new HashSet<>();

@@ -25,6 +25,11 @@ class PlantedTaskBugsTest {
     "OUTCOME_WITHOUT_TOKEN, 296",
     "ATTEMPTS_FORGOTTEN_IN_A_TAKEOVER, 1",
     "LINES_NOT_REBUILT, 3",
+    "SCAN_STOPS_AT_THE_FIRST_FRESH_ONE, 1",
+    "BUSY_WORKER_NOT_HEARD, 1",
+    "TENANTS_IN_ONE_LINE, 1",
+    "TIMERS_LATE, 1",
+    "UNKNOWN_ITEM_ENDS_A_SCAN, 1",
     "ATTEMPTS_COUNTED_IN_MEMORY, 2",
     "UNIQUE_KEY_FORGOTTEN, 1",
     "ANSWERS_KEPT_IN_MEMORY, 1",
@@ -39,7 +44,7 @@ class PlantedTaskBugsTest {
       seed++;
       found = ServicesRunTest.wrong(seed, codec, bug.filter(codec));
     }
-    System.out.println(bug + " is found by seed " + seed);
+    System.out.println(bug + " is found by seed " + seed + ": " + found.orElse("no"));
     assertThat(found).as("seed %d with it", seed).isPresent();
     assertThat(ServicesRunTest.wrong(seed, codec, WorldFilter.NONE))
         .as("seed %d without it, which finds %s with it", seed, found)

@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Shelves as they are. Subclasses distort what a sound service does with them. */
-public class FaultyShelves implements Shelves {
+/** Shelves as they are. Subclasses watch or distort what a sound service does with them. */
+public class ForwardingShelves implements Shelves {
   private final Shelves shelves;
 
-  protected FaultyShelves(Shelves shelves) {
+  /** Passes everything on to these. */
+  protected ForwardingShelves(Shelves shelves) {
     this.shelves = shelves;
   }
 
@@ -57,6 +58,27 @@ public class FaultyShelves implements Shelves {
 
   @Override
   public void handleBy(Handler handler) {
-    shelves.handleBy(handler);
+    shelves.handleBy(
+        new Handler() {
+          @Override
+          public void asked(Id shelf, Message question, Consumer<Message> answer) {
+            pass(handler, shelf, question, answer);
+          }
+
+          @Override
+          public void changed() {
+            handler.changed();
+          }
+
+          @Override
+          public void found(Id shelf) {
+            handler.found(shelf);
+          }
+        });
+  }
+
+  /** Hands a question that has arrived to the handler. */
+  protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
+    handler.asked(shelf, question, answer);
   }
 }
