@@ -108,7 +108,8 @@ final class Parameters {
         .map(
             text -> {
               try {
-                return OffsetDateTime.parse(text).toInstant();
+                // A query reads the plus of an offset as a space.
+                return OffsetDateTime.parse(text.replace(' ', '+')).toInstant();
               } catch (DateTimeParseException wrong) {
                 throw new Problem.Refusal(
                     400,

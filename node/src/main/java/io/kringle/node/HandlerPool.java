@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.DurationText;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -104,7 +105,9 @@ final class HandlerPool implements Handlers {
                 return quiet;
               }
               LOG.warn(
-                  "{} handlers run for longer than {}: interrupted", workers.count(), patience);
+                  "{} handlers run for longer than {}: interrupted",
+                  workers.count(),
+                  DurationText.of(patience));
               interrupt();
               return quiet
                   .copy()

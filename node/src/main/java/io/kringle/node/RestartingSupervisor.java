@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.DurationText;
 import io.kringle.KringleException;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -281,7 +282,7 @@ final class RestartingSupervisor implements Supervisor {
         await(
             left,
             config.stopTimeout(),
-            "stopping in order took longer than " + config.stopTimeout());
+            "stopping in order took longer than " + DurationText.of(config.stopTimeout()));
       } catch (KringleException late) {
         LOG.warn("{}: the node ends at once", late.getMessage());
       }

@@ -121,4 +121,9 @@ final class TasksHttpTest extends GatewayTest {
     assertThat(json(refused).path("detail").asText())
         .matches(parameter + " is [0-9]+m?s to [0-9]+h, not '0s'");
   }
+
+  @Test
+  void thePlusOfAnOffsetNeedsNoEscape() {
+    await(add("later/tasks?at=2026-12-24T18:00:00+01:00"), "waiting");
+  }
 }

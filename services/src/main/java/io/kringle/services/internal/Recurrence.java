@@ -48,9 +48,7 @@ public sealed interface Recurrence {
         .orElseGet(
             () ->
                 invalid(
-                    "every is followed by a time from 1s to 3650d, "
-                        + DurationText.EXAMPLES
-                        + ", not '"
+                    "every is followed by a time from 1s to 3650d, such as 90s or 2h, not '"
                         + period
                         + "'"));
   }

@@ -80,6 +80,7 @@ final class RecurrenceTest {
         "every 10 | every is followed by a time from 1s to 3650d",
         "every 1ms | every is followed by a time from 1s to 3650d",
         "daily | is neither 'every 15m' nor a line of cron",
+        "every 1ms | from 1s to 3650d, such as 90s",
         "'' | is neither 'every 15m' nor a line of cron",
       })
   void whatIsNoTimeIsExplained(String text, String why) {
