@@ -22,7 +22,8 @@ public interface Replies {
    * @param name of the request among those with this key
    * @param memory how long, and what if its node is lost meanwhile
    * @param handler is given what takes the answer, or the failure; not called if the request is
-   *     known
+   *     known. {@code UNAVAILABLE} and {@code OVERLOADED} say that nothing was done, and are not
+   *     remembered; nor is {@code OUTCOME_UNKNOWN} of an idempotent request
    * @param done what was answered, now or before; {@code OUTCOME_UNKNOWN} if a node was lost while
    *     it handled the request, or the answer is too large to be remembered; {@code UNAVAILABLE} if
    *     it was not handled

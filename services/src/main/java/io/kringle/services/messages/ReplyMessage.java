@@ -33,8 +33,10 @@ public sealed interface ReplyMessage extends Message {
    * What came of a request.
    *
    * @param keepMillis how long that is remembered from now on
+   * @param isWithdrawn whether the node gives the request up, so that it may be handled anew
    */
-  record End(String request, long token, Given given, @Added long keepMillis)
+  record End(
+      String request, long token, Given given, @Added long keepMillis, @Added boolean isWithdrawn)
       implements ReplyMessage {}
 
   /** What came of a request, before or now: it is remembered. */
@@ -56,8 +58,10 @@ public sealed interface ReplyMessage extends Message {
    *
    * @param token with which it is handled, or was
    * @param until when, by the clock of the arc
+   * @param isWithdrawn whether it is over without an answer, and free for any other token
    */
-  record Remembered(long token, boolean isOver, long until) implements ReplyMessage {}
+  record Remembered(long token, boolean isOver, long until, @Added boolean isWithdrawn)
+      implements ReplyMessage {}
 
   /** An answer as it is remembered. By itself, as all {@link Remembered} are read together. */
   record Answer(Given given) implements ReplyMessage {}

@@ -101,6 +101,11 @@ final class FakeShelves implements Shelves {
           });
     }
 
+    /** The leaders come across their shelves, as they do now and again. */
+    void findAll() {
+      shelves.forEach((id, shelf) -> shelf.leader.ifPresent(leader -> leader.handler.found(id)));
+    }
+
     /** Some shelves get other leaders. */
     void moveSome() {
       shelves.values().stream()

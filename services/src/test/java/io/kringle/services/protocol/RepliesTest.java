@@ -132,6 +132,56 @@ final class RepliesTest {
     assertThat(handled.get("a")).containsExactly(1, 2);
   }
 
+  /** Brings a request to a node that refuses it a second later. */
+  private Cluster.Answer<Bytes> refuse(String request) {
+    Cluster.Node node = cluster.nodes.get(1);
+    Result<Bytes> refusal = Result.failed(Failure.Kind.OVERLOADED, "no room");
+    return node.call(
+        done ->
+            node.tasks
+                .replies()
+                .once(
+                    "photo",
+                    request,
+                    MEMORY,
+                    give -> node.world.after(Duration.ofSeconds(1), () -> give.accept(refusal)),
+                    done));
+  }
+
+  @Test
+  void aRefusedRequestIsHandledByTheNodeThatWaitedForIt() {
+    cluster.shelves.duplicates = 0.5;
+    Cluster.Answer<Bytes> refused = refuse("a");
+    cluster.run(Duration.ofMillis(500));
+    assertThat(cluster.await(bring("a", 2)).toUtf8()).isEqualTo("by 2");
+    assertThat(kind(refused)).isEqualTo(Failure.Kind.OVERLOADED);
+  }
+
+  @Test
+  void anAnswerIsRememberedThoughItsCallerHasGivenUp() {
+    bring("a", 1, Duration.ofSeconds(40), MEMORY);
+    cluster.run(Duration.ofSeconds(39));
+    cluster.shelves.refusals = 1;
+    cluster.run(Duration.ofSeconds(2));
+    cluster.shelves.refusals = 0;
+    assertThat(cluster.await(bring("a", 2)).toUtf8()).isEqualTo("by 1");
+  }
+
+  @Test
+  void aThousandAnswersOutlastRefusalsAndTidying() {
+    cluster.await(bring("first", 1));
+    cluster.run(Duration.ofSeconds(1));
+    for (int i = 0; i < 998; i++) {
+      bring("request " + i, 1);
+      cluster.run(Duration.ofMillis(5));
+    }
+    refuse("refused");
+    cluster.run(Duration.ofSeconds(3));
+    cluster.await(bring("last", 1));
+    cluster.shelves.findAll();
+    assertThat(cluster.await(bring("first", 2)).toUtf8()).isEqualTo("by 1");
+  }
+
   /** Forty requests, each brought to three nodes, while nodes die and others lead. */
   @Test
   void noneIsHandledTwice() {

@@ -20,12 +20,18 @@ public final class OnceRequest {
   private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(1);
   private static final Duration PAUSE = Duration.ofMillis(50);
 
+  /** So long at least the node tries to have an answer remembered: the next caller needs it. */
+  private static final Duration TO_REMEMBER = Duration.ofSeconds(10);
+
+  /** So long a withdrawn token is known, lest a late question with it takes the request again. */
+  private static final Duration KEEP_WITHDRAWN = Duration.ofMinutes(1);
+
   private final ServicesContext node;
   private final Id shelf;
   private final ReplyMessage.Begin begin;
   private final Consumer<Consumer<Result<Bytes>>> handler;
   private final Consumer<Result<Bytes>> done;
-  private final long until;
+  private long until;
   private Timer sign = () -> {};
   private boolean isHandled;
 
@@ -68,6 +74,8 @@ public final class OnceRequest {
       done.accept(given(known.given()));
     } else if (ok.value() instanceof ReplyMessage.UnderWay && node.world().now() < until) {
       begin();
+    } else if (ok.value() instanceof ReplyMessage.UnderWay) {
+      done.accept(unknown("the request is still being handled"));
     } else if (ok.value() instanceof ReplyMessage.NotNow notNow) {
       done.accept(Result.failed(notNow.kind(), notNow.why()));
     } else {
@@ -89,11 +97,24 @@ public final class OnceRequest {
         result -> {
           isHandled = true;
           sign.cancel();
-          remember(
-              new ReplyMessage.End(
-                  begin.request(), begin.token(), toRemember(result), begin.keepMillis()),
-              result);
+          until = Math.max(until, node.world().now() + TO_REMEMBER.toNanos());
+          remember(end(result), result);
         });
+  }
+
+  private ReplyMessage.End end(Result<Bytes> result) {
+    boolean isWithdrawn = result.fold(answer -> false, this::mayBeHandledAnew);
+    long keep = isWithdrawn ? KEEP_WITHDRAWN.toMillis() : begin.keepMillis();
+    return new ReplyMessage.End(
+        begin.request(), begin.token(), toRemember(result), keep, isWithdrawn);
+  }
+
+  private boolean mayBeHandledAnew(Failure failure) {
+    return switch (failure.kind()) {
+      case UNAVAILABLE, OVERLOADED -> true;
+      case OUTCOME_UNKNOWN -> begin.isIdempotent();
+      default -> false;
+    };
   }
 
   private void showLife() {

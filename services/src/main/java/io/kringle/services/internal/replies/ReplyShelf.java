@@ -12,9 +12,12 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
@@ -89,7 +92,9 @@ public final class ReplyShelf implements LedShelves.Led {
 
   private void begin(ReplyMessage.Begin begin, Consumer<Message> answer) {
     ReplyMessage.Remembered known = requests.get(begin.request());
-    if (known == null || isOld(begin.request(), known)) {
+    if (known == null
+        || isOld(begin.request(), known)
+        || (known.isWithdrawn() && known.token() != begin.token())) {
       take(begin, answer);
     } else if (known.isOver()) {
       tell(begin.request(), answer);
@@ -123,15 +128,16 @@ public final class ReplyShelf implements LedShelves.Led {
   /** The node handles the request from now on. */
   private void take(ReplyMessage.Begin begin, Consumer<Message> answer) {
     ShelfView.Draft draft = items.draft();
-    List<String> forgotten = forget(draft);
-    if (requests.size() - forgotten.size() >= MOST) {
+    int more = requests.containsKey(begin.request()) ? 0 : 1;
+    Set<String> forgotten = forget(draft, MOST - more);
+    if (requests.size() - forgotten.size() + more > MOST) {
       answer.accept(
           new ReplyMessage.NotNow(
               Failure.Kind.OVERLOADED, MOST + " requests with this key are being handled"));
       return;
     }
     ReplyMessage.Remembered taken =
-        new ReplyMessage.Remembered(begin.token(), false, now() + begin.keepMillis());
+        new ReplyMessage.Remembered(begin.token(), false, now() + begin.keepMillis(), false);
     draft.put(REQUEST + begin.request(), taken);
     Optional<Failure> refusal = items.change(draft);
     if (refusal.isPresent()) {
@@ -144,33 +150,43 @@ public final class ReplyShelf implements LedShelves.Led {
     }
   }
 
-  /** Old answers go, and the oldest if there are too many. */
-  private List<String> forget(ShelfView.Draft draft) {
-    List<String> forgotten = new ArrayList<>();
-    int tooMany = requests.size() + 1 - MOST;
-    for (Map.Entry<String, ReplyMessage.Remembered> each : requests.entrySet()) {
-      boolean isForgotten =
-          isOld(each.getKey(), each.getValue()) || (tooMany > 0 && each.getValue().isOver());
-      if (isForgotten) {
-        draft.remove(REQUEST + each.getKey());
-        draft.remove(ANSWER + each.getKey());
-        forgotten.add(each.getKey());
-        tooMany--;
-      }
+  /**
+   * What is old goes. While more than so many stay, withdrawn requests do, then the oldest answers.
+   */
+  private Set<String> forget(ShelfView.Draft draft, int most) {
+    Set<String> forgotten = new LinkedHashSet<>();
+    pick(forgotten, 0, this::isOld);
+    pick(forgotten, most, (request, known) -> known.isWithdrawn());
+    pick(forgotten, most, (request, known) -> known.isOver());
+    for (String request : forgotten) {
+      draft.remove(REQUEST + request);
+      draft.remove(ANSWER + request);
     }
     return forgotten;
+  }
+
+  private void pick(
+      Set<String> picked, int staying, BiPredicate<String, ReplyMessage.Remembered> mayGo) {
+    for (Map.Entry<String, ReplyMessage.Remembered> each : requests.entrySet()) {
+      if (requests.size() - picked.size() <= staying) {
+        return;
+      }
+      if (mayGo.test(each.getKey(), each.getValue())) {
+        picked.add(each.getKey());
+      }
+    }
   }
 
   /** Removes answers that are old. Called now and again. */
   public void tidy() {
     ShelfView.Draft draft = items.draft();
-    List<String> forgotten = forget(draft);
+    Set<String> forgotten = forget(draft, MOST);
     if (!forgotten.isEmpty() && items.change(draft).isEmpty()) {
       forget(forgotten);
     }
   }
 
-  private void forget(List<String> forgotten) {
+  private void forget(Set<String> forgotten) {
     forgotten.forEach(requests::remove);
     forgotten.forEach(heardAt::remove);
   }
@@ -202,7 +218,9 @@ public final class ReplyShelf implements LedShelves.Led {
 
   private void end(ReplyMessage.End end, Consumer<Message> answer) {
     ReplyMessage.Remembered known = requests.get(end.request());
-    if (known == null) {
+    if (end.isWithdrawn() && (known == null || known.isOver() || known.token() != end.token())) {
+      items.whenDecided(() -> answer.accept(new ReplyMessage.Known(end.given())));
+    } else if (known == null) {
       answer.accept(new ReplyMessage.Lost());
     } else if (known.isOver()) {
       tell(end.request(), answer);
@@ -216,10 +234,13 @@ public final class ReplyShelf implements LedShelves.Led {
   private void keep(ReplyMessage.End end, ReplyMessage.Remembered known, Consumer<Message> answer) {
     // An older node does not say for how long: then it counts from the beginning.
     long until = end.keepMillis() == 0 ? known.until() : now() + end.keepMillis();
-    ReplyMessage.Remembered over = new ReplyMessage.Remembered(known.token(), true, until);
+    ReplyMessage.Remembered over =
+        new ReplyMessage.Remembered(known.token(), true, until, end.isWithdrawn());
     ShelfView.Draft draft = items.draft();
     draft.put(REQUEST + end.request(), over);
-    draft.put(ANSWER + end.request(), new ReplyMessage.Answer(end.given()));
+    if (!end.isWithdrawn()) {
+      draft.put(ANSWER + end.request(), new ReplyMessage.Answer(end.given()));
+    }
     Optional<Failure> refusal = items.change(draft);
     if (refusal.isPresent()) {
       answer.accept(new ReplyMessage.NotNow(refusal.get().kind(), refusal.get().message()));
@@ -228,9 +249,15 @@ public final class ReplyShelf implements LedShelves.Led {
     requests.remove(end.request());
     requests.put(end.request(), over);
     heardAt.remove(end.request());
-    List<Consumer<Message>> all = new ArrayList<>(List.of(answer));
-    all.addAll(Optional.ofNullable(waiting.remove(end.request())).orElse(List.of()));
-    items.whenDecided(() -> all.forEach(each -> each.accept(new ReplyMessage.Known(end.given()))));
+    Message noted = new ReplyMessage.Known(end.given());
+    Message toOthers = end.isWithdrawn() ? new ReplyMessage.UnderWay() : noted;
+    List<Consumer<Message>> others =
+        Optional.ofNullable(waiting.remove(end.request())).orElse(List.of());
+    items.whenDecided(
+        () -> {
+          answer.accept(noted);
+          others.forEach(each -> each.accept(toOthers));
+        });
   }
 
   /** Nodes ask the next leader, or this one again. */
