@@ -1,7 +1,9 @@
 package io.kringle.node;
 
 import io.kringle.KringleException;
+import io.kringle.UnfinishedException;
 import io.kringle.ring.Failure;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** Translates failures within a node into exceptions of the Java API. */
@@ -18,6 +20,13 @@ public final class ApiFailures {
     return thrown instanceof CompletionException && thrown.getCause() != null
         ? thrown.getCause()
         : thrown;
+  }
+
+  /** What a handler says of work without an outcome; empty if it has failed in another way. */
+  static Optional<UnfinishedException> unfinished(Throwable thrown) {
+    return cause(thrown) instanceof UnfinishedException unfinished
+        ? Optional.of(unfinished)
+        : Optional.empty();
   }
 
   /** Why application code has failed: what it says itself, or the kind of its exception. */

@@ -26,7 +26,7 @@ final class LiveWork implements Registration {
   private final int atOnce;
   private final Handler handler;
   private final Executor threads;
-  private final Consumer<LiveWork> closed;
+  private final Consumer<LiveWork> over;
   private final Map<Long, Attempt> running = new ConcurrentHashMap<>();
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile boolean isClosed;
@@ -46,18 +46,20 @@ final class LiveWork implements Registration {
       String queue,
       int atOnce,
       Handler handler,
-      Consumer<LiveWork> closed) {
+      Consumer<LiveWork> over) {
     this.calls = calls;
     this.queue = queue;
     this.atOnce = atOnce;
     this.handler = handler;
     this.threads = handlers.atOnce("queue '" + queue + "'");
-    this.closed = closed;
+    this.over = over;
   }
 
   /** Begins to take tasks, also after the node has started again. */
   void open() {
-    var unused = calls.read(this::open);
+    if (!isClosed) {
+      var unused = calls.read(this::open);
+    }
   }
 
   private boolean open(ProtocolStack stack) {
@@ -76,7 +78,6 @@ final class LiveWork implements Registration {
   @Override
   public void close() {
     isClosed = true;
-    closed.accept(this);
     var unused =
         calls.read(
             stack -> {
@@ -86,17 +87,18 @@ final class LiveWork implements Registration {
               }
               return true;
             });
+    endIfIdle();
   }
 
   /** Closes it; completes when no task is being run. */
   CompletableFuture<Void> end() {
     close();
-    endIfIdle();
     return ended.copy();
   }
 
   private void endIfIdle() {
     if (isClosed && running.isEmpty()) {
+      over.accept(this);
       ended.complete(null);
     }
   }
@@ -214,6 +216,8 @@ final class LiveWork implements Registration {
   }
 
   private static TaskQueues.Outcome failed(Throwable thrown) {
-    return new TaskQueues.Outcome.Failed(ApiFailures.why(thrown));
+    return ApiFailures.unfinished(thrown).filter(work -> !work.hasBegun()).isPresent()
+        ? new TaskQueues.Outcome.Returned()
+        : new TaskQueues.Outcome.Failed(ApiFailures.why(thrown));
   }
 }

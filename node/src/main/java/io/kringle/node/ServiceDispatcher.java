@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -58,7 +59,7 @@ final class ServiceDispatcher {
    */
   private final Set<Answer> asking = new HashSet<>();
 
-  private volatile boolean stopping;
+  private final OwedAnswers owed = new OwedAnswers();
 
   /** Answers the requests of one service. */
   @FunctionalInterface
@@ -73,6 +74,15 @@ final class ServiceDispatcher {
 
   /** A service, and the threads on which it runs. */
   private record Service(Answering answering, ServiceTerms terms, Executor where) {}
+
+  /** A request that the node has accepted. */
+  private record Job(
+      ProtocolStack stack,
+      Id key,
+      Service service,
+      NodeMessage.ServiceRequest request,
+      Supplier<ReceivedCall> call,
+      Answer answer) {}
 
   /**
    * Knows of no service yet.
@@ -102,15 +112,18 @@ final class ServiceDispatcher {
   /**
    * Ignores further requests, because the node is about to stop. When the senders repeat them, the
    * next owner of the key gets them.
+   *
+   * @return completes when all earlier requests are answered
    */
-  void stop() {
-    stopping = true;
+  CompletionStage<Void> stop() {
+    return owed.stop();
   }
 
   /** Takes the requests that arrive at a stack. */
   void attach(ProtocolStack stack) {
     asking.forEach(Answer::release);
     asking.clear();
+    owed.forget();
     stack
         .routing()
         .onDeliver(
@@ -134,16 +147,28 @@ final class ServiceDispatcher {
           Failure.of(
               Failure.Kind.INVALID,
               "service '" + request.service() + "' does not remember what it has answered"));
-    } else if (!stopping && take(request.payload().size())) {
+    } else if (owed.owe()) {
+      accept(stack, delivery, service, request, responder);
+    }
+  }
+
+  private void accept(
+      ProtocolStack stack,
+      Delivery delivery,
+      Service service,
+      NodeMessage.ServiceRequest request,
+      Responder responder) {
+    if (take(request.payload().size())) {
       long until = nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(request.withinMillis());
       Answer answer = new Answer(responder, request.payload().size());
       Supplier<ReceivedCall> call = () -> describe(delivery, request, until);
-      if (service.terms().needs().isEmpty()) {
-        handle(stack, service, request, call, answer);
+      Job job = new Job(stack, delivery.key(), service, request, call, answer);
+      if (service.terms().remembers() && !request.id().isEmpty()) {
+        admitOnce(job);
       } else {
-        admit(stack, delivery.key(), service, request, call, answer);
+        admit(job, answer::give);
       }
-    } else if (!stopping) {
+    } else {
       responder.fail(
           Failure.of(
               Failure.Kind.OVERLOADED,
@@ -154,6 +179,7 @@ final class ServiceDispatcher {
                   + " requests yet, of "
                   + bytes.get()
                   + " bytes"));
+      owed.sent();
     }
   }
 
@@ -179,99 +205,69 @@ final class ServiceDispatcher {
         Duration.ofNanos(Math.max(0, until - nanos.getAsLong())));
   }
 
-  /** Handles a request as soon as there is room; it has that until it is answered. */
-  private void admit(
-      ProtocolStack stack,
-      Id key,
-      Service service,
-      NodeMessage.ServiceRequest request,
-      Supplier<ReceivedCall> call,
-      Answer answer) {
-    asking.add(answer);
-    admission
-        .enter(
-            new Admission.Entrant(
-                request.service(),
-                service.terms().needs(),
-                request.priority(),
-                end -> {
-                  answer.whenReleased(end);
-                  calls.enter(stack, () -> handle(stack, service, request, call, answer));
-                },
-                refusal -> calls.enter(stack, () -> refuse(stack, key, service, refusal, answer))))
-        .ifPresent(refusal -> refuse(stack, key, service, refusal, answer));
-  }
-
-  private void refuse(
-      ProtocolStack stack, Id key, Service service, Admission.Refusal refusal, Answer answer) {
-    asking.remove(answer);
-    Peer self = stack.ring().self();
-    List<Peer> others = new ArrayList<>();
-    if (service.terms().isAnywhere()) {
-      others.addAll(stack.ring().leafSet().closest(key, OTHERS + 1));
-      others.remove(self);
-    }
-    answer.refuse(
-        new NodeMessage.ServiceRefused(
-            self,
-            refusal.why(),
-            Math.max(1, refusal.retryAfter().toMillis()),
-            others.subList(0, Math.min(OTHERS, others.size()))));
-  }
-
-  private void handle(
-      ProtocolStack stack,
-      Service service,
-      NodeMessage.ServiceRequest request,
-      Supplier<ReceivedCall> call,
-      Answer answer) {
-    if (service.terms().remembers() && !request.id().isEmpty()) {
-      handleOnce(stack, service, request, call, answer);
-    } else {
-      handle(stack, service, request, call, answer, answer::give);
-    }
-  }
-
-  private void handleOnce(
-      ProtocolStack stack,
-      Service service,
-      NodeMessage.ServiceRequest request,
-      Supplier<ReceivedCall> call,
-      Answer answer) {
-    asking.add(answer);
-    stack
+  /** Only a request that is to be handled needs room: not one that gets the answer of another. */
+  private void admitOnce(Job job) {
+    NodeMessage.ServiceRequest request = job.request();
+    ServiceTerms terms = job.service().terms();
+    long within = Math.min(Math.max(1, request.withinMillis()), LONGEST_CALL.toMillis());
+    asking.add(job.answer());
+    job.stack()
         .replies()
         .once(
             request.key(),
             request.service() + '\n' + request.id(),
-            new Replies.Memory(
-                service.terms().keep(),
-                service.terms().isIdempotent(),
-                Duration.ofMillis(
-                    Math.min(Math.max(1, request.withinMillis()), LONGEST_CALL.toMillis()))),
-            given -> handle(stack, service, request, call, answer, given),
-            result -> {
-              asking.remove(answer);
-              answer.give(result);
-            });
+            new Replies.Memory(terms.keep(), terms.isIdempotent(), Duration.ofMillis(within)),
+            given -> admit(job, given),
+            job.answer()::give);
+  }
+
+  /** Handles a request as soon as there is room; it has that until its handler has ended. */
+  private void admit(Job job, Consumer<Result<Bytes>> given) {
+    if (job.service().terms().needs().isEmpty()) {
+      handle(job, given);
+      return;
+    }
+    asking.add(job.answer());
+    admission
+        .enter(
+            new Admission.Entrant(
+                job.request().service(),
+                job.service().terms().needs(),
+                job.request().priority(),
+                end -> {
+                  job.answer().whenReleased(end);
+                  calls.enter(job.stack(), () -> handle(job, given));
+                },
+                refusal -> calls.enter(job.stack(), () -> refuse(job, refusal, given))))
+        .ifPresent(refusal -> refuse(job, refusal, given));
+  }
+
+  private static void refuse(Job job, Admission.Refusal refusal, Consumer<Result<Bytes>> given) {
+    Peer self = job.stack().ring().self();
+    List<Peer> others = new ArrayList<>();
+    if (job.service().terms().isAnywhere()) {
+      others.addAll(job.stack().ring().leafSet().closest(job.key(), OTHERS + 1));
+      others.remove(self);
+    }
+    job.answer().refusal =
+        new NodeMessage.ServiceRefused(
+            self,
+            refusal.why(),
+            Math.max(1, refusal.retryAfter().toMillis()),
+            others.subList(0, Math.min(OTHERS, others.size())));
+    given.accept(Result.failed(Failure.Kind.OVERLOADED, refusal.why()));
   }
 
   /** Has the handler run, and what came of it given in a step of the node. */
-  private void handle(
-      ProtocolStack stack,
-      Service service,
-      NodeMessage.ServiceRequest request,
-      Supplier<ReceivedCall> call,
-      Answer answer,
-      Consumer<Result<Bytes>> given) {
-    asking.remove(answer);
+  private void handle(Job job, Consumer<Result<Bytes>> given) {
+    asking.remove(job.answer());
     begin(
-        service,
-        request.payload().array(),
-        call,
+        job.service(),
+        job.request().payload().array(),
+        job.call(),
         result -> {
-          answer.release();
-          calls.enter(stack, () -> given.accept(result));
+          job.answer().release();
+          calls.enter(job.stack(), () -> given.accept(result));
         });
   }
 
@@ -317,6 +313,9 @@ final class ServiceDispatcher {
     private final Responder responder;
     private final int size;
 
+    /** Sent in the place of {@code OVERLOADED} if there was no room. Used in steps of the node. */
+    private NodeMessage.@Nullable ServiceRefused refusal;
+
     /** Guarded by this, as what follows. */
     private boolean isReleased;
 
@@ -353,20 +352,20 @@ final class ServiceDispatcher {
       then.run();
     }
 
-    /** There is no room for it. Called in a step of the node. */
-    void refuse(NodeMessage.ServiceRefused refusal) {
-      release();
-      responder.reply(refusal);
-    }
-
     /** Sends the answer. Called once, in a step of the node. */
     void give(Result<Bytes> result) {
+      asking.remove(this);
       release();
       if (result instanceof Result.Ok<Bytes> ok) {
         responder.reply(new NodeMessage.ServiceReply(ok.value()));
       } else if (result instanceof Result.Failed<Bytes> failed) {
-        responder.fail(failed.failure());
+        if (refusal != null && failed.failure().kind() == Failure.Kind.OVERLOADED) {
+          responder.reply(refusal);
+        } else {
+          responder.fail(failed.failure());
+        }
       }
+      owed.sent();
     }
   }
 
@@ -376,7 +375,13 @@ final class ServiceDispatcher {
     }
     if (failure != null || reply == null) {
       String why = failure == null ? "it answered nothing" : ApiFailures.why(failure);
-      return Result.failed(Failure.Kind.REFUSED, "the service failed: " + why);
+      Failure.Kind kind =
+          Optional.ofNullable(failure)
+              .flatMap(ApiFailures::unfinished)
+              .map(
+                  work -> work.hasBegun() ? Failure.Kind.OUTCOME_UNKNOWN : Failure.Kind.UNAVAILABLE)
+              .orElse(Failure.Kind.REFUSED);
+      return Result.failed(kind, "the service failed: " + why);
     }
     return Result.ok(Bytes.of(reply));
   }

@@ -7,9 +7,12 @@ import io.kringle.Call;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
+import io.kringle.Need;
+import io.kringle.Registration;
 import io.kringle.testkit.Patience;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -74,5 +77,36 @@ class RememberedServiceTest {
         .hasMessageContaining("does not remember")
         .hasRootCauseInstanceOf(KringleException.class);
     assertThat(handled).hasValue(0);
+  }
+
+  @Test
+  void onlyARequestThatIsHandledNeedsRoom() {
+    CompletableFuture<Integer> answer = new CompletableFuture<>();
+    service("heavy")
+        .remembered(Duration.ofHours(1))
+        .needs(Need.cpu(1))
+        .handleLater((amount, call) -> answer);
+    service("light").remembered(Duration.ofHours(1)).handle(amount -> 0);
+    List<CompletionStage<Integer>> calls =
+        IntStream.range(0, 200)
+            .mapToObj(i -> service("heavy").call("ann", "10", CALL.once("order 1")))
+            .toList();
+    // Requests arrive in their order: by this answer all of them have.
+    Patience.join(service("light").call("ann", "10", CALL));
+    answer.complete(7);
+    assertThat(calls.stream().map(Patience::join)).containsOnly(7);
+  }
+
+  @Test
+  void aRefusalLeavesTheNameUsable() {
+    KringleService<String, Integer> huge = service("huge").remembered(Duration.ofHours(1));
+    Registration tooLarge = huge.needs(Need.cpu(10_000)).handle(amount -> 1);
+    assertThatThrownBy(() -> Patience.join(huge.call("ann", "10", CALL.once("order 1"))))
+        .hasMessageContaining("has no room");
+    tooLarge.close();
+    huge.handle(amount -> 2);
+    Patience.await()
+        .ignoreExceptions()
+        .until(() -> Patience.join(huge.call("ann", "10", CALL.once("order 1"))) == 2);
   }
 }
