@@ -1,10 +1,12 @@
 package io.kringle.http;
 
+import io.kringle.UnfinishedException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -19,7 +21,7 @@ import java.util.function.LongFunction;
  * more. A client is told when a request is over before it has answered. Thread-safe.
  */
 final class ClientWork {
-  /** Guarded by this, as all that follows. */
+  /** The clients that take further requests. Guarded by this, as all that follows. */
   private final Set<Offer> offers = new LinkedHashSet<>();
 
   private final Deque<Asked> waiting = new ArrayDeque<>();
@@ -35,24 +37,60 @@ final class ClientWork {
 
   /** A request that is to be answered, how a client is told of it, and its answer. */
   private record Asked(
-      long number, LongFunction<QueuedEvent> event, CompletableFuture<byte[]> answer) {}
+      long number, LongFunction<QueuedEvent> event, CompletableFuture<byte[]> answer) {
+    void fail(UnfinishedException why) {
+      answer.completeExceptionally(why);
+    }
+  }
 
   /**
-   * Has a client answer a request; fails if that client goes away before it has.
+   * Has a client answer a request; fails with {@link UnfinishedException} if none does.
    *
    * @param event tells the client, by the number of the request
-   * @param time after which it fails
+   * @param toBegin how long it may wait for a client with room
+   * @param toEnd how long from now on the answer may take
    * @return is cancelled by a caller that gives up
    */
-  CompletableFuture<byte[]> ask(LongFunction<QueuedEvent> event, Duration time) {
+  CompletableFuture<byte[]> ask(LongFunction<QueuedEvent> event, Duration toBegin, Duration toEnd) {
     CompletableFuture<byte[]> answer = new CompletableFuture<>();
+    Asked asked;
     synchronized (this) {
+      if (offers.isEmpty()) {
+        return CompletableFuture.failedFuture(noClient());
+      }
       last++;
-      waiting.add(new Asked(last, event, answer));
+      asked = new Asked(last, event, answer);
+      waiting.add(asked);
     }
-    answer.orTimeout(time.toMillis(), TimeUnit.MILLISECONDS);
     handOut();
+    unlessAnswered(asked, toBegin, () -> expire(asked));
+    unlessAnswered(
+        asked,
+        toEnd,
+        () -> asked.fail(UnfinishedException.lost("its client did not answer in time")));
     return answer;
+  }
+
+  private static void unlessAnswered(Asked asked, Duration time, Runnable late) {
+    var unused =
+        asked
+            .answer()
+            .handle((answer, failure) -> (Runnable) () -> {})
+            .completeOnTimeout(late, time.toMillis(), TimeUnit.MILLISECONDS)
+            .thenAccept(Runnable::run);
+  }
+
+  private void expire(Asked asked) {
+    synchronized (this) {
+      if (!waiting.remove(asked)) {
+        return;
+      }
+    }
+    asked.fail(UnfinishedException.notBegun("no client had room while the caller waited"));
+  }
+
+  private static UnfinishedException noClient() {
+    return UnfinishedException.notBegun("its last client went before the request began");
   }
 
   /** A client answers requests from now on. */
@@ -64,17 +102,22 @@ final class ClientWork {
   }
 
   /**
-   * A client answers no more: whatever it had to answer fails, since it may have handled it.
+   * A client gets no further requests, and its stream ends when it has answered those that it has.
    *
-   * @return whether it was the last one
+   * @return whether it was the last one, until this call
    */
-  boolean remove(Offer offer) {
+  boolean retire(Offer offer) {
     boolean isLast;
+    List<Asked> stranded = List.of();
     synchronized (this) {
-      offers.remove(offer);
-      isLast = offers.isEmpty();
+      isLast = offers.remove(offer) && offers.isEmpty();
+      if (isLast) {
+        stranded = List.copyOf(waiting);
+        waiting.clear();
+      }
     }
-    offer.fail("the client that handled the request has gone");
+    stranded.forEach(asked -> asked.fail(noClient()));
+    offer.endIfDone();
     return isLast;
   }
 
@@ -139,6 +182,16 @@ final class ClientWork {
         }
         handOut();
       }
+      endIfDone();
+    }
+
+    private void endIfDone() {
+      synchronized (ClientWork.this) {
+        if (offers.contains(this) || !unanswered.isEmpty()) {
+          return;
+        }
+      }
+      end();
     }
 
     /** Takes an answer; false if that request is not, or no more, to be answered here. */
@@ -147,10 +200,8 @@ final class ClientWork {
     }
 
     /** Takes the reason why a request was not handled; as above. */
-    boolean refuse(long request, String reason) {
-      return take(request)
-          .filter(asked -> asked.completeExceptionally(new IllegalStateException(reason)))
-          .isPresent();
+    boolean refuse(long request, RuntimeException reason) {
+      return take(request).filter(asked -> asked.completeExceptionally(reason)).isPresent();
     }
 
     private Optional<CompletableFuture<byte[]>> take(long request) {
@@ -165,13 +216,16 @@ final class ClientWork {
       }
     }
 
-    private void fail(String reason) {
+    /** The client has gone, and may have handled whatever it had to answer. */
+    void lose() {
       Map<Long, CompletableFuture<byte[]>> all;
       synchronized (ClientWork.this) {
         all = new LinkedHashMap<>(unanswered);
         unanswered.clear();
       }
-      all.values().forEach(each -> each.completeExceptionally(new IllegalStateException(reason)));
+      UnfinishedException lost =
+          UnfinishedException.lost("the client that handled the request has gone");
+      all.values().forEach(each -> each.completeExceptionally(lost));
     }
 
     /** Ends the stream. */

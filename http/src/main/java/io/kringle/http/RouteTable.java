@@ -249,9 +249,14 @@ final class RouteTable {
           post("/v1/work/{stream}/{number}")
               .does("answers a request, or says what came of a task, of an open stream")
               .needs(Scope.NONE, Role.WORK)
-              .parameters("failed")
+              .parameters("failed", "returned")
               .answers(204, 404, 413, 415)
               .by(Resources::work, WorkStreams::answer),
+          delete("/v1/work/{stream}")
+              .does("has a stream [end in order](#serving)")
+              .needs(Scope.NONE, Role.WORK)
+              .answers(204, 404)
+              .by(Resources::work, WorkStreams::retire),
           post("/v1/broadcast")
               .does("sends a message to [every node](#broadcast)")
               .needs(Scope.RING, Role.PUBLISH)

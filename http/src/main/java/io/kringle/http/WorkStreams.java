@@ -8,6 +8,7 @@ import io.kringle.ReceivedCall;
 import io.kringle.Registration;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRun;
+import io.kringle.UnfinishedException;
 import io.kringle.http.server.Response;
 import io.kringle.spi.GatewaySettings;
 import java.time.Duration;
@@ -18,7 +19,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeoutException;
 
 /**
  * Streams by which clients do the work of this node. {@code GET /v1/services/{service}} makes a
@@ -29,7 +29,7 @@ import java.util.concurrent.TimeoutException;
 final class WorkStreams {
   private static final int USUALLY_AT_ONCE = 1;
 
-  /** For requests that do not say how long their callers wait. */
+  /** For requests that do not say how long their callers wait, or that outlast them. */
   private static final Duration LONGEST = Duration.ofHours(1);
 
   private final KringleServices services;
@@ -115,7 +115,7 @@ final class WorkStreams {
               answers.upTo(KringleQueue.MAX_RESULT_BYTES),
               () -> {
                 registration.close();
-                work.remove(offer);
+                work.retire(offer);
               });
         });
   }
@@ -123,15 +123,24 @@ final class WorkStreams {
   /** An attempt that a client makes. The node cancels it when it is over. */
   private static CompletionStage<Optional<?>> attempt(ClientWork work, byte[] body, TaskRun run) {
     CompletableFuture<byte[]> answer =
-        work.ask(number -> EventText.task(number, body, run), TaskOptions.MAX_TIME);
+        work.ask(
+            number -> EventText.task(number, body, run),
+            TaskOptions.MAX_TIME,
+            TaskOptions.MAX_TIME);
     CompletableFuture<Optional<?>> outcome =
         answer.thenApply(result -> Optional.of(result).filter(bytes -> bytes.length > 0));
     var unused = outcome.whenComplete((result, failure) -> answer.cancel(false));
     return outcome;
   }
 
-  /** What a stream does, and how that ends. */
-  private record Begun(ClientWork.Offer offer, BodyReader answers, Runnable end) {}
+  /** What a stream does, and what has it get no further work. */
+  private record Begun(ClientWork.Offer offer, BodyReader answers, Runnable retire) {
+    /** A client that hands work back gets no more, or the same would come again for ever. */
+    boolean handBack(long request) {
+      retire.run();
+      return offer.refuse(request, UnfinishedException.notBegun("its client handed it back"));
+    }
+  }
 
   /** Begins the work of a stream. */
   private interface Beginning {
@@ -163,7 +172,8 @@ final class WorkStreams {
             () -> {
               slot.release();
               open.remove(name);
-              begun.end().run();
+              begun.retire().run();
+              begun.offer().lose();
             }));
   }
 
@@ -174,66 +184,78 @@ final class WorkStreams {
       throw new IllegalArgumentException(
           "another client serves '" + service + "' here, and remembers its answers differently");
     }
+    ClientWork requests = here == null ? new ClientWork() : here.requests();
+    ClientWork.Offer offer = requests.new Offer(events, atOnce);
+    requests.add(offer);
     if (here == null) {
-      ClientWork requests = new ClientWork();
-      here =
-          new Served(
-              requests,
-              memory,
-              memory
-                  .of(services.service(service, byte[].class, byte[].class))
-                  .handleLater((body, call) -> ask(requests, body, call)));
-      served.put(service, here);
+      Registration registration =
+          memory
+              .of(services.service(service, byte[].class, byte[].class))
+              .handleLater((body, call) -> ask(requests, memory, body, call));
+      served.put(service, new Served(requests, memory, registration));
     }
-    ClientWork.Offer offer = here.requests().new Offer(events, atOnce);
-    here.requests().add(offer);
     return offer;
   }
 
-  private static CompletionStage<byte[]> ask(ClientWork requests, byte[] body, ReceivedCall call) {
+  /** A request whose answer is remembered goes on without its caller, which may ask again. */
+  private static CompletionStage<byte[]> ask(
+      ClientWork requests, Memory memory, byte[] body, ReceivedCall call) {
     Duration time = call.timeLeft().isZero() ? LONGEST : call.timeLeft();
     long until = System.nanoTime() + time.toNanos();
-    return requests
-        .ask(number -> EventText.request(number, body, call, until), time)
-        .exceptionallyCompose(failure -> CompletableFuture.failedFuture(inWords(failure)));
-  }
-
-  private static Throwable inWords(Throwable failure) {
-    return failure instanceof TimeoutException
-        ? new IllegalStateException("it did not answer for as long as the caller waited")
-        : failure;
+    return requests.ask(
+        number -> EventText.request(number, body, call, until),
+        time,
+        memory.keep().isPresent() ? time.plus(LONGEST) : time);
   }
 
   private synchronized void leave(String service, ClientWork.Offer offer) {
     Served here = served.get(service);
-    if (here != null && here.requests().remove(offer)) {
+    if (here != null && here.requests().retire(offer)) {
       served.remove(service);
       here.registration().close();
     }
   }
 
-  /** Takes the answer to a request; with {@code ?failed} the reason why there is none. */
+  /**
+   * Takes the answer to a request; with {@code ?failed} the reason why there is none, and with
+   * {@code ?returned} the request itself.
+   */
   CompletionStage<Response> answer(Request request, String stream, String number) {
     long asked = StreamRequest.number(number, "the request", 1);
     boolean isFailed = request.query().flag("failed");
-    Begun to = open.get(stream);
-    if (to == null) {
-      throw new Problem.Refusal(404, "no such stream is open: " + stream);
-    }
+    boolean isReturned = request.query().flag("returned");
+    Begun to = find(stream);
     return to.answers()
         .read(
             request,
             body -> {
-              boolean isTaken =
-                  isFailed
-                      ? to.offer().refuse(asked, Utf8.decode(body).orElse("it failed"))
-                      : to.offer().answer(asked, body);
+              boolean isTaken;
+              if (isFailed) {
+                String why = Utf8.decode(body).orElse("it failed");
+                isTaken = to.offer().refuse(asked, new IllegalStateException(why));
+              } else {
+                isTaken = isReturned ? to.handBack(asked) : to.offer().answer(asked, body);
+              }
               return CompletableFuture.completedFuture(
                   isTaken
                       ? Response.of(204)
                       : Problem.of(404, "no caller waits for the answer to request " + asked)
                           .response());
             });
+  }
+
+  /** A stream gets no further work, and ends when its client has answered what it has. */
+  CompletionStage<Response> retire(Request request, String stream) {
+    find(stream).retire().run();
+    return CompletableFuture.completedFuture(Response.of(204));
+  }
+
+  private Begun find(String stream) {
+    Begun begun = open.get(stream);
+    if (begun == null) {
+      throw new Problem.Refusal(404, "no such stream is open: " + stream);
+    }
+    return begun;
   }
 
   /** How many streams are open. */
@@ -243,6 +265,11 @@ final class WorkStreams {
 
   /** Ends every stream. */
   void close() {
-    open.values().forEach(begun -> begun.offer().end());
+    open.values()
+        .forEach(
+            begun -> {
+              begun.retire().run();
+              begun.offer().end();
+            });
   }
 }

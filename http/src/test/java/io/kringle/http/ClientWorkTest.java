@@ -3,6 +3,7 @@ package io.kringle.http;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.UnfinishedException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,9 @@ final class ClientWorkTest {
 
   private CompletableFuture<byte[]> ask() {
     return work.ask(
-        number -> QueuedEvent.of(("request " + number).getBytes(UTF_8)), Duration.ofHours(1));
+        number -> QueuedEvent.of(("request " + number).getBytes(UTF_8)),
+        Duration.ofHours(1),
+        Duration.ofHours(1));
   }
 
   /** What the client reads now. */
@@ -63,5 +66,24 @@ final class ClientWorkTest {
     CompletableFuture<byte[]> last = ask();
     assertThat(last).isNotDone();
     assertThat(read()).containsExactly("id: 1\nevent: over\ndata: {}\n\n", "request 102");
+  }
+
+  @Test
+  void aClientThatRetiresFinishesWhatItHasAndTheRestHasNotBegun() {
+    CompletableFuture<byte[]> begun = ask();
+    CompletableFuture<byte[]> waiting = ask();
+    assertThat(work.retire(client)).isTrue();
+    assertThat(List.of(waiting, ask()))
+        .allMatch(
+            each ->
+                each.handle(
+                        (answer, why) ->
+                            why instanceof UnfinishedException rest && !rest.hasBegun())
+                    .getNow(false));
+    assertThat(read()).containsExactly("request 1");
+    assertThat(events.isOver()).isFalse();
+    assertThat(client.answer(1, new byte[0])).isTrue();
+    assertThat(begun).isCompleted();
+    assertThat(events.isOver()).isTrue();
   }
 }

@@ -61,6 +61,7 @@ class RouteNeedsTest {
       DELETE /v1/queues/{queue}/schedules/{schedule}/pause publish
       GET /v1/queues/{queue}/work work
       POST /v1/work/{stream}/{number} work
+      DELETE /v1/work/{stream} work
       POST /v1/broadcast publish
       GET /v1/locate/{key...} read
       GET /v1/ring monitor

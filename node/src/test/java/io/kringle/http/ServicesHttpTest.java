@@ -144,12 +144,13 @@ final class ServicesHttpTest {
       assertThat(over.path("event").asText()).isEqualTo("over");
       assertThat(over.path("number")).isEqualTo(request.path("number"));
       assertThat(worker.answer(request, "", "HELLO")).isEqualTo(404);
-      assertThat(answer(asked).statusCode()).isIn(502, 504);
+      assertThat(answer(asked).statusCode()).isEqualTo(504);
     }
   }
 
   @Test
-  void clientsShareAServiceAndOneThatGoesAwayHasFailed() throws IOException, InterruptedException {
+  void clientsShareAServiceAndOneThatGoesAwayLeavesTheOutcomeUnknown()
+      throws IOException, InterruptedException {
     CompletableFuture<HttpResponse<String>> one;
     CompletableFuture<HttpResponse<String>> other;
     try (StreamWorker staying = worker("/v1/services/shared")) {
@@ -159,7 +160,7 @@ final class ServicesHttpTest {
         assertThat(going.next().path("value").asText()).isIn("1", "2");
         assertThat(staying.answer(staying.next(), "", "done")).isEqualTo(204);
       }
-      assertThat(answer(one).statusCode() + answer(other).statusCode()).isEqualTo(200 + 502);
+      assertThat(answer(one).statusCode() + answer(other).statusCode()).isEqualTo(200 + 504);
     }
     // The node sees a closed connection when it writes the next time, at the latest.
     Patience.await()
