@@ -136,10 +136,10 @@ public interface Kringle extends AutoCloseable {
    * Stops the node in order, so that it can come back. For {@code kringle.keep-place}, 5 minutes
    * unless set, the other nodes keep its place in the replica groups.
    *
-   * <p>The node stops its HTTP server first. Then it begins no more handlers, and waits for those
-   * that run; after half of {@code kringle.stop-timeout} it interrupts them. Requests to services
-   * that have not begun go to the next owner of their key. Last, other nodes take over the arcs
-   * that this node leads.
+   * <p>The node begins no more handlers, and waits for those that run, also at clients of its HTTP
+   * server; after half of {@code kringle.stop-timeout} it interrupts them. Then it stops that
+   * server. Requests to services that have not begun go to the next owner of their key. Last, other
+   * nodes take over the arcs that this node leads.
    *
    * @return completes when the node has stopped, at the latest after one and a half times {@code
    *     kringle.stop-timeout} and a few seconds. A second call only returns such a stage

@@ -291,11 +291,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public CompletionStage<Void> stop() {
-    stopHttp()
-        .thenRun(dispatcher::stop)
-        .thenCompose(ended -> platform.quiesce(tasks.stop()))
-        .thenRun(topics::leave)
-        .thenRun(supervisor::stop);
+    finishWork().thenRun(supervisor::stop);
     return ended();
   }
 
@@ -324,16 +320,20 @@ public final class LiveNode implements Kringle {
   }
 
   private void endLeft() {
-    stopHttp()
-        .thenRun(dispatcher::stop)
-        .thenCompose(ended -> platform.quiesce(tasks.stop()))
-        .thenRun(topics::leave)
-        .thenRun(supervisor::endLeft);
+    finishWork().thenRun(supervisor::endLeft);
   }
 
   @Override
   public void close() {
     platform.await(stop());
+  }
+
+  /** HTTP ends after the work: clients that run tasks or serve requests answer by it. */
+  private CompletionStage<Void> finishWork() {
+    return platform
+        .quiesce(dispatcher.stop().runAfterBoth(tasks.stop(), () -> {}))
+        .thenCompose(quiet -> stopHttp())
+        .thenRun(topics::leave);
   }
 
   private CompletionStage<Void> stopHttp() {

@@ -20,7 +20,11 @@ final class LiveTasks implements KringleTasks {
   private final Calls calls;
   private final Handlers handlers;
   private final Supplier<CompletionStage<RingNodes>> nodes;
+
+  /** Work that was closed stays until its last task has ended. */
   private final Set<LiveWork> work = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean isStopping;
 
   /**
    * Works on nothing yet.
@@ -69,6 +73,9 @@ final class LiveTasks implements KringleTasks {
   LiveWork begin(String queue, int atOnce, LiveWork.Handler handler) {
     LiveWork begun = new LiveWork(calls, handlers, queue, atOnce, handler, work::remove);
     work.add(begun);
+    if (isStopping) {
+      begun.close();
+    }
     begun.open();
     return begun;
   }
@@ -84,6 +91,7 @@ final class LiveTasks implements KringleTasks {
    * @return completes when none is being run
    */
   CompletionStage<Void> stop() {
+    isStopping = true;
     return CompletableFuture.allOf(
         work.stream().map(LiveWork::end).toArray(CompletableFuture<?>[]::new));
   }
