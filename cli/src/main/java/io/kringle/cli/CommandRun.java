@@ -7,27 +7,19 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A command that is run for a request: its standard input is the body, its standard output the
- * answer, and its standard error that of this process. It ends with this process, and when the
- * request is over. Thread-safe.
+ * answer, and its standard error that of this process. It ends when the request is over.
+ * Thread-safe.
  */
 final class CommandRun {
   /** Between the signal to end and the one that cannot be ignored. */
-  private static final Duration GRACE = Duration.ofSeconds(5);
-
-  private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
-
-  static {
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> RUNNING.forEach(CommandRun::kill)));
-  }
+  static final Duration GRACE = Duration.ofSeconds(5);
 
   private final List<String> command;
   private final Map<String, String> environment;
@@ -67,7 +59,6 @@ final class CommandRun {
    */
   Optional<byte[]> run(int most) throws FailedException, InterruptedException {
     Process begun = begin();
-    RUNNING.add(begun);
     try {
       feed(begun, input);
       InputStream printed = begun.getInputStream();
@@ -83,7 +74,6 @@ final class CommandRun {
       throw new FailedException("the output of the command broke off: " + broken.getMessage());
     } finally {
       kill(begun);
-      RUNNING.remove(begun);
     }
   }
 
@@ -136,6 +126,13 @@ final class CommandRun {
   /** Whether the request is over, so that its answer is of no use. */
   synchronized boolean isOver() {
     return isOver;
+  }
+
+  /** Kills the command at once, and what it has started. */
+  synchronized void kill() {
+    if (process != null) {
+      kill(process);
+    }
   }
 
   private static void kill(Process process) {

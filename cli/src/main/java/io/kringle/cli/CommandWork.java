@@ -1,17 +1,21 @@
 package io.kringle.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.DurationText;
 import io.kringle.KringleQueue;
 import io.kringle.node.NodeConfig;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -32,6 +36,11 @@ final class CommandWork {
 
   /** Where the node is told; that of the stream that is open. */
   private volatile String answers = "";
+
+  /** Is at zero while no stream is open. */
+  private volatile CountDownLatch streamEnded = new CountDownLatch(0);
+
+  private volatile boolean isStopping;
 
   /** What the commands do. */
   enum Kind {
@@ -77,10 +86,50 @@ final class CommandWork {
             });
   }
 
-  /** Works until interrupted, also across a restart of the node. */
-  int forever(String path) throws InterruptedException {
-    return new Listening(http, path, request -> request, this::take)
-        .forever(() -> open.values().forEach(CommandRun::end));
+  /**
+   * Works until this process is asked to end, also across a restart of the node.
+   *
+   * @param grace how long the commands that run then may go on
+   */
+  int forever(String path, Duration grace) throws InterruptedException {
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(grace), "kringle-finish"));
+    try {
+      return new Listening(http, path, request -> request, this::take)
+          .asLongAs(
+              () -> {
+                endCommands();
+                return !isStopping;
+              });
+    } finally {
+      endCommands();
+    }
+  }
+
+  private void endCommands() {
+    open.values().forEach(CommandRun::end);
+    streamEnded.countDown();
+  }
+
+  /** Takes no more work. The node ends the stream when it has all answers. */
+  private void stop(Duration grace) {
+    isStopping = true;
+    try {
+      if (streamEnded.getCount() > 0) {
+        // If this is lost, the first piece of work that is handed back tells the node the same.
+        var unused = http.sendAsync(http.request(answers).DELETE().build());
+        System.err.println(
+            "kringle: stopping; commands have " + DurationText.of(grace) + " to finish");
+      }
+      if (!streamEnded.await(grace.toMillis(), TimeUnit.MILLISECONDS)) {
+        endCommands();
+      }
+      runs.shutdown();
+      runs.awaitTermination(CommandRun.GRACE.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException hurried) {
+      Thread.currentThread().interrupt();
+    } finally {
+      open.values().forEach(CommandRun::kill);
+    }
   }
 
   private void take(EventStreamReader.Event event) {
@@ -88,6 +137,7 @@ final class CommandWork {
     switch (event.type()) {
       case "serving" -> {
         answers = Listening.json(event).path("answers").asText();
+        streamEnded = new CountDownLatch(1);
         String what = kind == Kind.SERVING ? "serving" : "working on";
         System.err.println("kringle: " + what + " '" + name + "' at " + http.base());
       }
@@ -95,14 +145,27 @@ final class CommandWork {
         JsonNode work = Listening.json(event);
         CommandRun run = new CommandRun(command, environment.apply(work), Output.value(work));
         open.put(answer, run);
-        runs.execute(() -> handle(answer, run));
+        if (isStopping) {
+          handBack(answer);
+        } else {
+          runs.execute(() -> handle(answer, run));
+        }
       }
       case "over" -> Optional.ofNullable(open.get(answer)).ifPresent(CommandRun::end);
       default -> {} // Of a newer node.
     }
   }
 
+  private void handBack(String answer) {
+    open.remove(answer);
+    send(answer + "?returned", new byte[0]);
+  }
+
   private void handle(String answer, CommandRun run) {
+    if (isStopping) {
+      handBack(answer);
+      return;
+    }
     try {
       Optional<byte[]> output = run.run(kind.mostOutput);
       if (output.isEmpty()) {

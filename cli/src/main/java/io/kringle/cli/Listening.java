@@ -9,6 +9,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -43,17 +44,16 @@ final class Listening {
 
   /** Does not return. */
   int forever() throws InterruptedException {
-    return forever(() -> {});
+    return asLongAs(() -> true);
   }
 
-  /** The same; {@code lost} is called whenever the stream has ended. */
-  int forever(Runnable lost) throws InterruptedException {
+  /** The same, but whenever the stream has ended, {@code goesOn} says whether to open another. */
+  int asLongAs(BooleanSupplier goesOn) throws InterruptedException {
     Optional<CommandFailure> failure = listen();
     if (failure.isPresent()) {
       throw failure.get();
     }
-    while (true) {
-      lost.run();
+    while (goesOn.getAsBoolean()) {
       System.err.println("kringle: the node at " + http.base() + " went away; trying again");
       Duration pause = FIRST_PAUSE;
       do {
@@ -62,6 +62,7 @@ final class Listening {
         pause = pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
       } while (listen().isPresent());
     }
+    return Exit.DONE;
   }
 
   /** What an event says, where that is JSON. */

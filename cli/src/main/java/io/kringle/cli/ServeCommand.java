@@ -17,13 +17,15 @@ import picocli.CommandLine.Parameters;
           + " input is the request, its standard output the answer; if it exits with another code"
           + " than 0, the caller is told that it failed.",
       "A command that takes longer than the caller waits gets a signal to end (SIGTERM), and is"
-          + " killed if it has not ended five seconds later.",
+          + " killed if it has not ended five seconds later. With --remembered it has an hour"
+          + " more.",
       "The command finds the key in $$KRINGLE_KEY, and the id of the request in $$KRINGLE_REQUEST.",
       "A request goes to the node that owns its key: serve at every node that is to answer."
     },
     mixinStandardHelpOptions = true)
 final class ServeCommand implements Callable<Integer> {
   @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final GraceOption grace = new GraceOption();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the service.")
   private String service = "";
@@ -52,7 +54,7 @@ final class ServeCommand implements Callable<Integer> {
   @Option(
       names = "--idempotent",
       description =
-          "With --remembered: another node may handle the request if this one is lost meanwhile.")
+          "With --remembered: a request may be handled again if its node or this process is lost.")
   private boolean isIdempotent;
 
   @Override
@@ -63,6 +65,7 @@ final class ServeCommand implements Callable<Integer> {
     query.add("at-once", Optional.of(atOnce));
     query.add("remembered", remembered);
     query.add("idempotent", Optional.of(isIdempotent).filter(is -> is));
+    Executables.require(command.get(0));
     return new CommandWork(
             node.connect(),
             CommandWork.Kind.SERVING,
@@ -73,6 +76,6 @@ final class ServeCommand implements Callable<Integer> {
                 Map.of(
                     "KRINGLE_KEY", request.path("key").asText(),
                     "KRINGLE_REQUEST", request.path("request").asText()))
-        .forever(HttpNode.service(service) + query);
+        .forever(HttpNode.service(service) + query, grace.time());
   }
 }

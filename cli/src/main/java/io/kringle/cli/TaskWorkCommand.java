@@ -23,6 +23,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 final class TaskWorkCommand implements Callable<Integer> {
   @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final GraceOption grace = new GraceOption();
 
   @Parameters(index = "0", paramLabel = "Q", description = "The queue.")
   private String queue = "";
@@ -44,6 +45,7 @@ final class TaskWorkCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     Wanted.name("queue", queue);
     Wanted.atLeast(1, "--at-once", atOnce);
+    Executables.require(command.get(0));
     return new CommandWork(
             node.connect(),
             CommandWork.Kind.WORKING_ON,
@@ -54,6 +56,6 @@ final class TaskWorkCommand implements Callable<Integer> {
                 Map.of(
                     "KRINGLE_TASK", task.path("task").asText(),
                     "KRINGLE_ATTEMPT", task.path("attempt").asText()))
-        .forever(HttpNode.queue(queue) + "/work?at-once=" + atOnce);
+        .forever(HttpNode.queue(queue) + "/work?at-once=" + atOnce, grace.time());
   }
 }

@@ -116,8 +116,6 @@ class ServeCommandTest {
   void aCommandThatFailsIsToldTheCaller() throws IOException {
     serve("broken", "--", "sh", "-c", "exit 3");
     assertThat(refusal("broken", Call.within("1m"))).contains("the command exited with 3");
-    serve("missing", "--", "/no/such/command");
-    assertThat(refusal("missing", Call.within("1m"))).contains("cannot start the command");
   }
 
   @Test

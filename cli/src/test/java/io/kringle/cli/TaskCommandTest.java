@@ -201,4 +201,27 @@ class TaskCommandTest {
     assertThat(run("task")).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains("priority is 0 to 3").doesNotContain("\tat ");
   }
+
+  @Test
+  void aWorkerThatIsAskedToEndFinishesItsTaskAndTakesNoOther() throws IOException {
+    Path go = directory.resolve("go");
+    Path log = work("term", "echo begun >&2; until [ -e " + go + " ]; do sleep 0.1; done");
+    String first = add("term", "", TaskOptions.DEFAULT);
+    Patience.await().until(() -> Files.readString(log).contains("begun"));
+    String second = add("term", "", TaskOptions.DEFAULT);
+    Process worker = running.get(0);
+    worker.destroy();
+    Patience.await().until(() -> Files.readString(log).contains("stopping"));
+    Files.createFile(go);
+    Patience.join(worker.onExit());
+    assertThat(await("term", first, TaskState.DONE).attempt()).isEqualTo(1);
+    assertThat(await("term", second, TaskState.WAITING).attempt()).isZero();
+  }
+
+  @Test
+  void aProgramThatIsNotThereIsAnErrorBeforeAnyWork() {
+    assertThat(run("task", "work", "typo", "/no/such")).isEqualTo(Exit.USAGE);
+    assertThat(run("serve", "typo", "no-such-program")).isEqualTo(Exit.USAGE);
+    assertThat(err.toString()).contains("cannot run '/no/such'", "no such program in PATH");
+  }
 }

@@ -1,0 +1,33 @@
+package io.kringle.cli;
+
+import java.io.File;
+import java.util.Arrays;
+import java.util.stream.Stream;
+
+/** Looks for a program as the system will, without running it. */
+final class Executables {
+  private Executables() {}
+
+  /** Ends the command line with an error if it is certain that this program cannot be started. */
+  static void require(String program) {
+    String path = System.getenv("PATH");
+    if (File.separatorChar != '/') {
+      return; // Windows has further places and endings.
+    }
+    if (program.contains("/")) {
+      requireAny(Stream.of(new File(program)), program, "it is not an executable file");
+    } else if (path != null) {
+      requireAny(
+          Arrays.stream(path.split(":", -1))
+              .map(folder -> new File(folder.isEmpty() ? "." : folder, program)),
+          program,
+          "there is no such program in PATH");
+    }
+  }
+
+  private static void requireAny(Stream<File> files, String program, String why) {
+    if (files.noneMatch(file -> file.isFile() && file.canExecute())) {
+      throw CommandFailure.usage("cannot run '" + program + "': " + why);
+    }
+  }
+}
