@@ -22,8 +22,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class RestartOfWorkersTest {
   private static final List<String> NAMES = List.of("a", "b", "c", "d", "e");
 
-  /** So long a queue waits for a node that has gone without a word. */
-  private static final long LEASE_MILLIS = 4_000;
+  /**
+   * Half of the time that a queue waits for a node that has gone without a word, so that such a
+   * wait shows. Less is not safe: a task may go to a JVM that has just started, beside four others.
+   */
+  private static final long MARGIN_MILLIS = 2_000;
 
   @TempDir private static Path directory;
 
@@ -75,6 +78,6 @@ final class RestartOfWorkersTest {
     assertThat(attempts.stream().filter(attempt -> attempt.number() > 1)).isEmpty();
     assertThat(attempts.stream().map(Attempt::task).distinct()).hasSize(writer.written());
     assertThat(attempts).hasSize(writer.written());
-    assertThat(last.waited()).isLessThan(writer.longest().toMillis() + LEASE_MILLIS);
+    assertThat(last.waited()).isLessThan(writer.longest().toMillis() + MARGIN_MILLIS);
   }
 }
