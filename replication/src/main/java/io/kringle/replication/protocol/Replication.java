@@ -126,15 +126,16 @@ public final class Replication {
     this.diskCheck = new DiskCheck(node, groups.all(), laterVoters::of);
     node.sendPromisesBy(diskCheck);
     this.server = new Server(node, groups);
+    this.departure = new Departure(node, groups.byArc());
     this.creation =
-        new ReplicaCreation(node, groups.byArc(), verification, this::adoptOffered, staleReplicas);
+        new ReplicaCreation(
+            node, groups.byArc(), verification, this::adoptOffered, staleReplicas, departure);
     this.underReplication = new UnderReplication(node);
     this.merges = new Merges(node, groups.byArc(), staleReplicas);
     this.merger = new Merger(node, groups);
     this.claims = new Claims(node, groups.byArc(), verification);
     this.recoveries = new Recoveries(node, groups.byArc(), this::adopt);
     this.plannedAbsence = new PlannedAbsence(node, groups.byArc());
-    this.departure = new Departure(node, groups.byArc());
     this.diskGossip = new DiskGossip(node);
     Client client = new Client(node, server);
     this.records = new RingRecords(node, client, server, groups.all());

@@ -22,7 +22,8 @@ import java.util.function.Predicate;
  * to take back when the node stays after all.
  *
  * <p>Invariant: a departure that is under way ends once: without replicas, when its time is over,
- * or when it is taken back.
+ * or when it is taken back. Once it has succeeded, the node begins no replica again: it is still in
+ * the ring for a moment, and would take along a vote that a leader counts on.
  */
 public final class Departure {
   private static final Duration LOOK_EVERY = Duration.ofMillis(250);
@@ -31,6 +32,7 @@ public final class Departure {
   private final Map<Long, Group> groups;
   private Optional<Consumer<Result<Integer>>> done = Optional.empty();
   private boolean forced;
+  private boolean hasLeft;
   private long deadline;
 
   public Departure(ReplicationContext node, Map<Long, Group> groups) {
@@ -40,6 +42,10 @@ public final class Departure {
 
   public boolean isUnderWay() {
     return done.isPresent();
+  }
+
+  boolean hasLeft() {
+    return hasLeft;
   }
 
   /**
@@ -65,6 +71,7 @@ public final class Departure {
   private void end(Result<Integer> result) {
     Optional<Consumer<Result<Integer>>> callback = done;
     done = Optional.empty();
+    hasLeft |= result.isOk();
     if (callback.isPresent() && !result.isOk()) {
       node.leavingPeers.remove(node.self());
     }

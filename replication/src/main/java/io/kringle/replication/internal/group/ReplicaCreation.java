@@ -32,18 +32,21 @@ public final class ReplicaCreation {
   private final SenderVerification verification;
   private final Group.Adoption adoption;
   private final StaleReplicaCheck staleReplicas;
+  private final Departure departure;
 
   public ReplicaCreation(
       ReplicationContext node,
       Map<Long, Group> groups,
       SenderVerification verification,
       Group.Adoption adoption,
-      StaleReplicaCheck staleReplicas) {
+      StaleReplicaCheck staleReplicas,
+      Departure departure) {
     this.node = node;
     this.groups = groups;
     this.verification = verification;
     this.adoption = adoption;
     this.staleReplicas = staleReplicas;
+    this.departure = departure;
   }
 
   /** Takes a message for an arc that has no replica here. */
@@ -181,6 +184,7 @@ public final class ReplicaCreation {
             .toList();
     inTheWay.forEach(staleReplicas::checkSoon);
     return inTheWay.isEmpty()
+        && !departure.hasLeft()
         && offer.configuration().isSound()
         && offer.configuration().includes(node.self());
   }
