@@ -1,195 +1,223 @@
 package io.kringle.node;
 
+import io.kringle.KringleClock;
 import io.kringle.Need;
+import io.kringle.Registration;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.PriorityQueue;
+import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
 
 /**
  * Begins requests once the node has what they need. Those that would wait for long are refused at
  * once: an answer that comes too late is of no use, and makes others late (DAGOR: Zhou et al. 2018,
  * "Overload control for scaling WeChat microservices").
  *
- * <p>Invariant: of no resource more is used than was declared. Called on any thread.
+ * <p>The requests of all services stand in one line, by urgency and then by arrival. Invariants:
+ *
+ * <ul>
+ *   <li>Of no resource more is used than was declared.
+ *   <li>A request takes only what is left when all before it have their share. So small requests
+ *       cannot starve a large one.
+ *   <li>Each request is begun or refused, once, by the end of its patience.
+ * </ul>
+ *
+ * <p>Called on any thread. Requests are told outside of the lock.
  */
 final class Admission {
-  /** So many requests of one service wait at the most. */
-  static final int MOST_WAITING = 64;
+  /** With so many services, the idle ones are forgotten. */
+  private static final int MOST_SERVICES = 1_000;
 
-  /** A request waits about as long as this at the most, or as its service takes for one. */
-  private static final double LONGEST_WAIT = Duration.ofMillis(20).toNanos();
-
-  /**
-   * A refusal counts for half of the time that the line needs to become empty: so new requests come
-   * before it is.
-   */
-  private static final double SHORTEST_RETRY = Duration.ofMillis(1).toNanos();
-
-  /** Sums of parts of processors are not exact. */
-  private static final double ROUNDING = 1e-6;
-
-  private static final double FIRST_GUESS = Duration.ofMillis(5).toNanos();
-  private static final int WEIGHT = 8;
-
-  private final Capacity capacity;
-  private final LongSupplier nanos;
-  private final Map<String, Double> used = new HashMap<>();
-  private final Map<String, Line> lines = new LinkedHashMap<>();
+  private final Room room;
+  private final KringleClock clock;
+  private final AdmissionMeters meters;
+  private final Map<String, ServiceLoad> loads = new LinkedHashMap<>();
+  private final NavigableSet<Waiter> line =
+      new TreeSet<>(
+          Comparator.comparingInt((Waiter each) -> each.entrant.priority())
+              .thenComparingLong(each -> each.number));
   private long arrivals;
-  private long refused;
 
-  Admission(Capacity capacity, LongSupplier nanos) {
-    this.capacity = capacity;
-    this.nanos = nanos;
+  Admission(Capacity capacity, KringleClock clock, MeterRegistry registry) {
+    this.clock = clock;
+    room = new Room(capacity);
+    meters = new AdmissionMeters(registry);
+    capacity.declared().forEach((name, amount) -> meters.show(name, amount, () -> used(name)));
   }
 
   /**
    * A request.
    *
+   * @param needs name each resource once
    * @param priority 0 (first) to 3
+   * @param withinMillis how long its caller waits; 0: that is not known
    * @param begin is given what ends the request, to be run once
-   * @param givesWay runs instead if a more urgent one takes its place in the line
+   * @param refuse runs instead
    */
   record Entrant(
       String service,
       List<Need> needs,
       int priority,
+      long withinMillis,
       Consumer<Runnable> begin,
-      Consumer<Refusal> givesWay) {}
+      Consumer<Refusal> refuse) {}
 
   /** Why a request is not handled here, and when it may be worth another try. */
   record Refusal(String why, Duration retryAfter) {}
 
-  /** The requests of one service. */
-  private static final class Line {
-    final PriorityQueue<Waiting> waiting = new PriorityQueue<>(Waiting.FIRST);
+  /** A request in the line. Times are in nanoseconds. */
+  private static final class Waiter {
+    final Entrant entrant;
+    final ServiceLoad load;
+    final long number;
+    final long since;
+    long patience = Long.MAX_VALUE;
+    Optional<Registration> timer = Optional.empty();
 
-    /** How long one takes, in nanoseconds; a guess until the first has ended. */
-    double mean = FIRST_GUESS;
+    /** The resource that it waits for. */
+    String lacks = "";
 
-    boolean isMeasured;
-
-    int running;
+    Waiter(Entrant entrant, ServiceLoad load, long number, long since) {
+      this.entrant = entrant;
+      this.load = load;
+      this.number = number;
+      this.since = since;
+    }
   }
 
-  private record Waiting(Entrant entrant, long number) {
-    static final Comparator<Waiting> FIRST =
-        Comparator.comparingInt((Waiting each) -> each.entrant().priority())
-            .thenComparingLong(Waiting::number);
+  /** Begins a request or refuses it, now or soon. */
+  void enter(Entrant entrant) {
+    change(
+        news -> {
+          Waiter waiter = join(entrant);
+          Optional<String> never = room.alwaysLacking(entrant.needs());
+          if (never.isPresent()) {
+            waiter.lacks = never.get();
+            news.add(refuse(waiter));
+            return;
+          }
+          advance(news);
+          if (line.contains(waiter) && waiter.load.isLineTooLong()) {
+            news.add(refuse(lastOf(waiter.load)));
+          }
+          if (line.contains(waiter)) {
+            waiter.patience = patience(entrant);
+            waiter.timer =
+                Optional.of(clock.after(Duration.ofNanos(waiter.patience), () -> expire(waiter)));
+          }
+        });
+  }
+
+  /** Makes a change, lets the line move up, and then tells the requests what came of both. */
+  private void change(Consumer<List<Runnable>> change) {
+    List<Runnable> news = new ArrayList<>();
+    synchronized (this) {
+      change.accept(news);
+      advance(news);
+    }
+    news.forEach(Runnable::run);
+  }
+
+  private void advance(List<Runnable> news) {
+    long now = clock.nanos();
+    Room promised = room.copy();
+    for (Waiter waiter : List.copyOf(line)) {
+      if (now - waiter.since >= waiter.patience) {
+        // Its timer is late, as after a pause of the process.
+        news.add(refuse(waiter));
+      } else {
+        promised
+            .lacking(waiter.entrant.needs())
+            .ifPresentOrElse(resource -> waiter.lacks = resource, () -> news.add(begin(waiter)));
+        promised.take(waiter.entrant.needs());
+      }
+    }
   }
 
   /**
-   * Begins a request, now or soon.
-   *
-   * @return why it does neither
+   * How long a request may wait: as the slowest service in its way demands, but half of its
+   * caller's time is kept for the handler, or for another node.
    */
-  Optional<Refusal> enter(Entrant entrant) {
-    Runnable next = () -> {};
-    synchronized (this) {
-      Line line = lines.computeIfAbsent(entrant.service(), none -> new Line());
-      Waiting waiting = new Waiting(entrant, arrivals++);
-      if (line.waiting.isEmpty() && fits(entrant.needs())) {
-        next = take(line, entrant);
-      } else if (mayWait(line, entrant)) {
-        line.waiting.add(waiting);
-      } else {
-        Refusal refusal = refusal(line, entrant);
-        Optional<Waiting> last = line.waiting.stream().max(Waiting.FIRST);
-        if (last.filter(each -> Waiting.FIRST.compare(waiting, each) < 0).isEmpty()) {
-          refused++;
-          return Optional.of(refusal);
-        }
-        refused++;
-        line.waiting.remove(last.get());
-        line.waiting.add(waiting);
-        next = () -> last.get().entrant().givesWay().accept(refusal);
-      }
+  private long patience(Entrant entrant) {
+    long bound =
+        loads.values().stream()
+            .filter(load -> load.competesFor(entrant.needs()))
+            .mapToLong(ServiceLoad::patience)
+            .max()
+            .orElseThrow();
+    long within = TimeUnit.MILLISECONDS.toNanos(entrant.withinMillis());
+    return within > 0 ? Math.min(bound, within / 2) : bound;
+  }
+
+  private Waiter join(Entrant entrant) {
+    if (loads.size() >= MOST_SERVICES) {
+      loads.values().removeIf(ServiceLoad::isIdle);
     }
-    next.run();
-    return Optional.empty();
+    ServiceLoad load = loads.computeIfAbsent(entrant.service(), none -> new ServiceLoad());
+    Waiter waiter = new Waiter(entrant, load, arrivals++, clock.nanos());
+    line.add(waiter);
+    load.joined(entrant.needs());
+    return waiter;
   }
 
-  private boolean mayWait(Line line, Entrant entrant) {
-    return line.waiting.size() < MOST_WAITING
-        && wait(line) <= Math.max(LONGEST_WAIT, line.mean)
-        && entrant.needs().stream().allMatch(need -> need.amount() <= declared(need));
+  private void leave(Waiter waiter) {
+    line.remove(waiter);
+    waiter.load.left();
+    waiter.timer.ifPresent(Registration::close);
   }
 
-  /** How long one more request would wait, in nanoseconds. */
-  private static double wait(Line line) {
-    return (line.waiting.size() + 1) * line.mean / Math.max(1, line.running);
+  private Waiter lastOf(ServiceLoad load) {
+    return line.descendingSet().stream()
+        .filter(each -> each.load == load)
+        .findFirst()
+        .orElseThrow();
   }
 
-  private double declared(Need need) {
-    return capacity.declared().getOrDefault(need.resource(), 0.0);
+  private void expire(Waiter waiter) {
+    change(
+        news -> {
+          if (line.contains(waiter)) {
+            news.add(refuse(waiter));
+          }
+        });
   }
 
-  private boolean fits(List<Need> needs) {
-    return needs.stream()
-        .allMatch(need -> used(need.resource()) + need.amount() <= declared(need) + ROUNDING);
+  /** Returns what tells the request. */
+  private Runnable refuse(Waiter waiter) {
+    Duration retryAfter = waiter.load.retryAfter();
+    leave(waiter);
+    meters.refused(waiter.entrant.service(), waiter.lacks);
+    String why = room.describe(waiter.entrant.needs()) + ", and " + line.size() + " requests wait";
+    return () -> waiter.entrant.refuse().accept(new Refusal(why, retryAfter));
   }
 
-  private Refusal refusal(Line line, Entrant entrant) {
-    String uses =
-        entrant.needs().stream()
-            .map(
-                need ->
-                    "%s %.1f of %.1f is used"
-                        .formatted(need.resource(), used(need.resource()), declared(need)))
-            .collect(Collectors.joining(", "));
-    return new Refusal(
-        uses + ", and " + line.waiting.size() + " requests wait",
-        Duration.ofNanos((long) Math.max(SHORTEST_RETRY, wait(line) / 2)));
+  /** The request uses what it needs from now on. Returns what tells it. */
+  private Runnable begin(Waiter waiter) {
+    leave(waiter);
+    room.take(waiter.entrant.needs());
+    waiter.load.begun();
+    long begun = clock.nanos();
+    return () -> waiter.entrant.begin().accept(() -> end(waiter, begun));
   }
 
-  /** It uses what it needs from now on; returned is what begins it. */
-  private Runnable take(Line line, Entrant entrant) {
-    entrant.needs().forEach(need -> used.merge(need.resource(), need.amount(), Double::sum));
-    line.running++;
-    long begun = nanos.getAsLong();
-    return () -> entrant.begin().accept(() -> end(line, entrant, begun));
-  }
-
-  private void end(Line line, Entrant entrant, long begun) {
-    List<Runnable> next = new ArrayList<>();
-    synchronized (this) {
-      entrant.needs().forEach(need -> used.merge(need.resource(), -need.amount(), Double::sum));
-      line.running--;
-      long took = nanos.getAsLong() - begun;
-      line.mean += (took - line.mean) / (line.isMeasured ? WEIGHT : 1);
-      line.isMeasured = true;
-      Optional<Line> first = first();
-      while (first.isPresent()) {
-        next.add(take(first.get(), first.get().waiting.remove().entrant()));
-        first = first();
-      }
-    }
-    next.forEach(Runnable::run);
-  }
-
-  /** Of the lines whose first request can begin, the one where that came first. */
-  private Optional<Line> first() {
-    return lines.values().stream()
-        .filter(line -> !line.waiting.isEmpty() && fits(line.waiting.element().entrant().needs()))
-        .min(Comparator.comparingLong(line -> line.waiting.element().number()));
+  private void end(Waiter waiter, long begun) {
+    change(
+        news -> {
+          room.giveBack(waiter.entrant.needs());
+          waiter.load.ended(clock.nanos() - begun);
+        });
   }
 
   /** How much of a resource is used. */
   synchronized double used(String resource) {
-    return used.getOrDefault(resource, 0.0);
-  }
-
-  /** How many requests were refused. */
-  synchronized long refused() {
-    return refused;
+    return room.used(resource);
   }
 }

@@ -71,7 +71,7 @@ public final class LiveNode implements Kringle {
         new ServiceDispatcher(
             calls,
             config.handlers(),
-            new Admission(Capacity.of(config.capacity()), time::nanos),
+            new Admission(Capacity.of(config.capacity()), platform.loopClock(), meters.registry()),
             time::nanos);
     StoreWatches watches = new StoreWatches(calls);
     store =
@@ -271,7 +271,6 @@ public final class LiveNode implements Kringle {
                       .gauge("api.calls.waiting", calls.waiting())
                       .gauge("api.subscriptions", topics.count())
                       .gauge("handlers.requests", dispatcher.waiting())
-                      .counter("handlers.refused", dispatcher.refused())
                       .counter("handlers.broadcasts.dropped", broadcasts.dropped());
               platform.measure(metrics);
               return metrics;

@@ -53,6 +53,9 @@ public interface Platform {
   /** Returns the clock of the node. */
   KringleClock clock();
 
+  /** Returns the same clock with tasks that run on the event loop, where no handler delays them. */
+  KringleClock loopClock();
+
   /**
    * Makes the supervisor of the node.
    *

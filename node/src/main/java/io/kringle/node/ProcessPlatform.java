@@ -155,6 +155,11 @@ final class ProcessPlatform implements Platform {
   }
 
   @Override
+  public KringleClock loopClock() {
+    return new LoopClock(Runnable::run);
+  }
+
+  @Override
   public KringleClock clock() {
     return clock;
   }

@@ -228,18 +228,17 @@ final class ServiceDispatcher {
       return;
     }
     asking.add(job.answer());
-    admission
-        .enter(
-            new Admission.Entrant(
-                job.request().service(),
-                job.service().terms().needs(),
-                job.request().priority(),
-                end -> {
-                  job.answer().whenReleased(end);
-                  calls.enter(job.stack(), () -> handle(job, given));
-                },
-                refusal -> calls.enter(job.stack(), () -> refuse(job, refusal, given))))
-        .ifPresent(refusal -> refuse(job, refusal, given));
+    admission.enter(
+        new Admission.Entrant(
+            job.request().service(),
+            job.service().terms().needs(),
+            job.request().priority(),
+            job.request().withinMillis(),
+            end -> {
+              job.answer().whenReleased(end);
+              calls.enter(job.stack(), () -> handle(job, given));
+            },
+            refusal -> calls.enter(job.stack(), () -> refuse(job, refusal, given))));
   }
 
   private static void refuse(Job job, Admission.Refusal refusal, Consumer<Result<Bytes>> given) {
@@ -296,11 +295,6 @@ final class ServiceDispatcher {
     } catch (RuntimeException mistake) {
       return CompletableFuture.failedFuture(mistake);
     }
-  }
-
-  /** Returns how many requests were refused for want of what they need. */
-  long refused() {
-    return admission.refused();
   }
 
   /** Returns the number of requests without an answer. */

@@ -4,21 +4,25 @@ import io.kringle.DurationText;
 import io.kringle.KringleService;
 import io.kringle.Need;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /**
  * On what terms a service handles requests.
  *
  * @param keep how long answers are remembered; zero: not at all
  * @param isIdempotent whether a request may be handled again if its node is lost
- * @param needs what a request takes while it is handled
+ * @param needs what a request takes while it is handled; needs of one resource are added up
  * @param isAnywhere whether another node may handle what this one has no room for
  */
 record ServiceTerms(Duration keep, boolean isIdempotent, List<Need> needs, boolean isAnywhere) {
   static final ServiceTerms USUAL = new ServiceTerms(Duration.ZERO, false, List.of(), false);
 
   ServiceTerms {
-    needs = List.copyOf(needs);
+    Map<String, Double> sums = new LinkedHashMap<>();
+    needs.forEach(need -> sums.merge(need.resource(), need.amount(), Double::sum));
+    needs = sums.entrySet().stream().map(sum -> Need.of(sum.getKey(), sum.getValue())).toList();
   }
 
   ServiceTerms keeping(Duration newKeep) {

@@ -3,11 +3,16 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.KringleClock;
 import io.kringle.Need;
+import io.kringle.Registration;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,23 +28,58 @@ class AdmissionTest {
   private static final Duration TAKES = Duration.ofMillis(5);
 
   private long now;
+  private final Map<Runnable, Long> timers = new LinkedHashMap<>();
+  private final KringleClock clock =
+      new KringleClock() {
+        @Override
+        public long nanos() {
+          return now;
+        }
+
+        @Override
+        public Registration after(Duration delay, Runnable task) {
+          timers.put(task, now + delay.toNanos());
+          return () -> timers.remove(task);
+        }
+      };
+  private final MeterRegistry meters = new SimpleMeterRegistry();
   private final Admission admission =
-      new Admission(new Capacity(Map.of("cpu", 2.0, "gpu", 1.0)), () -> now);
+      new Admission(new Capacity(Map.of("cpu", 2.0, "gpu", 1.0)), clock, meters);
   private final Deque<Runnable> running = new ArrayDeque<>();
   private final List<Integer> begun = new ArrayList<>();
-  private final List<Admission.Refusal> gaveWay = new ArrayList<>();
+  private final Map<Integer, Admission.Refusal> refusals = new LinkedHashMap<>();
+  private long withinMillis;
 
   private Optional<Admission.Refusal> enter(int number, int priority, Need... needs) {
-    return admission.enter(
+    return enter("resize", number, priority, needs);
+  }
+
+  private Optional<Admission.Refusal> enter(
+      String service, int number, int priority, Need... needs) {
+    admission.enter(
         new Admission.Entrant(
-            "resize",
-            List.of(needs),
+            service,
+            ServiceTerms.USUAL.needing(List.of(needs)).needs(),
             priority,
+            withinMillis,
             end -> {
               begun.add(number);
               running.add(end);
             },
-            gaveWay::add));
+            refusal -> refusals.put(number, refusal)));
+    return Optional.ofNullable(refusals.remove(number));
+  }
+
+  private void pass(long millis) {
+    now += Duration.ofMillis(millis).toNanos();
+    timers.keySet().stream()
+        .filter(task -> timers.get(task) <= now)
+        .toList()
+        .forEach(Runnable::run);
+  }
+
+  private double refused(String service, String resource) {
+    return meters.counter("kringle.refused", "service", service, "resource", resource).count();
   }
 
   /** The first that runs ends after its time. */
@@ -79,7 +119,7 @@ class AdmissionTest {
           });
     }
     assertThat(99 - refused).as("two run, and 20 ms of work wait").isBetween(8, 12);
-    assertThat(admission.refused()).isEqualTo(refused);
+    assertThat(refused("resize", "cpu")).isEqualTo(refused);
   }
 
   @Test
@@ -92,7 +132,7 @@ class AdmissionTest {
       last++;
     }
     assertThat(enter(100, 0, Need.cpu(2))).isEmpty();
-    assertThat(gaveWay).hasSize(1);
+    assertThat(refusals).containsOnlyKeys(last - 1);
     endOne();
     assertThat(begun).endsWith(100);
   }
@@ -104,11 +144,88 @@ class AdmissionTest {
     assertThat(enter(0, 0, Need.cpu(3))).isPresent();
   }
 
+  @ParameterizedTest
+  @CsvSource({"0, 3", "1, 1"})
+  void smallRequestsDoNotStarveALargeOne(int large, int small) {
+    enter(0, small, Need.cpu(1));
+    enter(1, small, Need.cpu(1));
+    enter("large", 2, large, Need.cpu(2));
+    endOne();
+    enter(3, small, Need.cpu(1));
+    endOne();
+    assertThat(begun).containsExactly(0, 1, 2);
+  }
+
+  @Test
+  void urgencyCountsBetweenServices() {
+    enter(0, 3, Need.cpu(2));
+    enter(1, 3, Need.cpu(2));
+    enter("urgent", 2, 0, Need.cpu(2));
+    endOne();
+    assertThat(begun).containsExactly(0, 2);
+  }
+
+  @Test
+  void whatNoEarlierRequestNeedsMayBeTaken() {
+    enter("train", 0, 0, Need.of("gpu", 1));
+    enter("draw", 1, 0, Need.cpu(1), Need.of("gpu", 1));
+    enter(2, 1, Need.cpu(1));
+    enter(3, 1, Need.cpu(1));
+    assertThat(begun).containsExactly(0, 2);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 40", "30, 15"})
+  void aWaiterIsRefusedInTimeThoughNothingEnds(long within, long patience) {
+    withinMillis = within;
+    enter(0, 1, Need.cpu(1));
+    endOne();
+    enter(1, 1, Need.cpu(1));
+    enter("large", 2, 1, Need.cpu(2));
+    pass(patience - 1);
+    enter(3, 1, Need.cpu(1));
+    assertThat(refusals).isEmpty();
+    pass(1);
+    assertThat(refusals).containsOnlyKeys(2);
+    assertThat(begun).containsExactly(0, 1, 3);
+    assertThat(timers).isEmpty();
+  }
+
+  @Test
+  void aWaiterWhoseTimerIsLateDoesNotBegin() {
+    withinMillis = TAKES.toMillis();
+    enter(0, 1, Need.cpu(2));
+    enter(1, 1, Need.cpu(2));
+    endOne();
+    assertThat(refusals).containsOnlyKeys(1);
+  }
+
+  @Test
+  void needsOfOneResourceAreAddedUp() {
+    enter(0, 1, Need.cpu(1));
+    enter("twice", 1, 1, Need.cpu(1), Need.cpu(1));
+    assertThat(meters.get("kringle.capacity.used").tag("resource", "cpu").gauge().value())
+        .isEqualTo(1);
+    assertThat(meters.get("kringle.capacity.declared").tag("resource", "cpu").gauge().value())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void refusalsAreCountedUnderFewLabels() {
+    for (int i = 0; i < AdmissionMeters.MOST_LABELS + 7; i++) {
+      enter("service " + i, i, 1, Need.cpu(1), Need.of("gpu", 2));
+    }
+    assertThat(refused("service 0", "gpu")).isEqualTo(1);
+    assertThat(refused("*", "*")).isEqualTo(7);
+  }
+
   /** Of no resource more is used than there is, and whatever is begun or waits is begun once. */
   @Property(tries = 200)
   void noMoreIsUsedThanDeclared(@ForAll long seed) {
     Random random = new Random(seed);
-    Admission any = new Admission(new Capacity(Map.of("cpu", 2.0, "gpu", 1.0)), () -> now);
+    Admission any =
+        new Admission(
+            new Capacity(Map.of("cpu", 2.0, "gpu", 1.0)), clock, new SimpleMeterRegistry());
     List<Runnable> ends = new ArrayList<>();
     int[] counts = new int[2];
     for (int i = 0; i < 300; i++) {
@@ -118,18 +235,18 @@ class AdmissionTest {
         if (random.nextBoolean()) {
           needs.add(Need.of("gpu", 1));
         }
-        Optional<Admission.Refusal> refusal =
-            any.enter(
-                new Admission.Entrant(
-                    "service " + random.nextInt(3),
-                    needs,
-                    random.nextInt(4),
-                    end -> {
-                      counts[1]++;
-                      ends.add(end);
-                    },
-                    gone -> counts[0]--));
-        counts[0] += refusal.isEmpty() ? 1 : 0;
+        any.enter(
+            new Admission.Entrant(
+                "service " + random.nextInt(3),
+                needs,
+                random.nextInt(4),
+                0,
+                end -> {
+                  counts[1]++;
+                  ends.add(end);
+                },
+                gone -> counts[0]--));
+        counts[0]++;
       } else if (!ends.isEmpty()) {
         ends.remove(random.nextInt(ends.size())).run();
       }

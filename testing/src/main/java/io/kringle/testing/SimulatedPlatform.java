@@ -67,6 +67,11 @@ final class SimulatedPlatform implements Platform {
   }
 
   @Override
+  public KringleClock loopClock() {
+    return clock();
+  }
+
+  @Override
   public KringleClock clock() {
     return new KringleClock() {
       @Override

@@ -1,0 +1,51 @@
+package io.kringle.node;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.DoubleSupplier;
+
+/** The meters of {@link Admission}. Not thread-safe. */
+final class AdmissionMeters {
+  /** So many pairs of service and resource have a counter of their own; all further share one. */
+  static final int MOST_LABELS = 200;
+
+  private final MeterRegistry registry;
+  private final Map<Tags, Counter> refusals = new HashMap<>();
+  private final Counter further;
+
+  AdmissionMeters(MeterRegistry registry) {
+    this.registry = registry;
+    further = counter(labels("*", "*"));
+  }
+
+  /** Shows a resource; {@code used} is asked on any thread. */
+  void show(String resource, double declared, DoubleSupplier used) {
+    Gauge.builder("kringle.capacity.declared", () -> declared)
+        .tag("resource", resource)
+        .register(registry);
+    Gauge.builder("kringle.capacity.used", used::getAsDouble)
+        .tag("resource", resource)
+        .register(registry);
+  }
+
+  void refused(String service, String resource) {
+    Tags labels = labels(service, resource);
+    Counter counter =
+        refusals.size() < MOST_LABELS
+            ? refusals.computeIfAbsent(labels, this::counter)
+            : refusals.getOrDefault(labels, further);
+    counter.increment();
+  }
+
+  private Counter counter(Tags labels) {
+    return registry.counter("kringle.refused", labels);
+  }
+
+  private static Tags labels(String service, String resource) {
+    return Tags.of("service", service, "resource", resource);
+  }
+}

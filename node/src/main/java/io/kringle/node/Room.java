@@ -1,0 +1,71 @@
+package io.kringle.node;
+
+import io.kringle.Need;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/** How much of each resource of a node is taken. Not thread-safe. */
+final class Room {
+  /** Sums of parts of processors are not exact. */
+  private static final double ROUNDING = 1e-6;
+
+  private final Capacity capacity;
+  private final Map<String, Double> used = new HashMap<>();
+
+  Room(Capacity capacity) {
+    this.capacity = capacity;
+  }
+
+  Room copy() {
+    Room copy = new Room(capacity);
+    copy.used.putAll(used);
+    return copy;
+  }
+
+  /** The first resource of which too little is left. The needs name each resource once. */
+  Optional<String> lacking(List<Need> needs) {
+    return needs.stream()
+        .filter(need -> used(need.resource()) + need.amount() > declared(need) + ROUNDING)
+        .map(Need::resource)
+        .findFirst();
+  }
+
+  /** The first resource of which the node has too little even when idle. */
+  Optional<String> alwaysLacking(List<Need> needs) {
+    return new Room(capacity).lacking(needs);
+  }
+
+  void take(List<Need> needs) {
+    needs.forEach(need -> used.merge(need.resource(), need.amount(), Double::sum));
+  }
+
+  void giveBack(List<Need> needs) {
+    needs.forEach(need -> used.merge(need.resource(), -need.amount(), Double::sum));
+  }
+
+  double used(String resource) {
+    return used.getOrDefault(resource, 0.0);
+  }
+
+  private double declared(Need need) {
+    return capacity.declared().getOrDefault(need.resource(), 0.0);
+  }
+
+  /** The use of the resources that are needed, in words. */
+  String describe(List<Need> needs) {
+    return needs.stream()
+        .map(
+            need ->
+                String.format(
+                    Locale.ROOT,
+                    "%s %.1f of %.1f is used",
+                    need.resource(),
+                    used(need.resource()),
+                    declared(need)))
+        .collect(Collectors.joining(", "));
+  }
+}
