@@ -68,6 +68,11 @@ final class LoopWatch {
   private long workedBefore;
   private long counted = IDLE;
   private long holds;
+
+  /** How long all holds have lasted, and how much of that is of the last one. */
+  private long heldNanos;
+
+  private long lastHeldNanos;
   private @Nullable Hold worst;
 
   /**
@@ -198,7 +203,12 @@ final class LoopWatch {
     if (counted != began) {
       counted = began;
       holds++;
+      lastHeldNanos = 0;
       log(what, time);
+    }
+    if (time > lastHeldNanos) {
+      heldNanos += time - lastHeldNanos;
+      lastHeldNanos = time;
     }
     Hold known = worst;
     if (known == null || known.began() == began || isOver(known) || known.nanos() < time) {
@@ -274,11 +284,12 @@ final class LoopWatch {
                 known.what()));
   }
 
-  /** Adds how often the loop was held, and the longest hold of the last minute. */
+  /** Adds how often and how long the loop was held, and the longest hold of the last minute. */
   synchronized void measure(MetricsSnapshot metrics) {
     Hold known = worst;
     metrics
         .counter("loop.held", holds)
+        .counter("loop.held.seconds", Duration.ofNanos(heldNanos))
         .gauge(
             "loop.held.longest.seconds",
             known == null || isOver(known) ? 0 : known.nanos() / NANOS_IN_A_SECOND);

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -12,6 +13,12 @@ public final class MetricsSnapshot {
   /** Adds a value that only grows. */
   MetricsSnapshot counter(String name, long value) {
     counters.put("kringle." + name, (double) value);
+    return this;
+  }
+
+  /** Adds a time that only grows, in seconds. */
+  MetricsSnapshot counter(String name, Duration time) {
+    counters.put("kringle." + name, time.toNanos() / 1e9);
     return this;
   }
 

@@ -91,6 +91,9 @@ final class LoopWatchTest {
     pass(Duration.ofSeconds(61));
     assertThat(watch.warning()).isEmpty();
     assertThat(held()).isEqualTo(2);
+    MetricsSnapshot metrics = new MetricsSnapshot();
+    watch.measure(metrics);
+    assertThat(metrics.counters()).containsEntry("kringle.loop.held.seconds", 1.1);
   }
 
   @Test
