@@ -1,5 +1,8 @@
 package io.kringle;
 
+import java.time.Duration;
+import java.util.Optional;
+
 /**
  * Why an operation of the Java API failed. Every stage that fails, fails with this exception.
  * {@link #kind} is for programs, the message for people.
@@ -8,6 +11,9 @@ public final class KringleException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final Kind kind;
+
+  /** Zero if no time is known. */
+  private final Duration retryAfter;
 
   /** The kinds of failures. */
   public enum Kind {
@@ -39,14 +45,39 @@ public final class KringleException extends RuntimeException {
 
   /** Makes an exception with a message of one line, which names the reason. */
   public KringleException(Kind kind, String message) {
+    this(kind, Duration.ZERO, message);
+  }
+
+  private KringleException(Kind kind, Duration retryAfter, String message) {
     super(message);
+    this.retryAfter = retryAfter;
     this.kind = kind;
   }
 
-  /** Makes an exception with a message of one line, and its cause. */
+  /**
+   * Makes an exception with a message of one line, and its cause. If that is an exception of the
+   * same kind, its time to come back is kept.
+   */
   public KringleException(Kind kind, String message, Throwable cause) {
     super(message, cause);
     this.kind = kind;
+    retryAfter =
+        cause instanceof KringleException known && known.kind == kind
+            ? known.retryAfter
+            : Duration.ZERO;
+  }
+
+  /** Makes an exception of the kind {@code OVERLOADED}, with a positive time to come back. */
+  public static KringleException overloaded(String message, Duration retryAfter) {
+    return new KringleException(Kind.OVERLOADED, retryAfter, message);
+  }
+
+  /**
+   * Returns how long to wait before another try, if a service had no room for what a request
+   * {@linkplain KringleService#needs needs}. Empty for other failures.
+   */
+  public Optional<Duration> retryAfter() {
+    return Optional.of(retryAfter).filter(time -> time.compareTo(Duration.ZERO) > 0);
   }
 
   /** Returns the kind of the failure. */

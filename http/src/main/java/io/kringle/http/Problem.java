@@ -45,7 +45,7 @@ record Problem(int status, String type, String detail) {
       return refusal.response();
     }
     if (cause instanceof KringleException failure) {
-      return of(failure).response();
+      return of(failure).responseTo(failure);
     }
     return of(500, "internal error: " + cause.getClass().getSimpleName()).response();
   }
@@ -88,6 +88,12 @@ record Problem(int status, String type, String detail) {
           return CompletableFuture.failedFuture(
               isRefused ? new Refusal(409, String.valueOf(cause.getMessage())) : cause);
         });
+  }
+
+  /** The answer, with the time to come back that a failure names, rounded up to seconds. */
+  Response responseTo(KringleException failure) {
+    return response(
+        failure.retryAfter().map(time -> time.minusNanos(1).toSeconds() + 1).orElse(1L));
   }
 
   Response response() {

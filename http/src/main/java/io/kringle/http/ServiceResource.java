@@ -67,7 +67,7 @@ final class ServiceResource {
     if (cause instanceof KringleException failure
         && failure.kind() == KringleException.Kind.OVERLOADED) {
       Problem problem = Problem.of(failure);
-      return new Problem(TOO_MANY, problem.type(), problem.detail()).response();
+      return new Problem(TOO_MANY, problem.type(), problem.detail()).responseTo(failure);
     }
     throw thrown instanceof CompletionException wrapped ? wrapped : new CompletionException(thrown);
   }

@@ -5,9 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
 import io.kringle.http.server.Response;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What failures of the Java API are over HTTP. */
@@ -39,5 +41,14 @@ final class ProblemTest {
   void whatHasNotHappenedIs(Kind kind) {
     assertThat(response(kind).status()).isEqualTo(503);
     assertThat(response(kind).header("Retry-After")).hasValue("1");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 1", "2000, 2", "2001, 3"})
+  void theTimeToComeBackIsRoundedUp(long millis, String seconds) {
+    assertThat(
+            Problem.response(KringleException.overloaded("why", Duration.ofMillis(millis)))
+                .header("Retry-After"))
+        .hasValue(seconds);
   }
 }
