@@ -76,13 +76,16 @@ public interface KringleService<Q, A> {
    * kringle.capacity}): the handlers that it is given from then on handle no more at a time than
    * there is room for. Up to 64 requests wait, for about 20 ms or as long as one takes. More are
    * refused at once, with {@code OVERLOADED} and without being handled; a caller does not ask a
-   * node again that has refused, until it may have room.
+   * node again that has refused, until it may have room: see {@link KringleException#retryAfter}.
+   * Needs of one resource are added up.
    */
   KringleService<Q, A> needs(Need... needs);
 
   /**
    * The same service for requests that any node may handle: what the owner of the key has no room
-   * for goes on to three other nodes at the most, each of which is asked once.
+   * for goes on to three other nodes at the most, each of which is asked once. Such further tries
+   * are at most a tenth of the first tries; so for a while a caller prefers other nodes to one that
+   * has refused.
    */
   KringleService<Q, A> anywhere();
 

@@ -1,6 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.KringleException;
+import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +93,7 @@ public final class Calls {
 
   /** Asks the node, which answers by a callback. */
   <T> CompletionStage<T> ask(BiConsumer<ProtocolStack, Consumer<Result<T>>> question) {
-    return ask(question, limit);
+    return ask(question, limit, ApiFailures::of);
   }
 
   /**
@@ -102,6 +103,14 @@ public final class Calls {
    */
   <T> CompletionStage<T> ask(
       String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> question) {
+    return ask(operation, ApiFailures::of, question);
+  }
+
+  /** Asks and measures likewise; {@code exception} makes what the stage fails with. */
+  <T> CompletionStage<T> ask(
+      String operation,
+      Function<Failure, KringleException> exception,
+      BiConsumer<ProtocolStack, Consumer<Result<T>>> question) {
     long begun = nanos.getAsLong();
     return ask(
         (stack, done) ->
@@ -110,12 +119,16 @@ public final class Calls {
                 result -> {
                   times.over(operation, result, nanos.getAsLong() - begun);
                   done.accept(result);
-                }));
+                }),
+        limit,
+        exception);
   }
 
   private <T> CompletionStage<T> ask(
-      BiConsumer<ProtocolStack, Consumer<Result<T>>> question, int most) {
-    Call<T> call = new Call<>(question);
+      BiConsumer<ProtocolStack, Consumer<Result<T>>> question,
+      int most,
+      Function<Failure, KringleException> exception) {
+    Call<T> call = new Call<>(question, exception);
     if (waiting.incrementAndGet() > most) {
       call.fail(
           KringleException.Kind.OVERLOADED, most + " calls are waiting for an answer already");
@@ -136,7 +149,10 @@ public final class Calls {
 
   /** Reads from the node for its health or metrics, also when the limit is reached. */
   <T> CompletionStage<T> probe(Function<ProtocolStack, T> question) {
-    return ask((stack, done) -> done.accept(Result.ok(question.apply(stack))), limit + RESERVE);
+    return ask(
+        (stack, done) -> done.accept(Result.ok(question.apply(stack))),
+        limit + RESERVE,
+        ApiFailures::of);
   }
 
   /**
@@ -237,13 +253,17 @@ public final class Calls {
     private static final int OVER = -1;
 
     private final BiConsumer<ProtocolStack, Consumer<Result<T>>> question;
+    private final Function<Failure, KringleException> exception;
     private final CompletableFuture<T> future = new CompletableFuture<>();
 
     /** The place in {@code entered}. */
     private int index = OVER;
 
-    Call(BiConsumer<ProtocolStack, Consumer<Result<T>>> question) {
+    Call(
+        BiConsumer<ProtocolStack, Consumer<Result<T>>> question,
+        Function<Failure, KringleException> exception) {
       this.question = question;
+      this.exception = exception;
     }
 
     @Override
@@ -281,7 +301,7 @@ public final class Calls {
       if (result instanceof Result.Ok<T> ok) {
         future.complete(ok.value());
       } else if (result instanceof Result.Failed<T> failed) {
-        future.completeExceptionally(ApiFailures.of(failed.failure()));
+        future.completeExceptionally(exception.apply(failed.failure()));
       }
     }
 

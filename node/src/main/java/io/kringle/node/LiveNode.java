@@ -81,7 +81,11 @@ public final class LiveNode implements Kringle {
     broadcasts = new LiveBroadcasts(calls, platform.handlers());
     tasks = new LiveTasks(calls, platform.handlers(), () -> nodes(LOOK_AROUND));
     services =
-        new LiveServices(calls, dispatcher, platform.handlers(), new ServiceCalls(time::nanos));
+        new LiveServices(
+            calls,
+            dispatcher,
+            platform.handlers(),
+            new ServiceCalls(time::nanos, meters.registry()));
     leaving = new LeaveOperation(calls, platform.clock(), this::endLeft);
     supervisor =
         platform.supervisor(

@@ -1,6 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.Call;
+import io.kringle.KringleException;
 import io.kringle.KringleService;
 import io.kringle.KringleServices;
 import io.kringle.Registration;
@@ -13,7 +14,9 @@ import io.kringle.ring.Result;
 import io.kringle.store.MalformedEntityException;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** The {@link KringleServices} of a node in this process. */
@@ -100,14 +103,20 @@ final class LiveServices implements KringleServices {
       Duration timeout,
       Function<byte[], A> answer) {
     Duration within = Checks.timeout(timeout);
+    AtomicReference<Duration> retryAfter = new AtomicReference<>();
     return calls.<A>ask(
         "ask",
+        failure ->
+            Optional.ofNullable(retryAfter.get())
+                .map(time -> KringleException.overloaded(failure.message(), time))
+                .orElseGet(() -> ApiFailures.of(failure)),
         (stack, done) ->
             outgoing.call(
                 stack,
                 id,
                 message.apply(stack),
                 within,
+                retryAfter::set,
                 reply -> done.accept(reply.then(each -> read(each, answer)))));
   }
 

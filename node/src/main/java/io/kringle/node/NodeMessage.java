@@ -9,6 +9,7 @@ import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,6 +35,13 @@ sealed interface NodeMessage extends Message {
       implements NodeMessage {
     ServiceRequest(String service, Bytes payload) {
       this(service, payload, "", "", 0, false, 1);
+    }
+
+    /** The same request with the time that its caller has left, if it tells that time at all. */
+    ServiceRequest within(Duration left) {
+      return withinMillis == 0
+          ? this
+          : new ServiceRequest(service, payload, key, id, left.toMillis(), once, priority);
     }
   }
 

@@ -1,5 +1,7 @@
 package io.kringle.node;
 
+import io.kringle.node.NodeMessage.ServiceRefused;
+import io.kringle.node.NodeMessage.ServiceRequest;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -7,142 +9,201 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
+import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Sends the requests of this node to services. A node that had no room for one is not asked again
- * until it may have some: the request goes on to others if any node may handle it, or is refused
- * here. Used in steps of the node.
+ * Sends the requests of this node to services: to the owner of the key, unless {@link Refusals}
+ * speak against it. Then a node near the key stands in, if the service allows that, or the request
+ * is refused here. Used in steps of the node.
+ *
+ * <p>Invariants: a request goes to the owner and to three others at the most, to each once; to the
+ * next only when the last has said that it did nothing, and {@link RetryBudget} pays.
  */
 final class ServiceCalls {
-  /** So many refusals are remembered; the oldest make room. */
-  private static final int MOST = 1_000;
-
-  /** What a refusal says beyond these is not believed. */
   private static final int MOST_OTHERS = 3;
 
-  private static final Duration LONGEST_REFUSAL = Duration.ofMinutes(1);
-
   private final LongSupplier nanos;
-  private final Map<Asked, Refused> refusals = new LinkedHashMap<>();
+  private final Refusals refusals;
+  private final RetryBudget budget;
 
-  private record Asked(Id node, String service) {}
-
-  private record Refused(NodeMessage.ServiceRefused refusal, long until) {}
-
-  ServiceCalls(LongSupplier nanos) {
+  ServiceCalls(LongSupplier nanos, MeterRegistry registry) {
     this.nanos = nanos;
+    refusals = new Refusals(nanos);
+    budget = new RetryBudget(registry);
   }
 
-  /** Sends a request to the service of the node that owns an id. */
+  /**
+   * Sends a request to the service of the node that owns an id.
+   *
+   * @param retryAfter is told when to come back, before {@code done} is told that there is no room
+   */
   void call(
       ProtocolStack stack,
       Id id,
-      NodeMessage.ServiceRequest request,
+      ServiceRequest request,
       Duration timeout,
+      Consumer<Duration> retryAfter,
       Consumer<Result<Message>> done) {
-    Call call = new Call(stack, request, nanos.getAsLong() + timeout.toNanos(), done);
-    LeafSet leaves = stack.ring().leafSet();
-    Optional<Refused> refused =
-        leaves.covers(id)
-            ? refusal(leaves.closest(id).id(), request.service())
-            : Optional.<Refused>empty();
-    if (refused.isPresent()) {
-      call.refused(refused.get().refusal());
-    } else {
-      stack.routing().ask(id, request, AskOptions.within(timeout), call::answered);
-    }
-  }
-
-  private Optional<Refused> refusal(Id node, String service) {
-    Asked asked = new Asked(node, service);
-    Optional<Refused> known = Optional.ofNullable(refusals.get(asked));
-    if (known.filter(refused -> refused.until() - nanos.getAsLong() <= 0).isPresent()) {
-      refusals.remove(asked);
-      return Optional.empty();
-    }
-    return known;
-  }
-
-  private void remember(NodeMessage.ServiceRefused refusal, String service) {
-    if (refusals.size() >= MOST) {
-      Iterator<Asked> oldest = refusals.keySet().iterator();
-      oldest.next();
-      oldest.remove();
-    }
-    long millis = Math.min(Math.max(0, refusal.retryMillis()), LONGEST_REFUSAL.toMillis());
-    long until = nanos.getAsLong() + Duration.ofMillis(millis).toNanos();
-    refusals.put(new Asked(refusal.by().id(), service), new Refused(refusal, until));
+    new Call(stack, id, request, timeout, retryAfter, done).begin();
   }
 
   /** One request, until a node has handled it. */
   private final class Call {
     private final ProtocolStack stack;
-    private final NodeMessage.ServiceRequest request;
-    private final long deadline;
+    private final Id key;
+    private final ServiceRequest request;
+    private final Duration timeout;
+    private final long begun = nanos.getAsLong();
+    private final Consumer<Duration> retryAfter;
     private final Consumer<Result<Message>> done;
-    private final Deque<Peer> others = new ArrayDeque<>();
 
-    /** The first refusal: the nodes that it names are asked, and no others. */
-    private Optional<NodeMessage.ServiceRefused> first = Optional.empty();
+    /** Nodes that may still be asked, the nearest to the key first. */
+    private final List<Peer> untried = new ArrayList<>();
+
+    /** The last refusal by the owner, remembered or new. Only the first fills {@code untried}. */
+    private Optional<Refusals.Refused> ofOwner = Optional.empty();
 
     Call(
         ProtocolStack stack,
-        NodeMessage.ServiceRequest request,
-        long deadline,
+        Id key,
+        ServiceRequest request,
+        Duration timeout,
+        Consumer<Duration> retryAfter,
         Consumer<Result<Message>> done) {
       this.stack = stack;
+      this.key = key;
       this.request = request;
-      this.deadline = deadline;
+      this.timeout = timeout;
+      this.retryAfter = retryAfter;
       this.done = done;
     }
 
-    void answered(Result<Message> result) {
-      if (result instanceof Result.Ok<Message> ok
-          && ok.value() instanceof NodeMessage.ServiceRefused refusal) {
-        remember(refusal, request.service());
-        refused(refusal);
-      } else if (first.isPresent()
-          && result instanceof Result.Failed<Message> failed
-          && failed.failure().kind() == Failure.Kind.NO_SERVICE) {
-        next();
+    void begin() {
+      LeafSet leaves = stack.ring().leafSet();
+      refusals
+          .of(leaves.covers(key) ? leaves.closest(key).id() : key, request)
+          .ifPresent(this::plan);
+      Optional<Peer> best = refusals.best(untried, request);
+      if (ofOwner.isPresent() && best.isEmpty()) {
+        giveUp();
+      } else {
+        budget.earn(request.service());
+        best.ifPresentOrElse(node -> ask(node, timeout), () -> askOwner(timeout));
+      }
+    }
+
+    private void plan(Refusals.Refused refused) {
+      ofOwner = Optional.of(refused);
+      Peer owner = refused.refusal().by();
+      List<Peer> named = refused.refusal().others();
+      LeafSet leaves = stack.ring().leafSet();
+      // A remembered refusal was for another key, and may name nodes that have gone since.
+      List<Peer> near =
+          !named.isEmpty() && leaves.covers(key) ? leaves.closest(key, MOST_OTHERS + 1) : named;
+      untried.add(owner);
+      near.stream()
+          .filter(node -> !node.id().equals(owner.id()))
+          .distinct()
+          .limit(MOST_OTHERS)
+          .filter(node -> refusals.mayStandIn(node, request.service()))
+          .forEach(untried::add);
+    }
+
+    private void ask(Peer node, Duration left) {
+      untried.remove(node);
+      if (node.equals(ofOwner.orElseThrow().refusal().by())) {
+        askOwner(left);
+      } else {
+        stack
+            .routing()
+            .ask(
+                node,
+                request.within(left),
+                AskOptions.within(left),
+                result -> standInAnswered(node, result));
+      }
+    }
+
+    private void askOwner(Duration left) {
+      stack.routing().ask(key, request.within(left), AskOptions.within(left), this::ownerAnswered);
+    }
+
+    private void ownerAnswered(Result<Message> result) {
+      if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
+        Refusals.Refused refused = refusals.remember(refusal.by().id(), request, refusal);
+        if (!stack.ring().leafSet().covers(key)) {
+          // The owner of a far key is not known before it answers, so the key stands for it.
+          refusals.remember(key, request, refusal);
+        }
+        if (ofOwner.isEmpty()) {
+          plan(refused);
+        }
+        ofOwner = Optional.of(refused);
+        untried.remove(refusal.by());
+        goOn();
       } else {
         done.accept(result);
       }
     }
 
-    void refused(NodeMessage.ServiceRefused refusal) {
-      if (first.isEmpty()) {
-        first = Optional.of(refusal);
-        refusal.others().stream().limit(MOST_OTHERS).forEach(others::add);
-      }
-      next();
-    }
-
-    private void next() {
-      Optional<Peer> next = Optional.ofNullable(others.poll());
-      while (next.filter(peer -> refusal(peer.id(), request.service()).isPresent()).isPresent()) {
-        next = Optional.ofNullable(others.poll());
-      }
-      Duration left = Duration.ofNanos(deadline - nanos.getAsLong());
-      if (next.isPresent() && left.toMillis() > 0) {
-        stack.routing().ask(next.get(), request, AskOptions.within(left), this::answered);
+    private void standInAnswered(Peer node, Result<Message> result) {
+      if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
+        refusals.remember(node.id(), request, refusal);
+        goOn();
+      } else if (result instanceof Result.Failed<Message> failed) {
+        standInFailed(node, failed.failure());
       } else {
-        done.accept(Result.failed(Failure.Kind.OVERLOADED, why(first.orElseThrow())));
+        done.accept(result);
       }
     }
 
-    private String why(NodeMessage.ServiceRefused refusal) {
-      return "node %s has no room for a request to '%s': %s. Try again in %d ms"
-          .formatted(refusal.by(), request.service(), refusal.why(), refusal.retryMillis());
+    private void standInFailed(Peer node, Failure failure) {
+      switch (failure.kind()) {
+        case NO_SERVICE -> {
+          refusals.failedToStandIn(node, request.service());
+          goOn();
+        }
+        case TIMEOUT -> {
+          refusals.failedToStandIn(node, request.service());
+          done.accept(Result.failed(failure));
+        }
+        case UNAVAILABLE -> {
+          // The connection may have been lost after the request had arrived.
+          refusals.failedToStandIn(node, request.service());
+          done.accept(Result.failed(Failure.Kind.OUTCOME_UNKNOWN, failure.message()));
+        }
+        default -> done.accept(Result.failed(failure));
+      }
+    }
+
+    private void goOn() {
+      Optional<Peer> next = refusals.best(untried, request);
+      Duration left = timeout.minusNanos(nanos.getAsLong() - begun);
+      if (next.isPresent() && left.toMillis() > 0 && budget.spend(request.service())) {
+        ask(next.get(), left);
+      } else {
+        giveUp();
+      }
+    }
+
+    private void giveUp() {
+      Refusals.Refused refused = ofOwner.orElseThrow();
+      long closed = Math.max(0, refused.closedUntil() - nanos.getAsLong());
+      // Rounded up, so that the owner is closed no more by then.
+      long millis = Duration.ofNanos(closed).toMillis() + 1;
+      retryAfter.accept(Duration.ofMillis(millis));
+      done.accept(
+          Result.failed(
+              Failure.Kind.OVERLOADED,
+              "node %s has no room for a request to '%s': %s. Try again in %d ms"
+                  .formatted(
+                      refused.refusal().by(), request.service(), refused.refusal().why(), millis)));
     }
   }
 }

@@ -1,17 +1,21 @@
 package io.kringle.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Call;
 import io.kringle.Kringle;
+import io.kringle.KringleException;
 import io.kringle.KringleService;
 import io.kringle.Need;
+import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Services that need room, on a ring where some nodes have less of it. */
@@ -72,6 +76,10 @@ class SimulatedAdmissionTest {
       load(ring, 300);
       assertThat(answered).as("%s", failures).isGreaterThan(3_000 * 95 / 100);
       assertThat(handled.values().stream().mapToInt(count -> count).sum()).isEqualTo(answered);
+      assertThat(answered - handled.get(ring.node(0).id()))
+          .as("on others")
+          .isGreaterThanOrEqualTo(3_000 * 95 / 100);
+      assertThat(count(ring, "kringle.service.retries")).isBetween(1.0, 300.0);
     }
   }
 
@@ -83,6 +91,51 @@ class SimulatedAdmissionTest {
       assertThat(answered).isGreaterThan(10 * 820 * 8 / 10);
       assertThat(failures.stream().filter(failure -> !failure.contains("has no room for")))
           .isEmpty();
+    }
+  }
+
+  private static double count(SimulatedRing<?> ring, String meter) {
+    return IntStream.range(0, ring.size())
+        .boxed()
+        .flatMap(node -> ring.node(node).meters().get(meter).counters().stream())
+        .mapToDouble(Counter::count)
+        .sum();
+  }
+
+  @Test
+  void retriesAreATenthOfFirstTriesWhenNoNodeHasRoom() {
+    try (SimulatedRing<KringleService<Integer, Integer>> ring = ring(true)) {
+      load(ring, 1_600);
+      double arrived = answered + count(ring, "kringle.refused");
+      assertThat(arrived)
+          .isLessThanOrEqualTo(1.1 * count(ring, "kringle.service.first.tries") + 5 * 10);
+      assertThat(answered).isGreaterThan(10 * 820 * 9 / 10);
+    }
+  }
+
+  @Test
+  void aRefusalTellsWhenToComeBackAndSparesMoreUrgentCalls() {
+    try (SimulatedRing<KringleService<Integer, Integer>> ring = ring(false)) {
+      Call how = Call.within("2s");
+      KringleService<Integer, Integer> service = ring.service(0);
+      String key =
+          IntStream.range(0, 100)
+              .mapToObj(i -> "key " + i)
+              .filter(
+                  each -> {
+                    ring.get(service.call(each, 0, how), how.timeout());
+                    return handled.get(ring.node(0).id()) > 0;
+                  })
+              .findFirst()
+              .orElseThrow();
+      service.call(key, 1, how);
+      service.call(key, 2, how);
+      assertThatThrownBy(() -> ring.get(service.call(key, 3, how), how.timeout()))
+          .isInstanceOfSatisfying(
+              KringleException.class,
+              refused ->
+                  assertThat(refused.retryAfter().orElseThrow().toMillis()).isBetween(45L, 55L));
+      assertThat(ring.get(service.call(key, 4, how.priority(0)), how.timeout())).isEqualTo(4);
     }
   }
 }
