@@ -4,8 +4,10 @@ import io.kringle.Call;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
 import io.kringle.Need;
+import io.kringle.ReceivedCall;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 
 /**
  * Makes small pictures of large ones. Each takes a processor and some memory, so a node makes no
@@ -20,11 +22,12 @@ public final class ThumbnailService {
   /**
    * Offers the service at a node.
    *
-   * @param shrink makes one
+   * @param shrinking makes one, which has its room until the stage completes
    */
-  public ThumbnailService(Kringle node, UnaryOperator<Image> shrink) {
+  public ThumbnailService(
+      Kringle node, BiFunction<Image, ReceivedCall, CompletionStage<Image>> shrinking) {
     thumbnails = node.services().service("thumbnails", Image.class, Image.class);
-    thumbnails.needs(Need.cpu(1), Need.memory("64MB")).anywhere().handle(shrink);
+    thumbnails.needs(Need.cpu(1), Need.memory("64MB")).anywhere().handleLater(shrinking);
   }
 
   /** Has one made, by whichever node has room. */
@@ -36,7 +39,10 @@ public final class ThumbnailService {
   public static void main(String... none) {
     try (Kringle node = Kringle.builder().startAndWait()) {
       ThumbnailService service =
-          new ThumbnailService(node, image -> new Image(image.name(), image.width() / 10));
+          new ThumbnailService(
+              node,
+              (image, call) ->
+                  CompletableFuture.completedFuture(new Image(image.name(), image.width() / 10)));
       System.out.println(service.of(new Image("lake", 4_000)).toCompletableFuture().join());
     }
   }

@@ -2,50 +2,118 @@ package io.kringle.samples;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.Kringle;
+import io.kringle.KringleException;
+import io.kringle.samples.ThumbnailService.Image;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** Pictures are made while a node crashes and another is cut off. */
+/** No node makes more pictures than it has room for, also while one crashes and one is cut off. */
 class ThumbnailServiceTest {
-  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final Duration TAKES = Duration.ofMillis(50);
 
+  private final Map<String, Integer> running = new HashMap<>();
+  private final Set<Image> begun = new HashSet<>();
+  private final Map<Image, KringleException> failed = new HashMap<>();
+  private int mostAtOnce;
+  private int asked;
   private int made;
-  private int failed;
+
+  private ThumbnailService offer(Kringle node) {
+    return new ThumbnailService(
+        node,
+        (image, call) -> {
+          begun.add(image);
+          mostAtOnce = Math.max(mostAtOnce, running.merge(node.id(), 1, Integer::sum));
+          CompletableFuture<Image> small = new CompletableFuture<>();
+          node.clock()
+              .after(
+                  TAKES,
+                  () -> {
+                    running.merge(node.id(), -1, Integer::sum);
+                    small.complete(new Image(image.name(), image.width() / 10));
+                  });
+          return small;
+        });
+  }
+
+  /** Each node has memory for two pictures, and so makes 40 a second. */
+  private SimulatedRing<ThumbnailService> ring() {
+    return SimulatedRing.builder()
+        .nodes(5)
+        .seed(4)
+        .set("capacity.cpu", "4")
+        .set("capacity.memory", "128MB")
+        .service(this::offer)
+        .start();
+  }
+
+  /** Asks for so many pictures within a second, under so many names. */
+  private void ask(SimulatedRing<ThumbnailService> ring, int pictures, int names) {
+    for (int i = 0; i < pictures; i++) {
+      Image image = new Image("picture " + i % names, 1_000 + asked++);
+      ring.service(i % 3)
+          .of(image)
+          .whenComplete(
+              (small, failure) -> {
+                if (failure == null) {
+                  made++;
+                } else {
+                  failed.put(image, (KringleException) failure);
+                }
+              });
+      ring.run(Duration.ofSeconds(1).dividedBy(pictures));
+    }
+  }
+
+  private void finish(SimulatedRing<ThumbnailService> ring) {
+    ring.await(() -> made + failed.size() == asked, Duration.ofSeconds(6));
+    assertThat(mostAtOnce).isEqualTo(2);
+  }
 
   @Test
-  void mostPicturesAreMadeWhateverHappens() {
-    try (SimulatedRing<ThumbnailService> ring =
-        SimulatedRing.builder()
-            .nodes(5)
-            .seed(4)
-            .set("capacity.cpu", "1")
-            .service(
-                node ->
-                    new ThumbnailService(
-                        node,
-                        image -> new ThumbnailService.Image(image.name(), image.width() / 10)))
-            .start()) {
-      for (int i = 0; i < 400; i++) {
-        ring.service(i % 3)
-            .of(new ThumbnailService.Image("picture " + i, 1_000))
-            .whenComplete(
-                (image, failure) -> {
-                  made += failure == null && image.width() == 100 ? 1 : 0;
-                  failed += failure == null ? 0 : 1;
-                });
-        ring.run(Duration.ofMillis(20));
-        if (i == 100) {
-          ring.crash(4);
-        } else if (i == 200) {
-          ring.cut(3, 0);
-        } else if (i == 300) {
-          ring.heal();
-        }
-      }
-      ring.run(MINUTE);
-      assertThat(made + failed).isEqualTo(400);
-      assertThat(made).isGreaterThan(380);
+  void othersHelpTheOwnerAndTheRestIsRefused() {
+    try (SimulatedRing<ThumbnailService> ring = ring()) {
+      ask(ring, 400, 1);
+      finish(ring);
+      assertThat(running).as("the owner and three others").hasSize(4);
+      assertThat(made).isGreaterThan(100);
+      assertThat(failed)
+          .hasSizeGreaterThan(200)
+          .allSatisfy(
+              (image, failure) -> {
+                assertThat(failure.kind()).isEqualTo(KringleException.Kind.OVERLOADED);
+                assertThat(failure.retryAfter()).isPresent();
+                assertThat(begun).doesNotContain(image);
+              });
+    }
+  }
+
+  @Test
+  void picturesAreMadeThroughACrashAndACut() {
+    try (SimulatedRing<ThumbnailService> ring = ring()) {
+      ask(ring, 300, 300);
+      ring.crash(4);
+      ask(ring, 300, 300);
+      ring.partition(List.of(3), List.of(0, 1, 2));
+      ask(ring, 300, 300);
+      ring.heal();
+      finish(ring);
+      assertThat(made).isGreaterThan(300);
+      assertThat(failed.values()).anyMatch(failure -> failure.retryAfter().isPresent());
+
+      ring.run(Duration.ofMinutes(1));
+      int before = made;
+      ask(ring, 40, 40);
+      finish(ring);
+      assertThat(made - before).as("all room is free again").isEqualTo(40);
     }
   }
 }
