@@ -31,6 +31,7 @@ public final class ExploreServices {
   private ServicesOutcome outcomeOf(long seed) {
     ServicesOutcome outcome =
         new ServicesRun(seed, plan, new KryoCodec(Schemas.all()), WorldFilter.NONE).run();
+    outcome = AdmissionRun.after(outcome, plan);
     boolean worthTelling = outcome.wrong().isPresent() || plan.seeds().count() == 1;
     return worthTelling ? outcome : outcome.withoutStory();
   }

@@ -1,0 +1,91 @@
+package io.kringle.sim.services;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What the callers and handlers of an {@link AdmissionRun} saw, and what is wrong with it. Nodes go
+ * by their ids, calls by their numbers.
+ */
+final class AdmissionLog {
+  private final List<Entry> calls = new ArrayList<>();
+
+  /**
+   * Nodes that crashed, paused or were cut off. A request from or to one of them may be sent again
+   * to the next owner, which knows nothing of the first.
+   */
+  private final Set<String> struck = new HashSet<>();
+
+  private Optional<String> wrong = Optional.empty();
+
+  private static final class Entry {
+    final String caller;
+    final List<String> handlers = new ArrayList<>();
+    int ends;
+    boolean isRefused;
+    boolean isOrphan;
+
+    Entry(String caller) {
+      this.caller = caller;
+    }
+  }
+
+  /** Notes a call, and returns its number. */
+  int called(String node) {
+    calls.add(new Entry(node));
+    return calls.size() - 1;
+  }
+
+  void handled(int call, String node) {
+    calls.get(call).handlers.add(node);
+  }
+
+  void ended(int call, boolean isRefused) {
+    calls.get(call).ends++;
+    calls.get(call).isRefused = isRefused;
+  }
+
+  void struck(String node) {
+    struck.add(node);
+  }
+
+  /** The calls that a node has made so far need not end. */
+  void crashed(String node) {
+    calls.stream().filter(call -> call.caller.equals(node)).forEach(call -> call.isOrphan = true);
+  }
+
+  /** Notes how often each node has refused one and the same request. */
+  void asked(List<Long> times) {
+    if (times.stream().anyMatch(each -> each > 1)
+        || times.stream().filter(each -> each > 0).count() > 4) {
+      wrong("one request was refused so often by each node: " + times);
+    }
+  }
+
+  void wrong(String what) {
+    wrong = wrong.or(() -> Optional.of(what));
+  }
+
+  /** The first thing that is wrong, once the time of all calls is over. */
+  Optional<String> verdict() {
+    for (int number = 0; number < calls.size(); number++) {
+      Entry call = calls.get(number);
+      if (call.ends > 1 || (call.ends == 0 && !call.isOrphan)) {
+        wrong("call " + number + " ended " + call.ends + " times");
+      }
+      long handled = call.handlers.stream().filter(node -> !struck.contains(node)).count();
+      if (!struck.contains(call.caller) && handled > (call.isRefused ? 0 : 1)) {
+        wrong(
+            "call "
+                + number
+                + (call.isRefused ? " was refused, and" : "")
+                + " was handled by "
+                + call.handlers);
+      }
+    }
+    return wrong;
+  }
+}

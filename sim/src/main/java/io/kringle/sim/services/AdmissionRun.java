@@ -1,0 +1,217 @@
+package io.kringle.sim.services;
+
+import io.kringle.Call;
+import io.kringle.Kringle;
+import io.kringle.KringleException;
+import io.kringle.KringleService;
+import io.kringle.Need;
+import io.kringle.sim.ExploreDice;
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.testing.SimulatedRing;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * A small ring that is offered more than it has room for, under faults. The handlers of a node
+ * never use more than it has, by their own count. Each call ends once. What is refused is not
+ * handled. A request goes to its owner and to three others at the most.
+ */
+final class AdmissionRun {
+  /** What a node has of each resource. */
+  static final int CAPACITY = 2;
+
+  private static final int NODES = 5;
+  private static final int CALLS = 80;
+  private static final int KEYS = 4;
+  private static final int LEAST_URGENT = 3;
+  private static final double IS_STRUCK = 0.025;
+  private static final double MOST_LOST = 0.05;
+  private static final double MOST_DOUBLED = 0.3;
+  private static final Duration BETWEEN_CALLS = Duration.ofMillis(8);
+  private static final Duration SHORTEST = Duration.ofMillis(20);
+  private static final Duration LONGEST_WORK = Duration.ofMillis(300);
+  private static final Duration LONGEST = Duration.ofMillis(1_500);
+
+  private record Offer(String name, boolean isAnywhere, List<Need> needs) {}
+
+  private static final List<Offer> OFFERS =
+      List.of(
+          new Offer("small", true, List.of(Need.cpu(0.5))),
+          new Offer("large", false, List.of(Need.cpu(2))),
+          new Offer("twice", false, List.of(Need.cpu(1), Need.cpu(0.5))),
+          new Offer("mixed", true, List.of(Need.cpu(1), Need.of("gpu", 2))));
+
+  /** No node has room for it. It is called once, so its refusals tell which nodes were asked. */
+  private static final Offer HUGE = new Offer("huge", true, List.of(Need.cpu(100)));
+
+  private final long seed;
+  private final Set<FaultKind> faults;
+  private final int declared;
+  private final ExploreDice dice;
+  private final AdmissionLog log = new AdmissionLog();
+  private long traceHash;
+
+  /**
+   * A run that has not begun.
+   *
+   * @param declared what the nodes are told that they have; more than {@link #CAPACITY} is a bug
+   */
+  AdmissionRun(long seed, Set<FaultKind> faults, int declared) {
+    this.seed = seed;
+    this.faults = faults;
+    this.declared = declared;
+    dice = new ExploreDice(seed);
+  }
+
+  /** An outcome, with what is wrong with admission for its seed if nothing else is. */
+  static ServicesOutcome after(ServicesOutcome outcome, ServicesPlan plan) {
+    Optional<String> wrong =
+        outcome
+            .wrong()
+            .or(new AdmissionRun(outcome.seed(), plan.seeds().faults(), CAPACITY)::wrong);
+    return new ServicesOutcome(
+        outcome.seed(), wrong, outcome.counts(), outcome.traceHash(), outcome.story());
+  }
+
+  /** Runs it to its end, and returns what was not as it must be. */
+  Optional<String> wrong() {
+    try (SimulatedRing<Kringle> ring =
+        SimulatedRing.builder()
+            .nodes(NODES)
+            .seed(seed)
+            .set("capacity.cpu", declared)
+            .set("capacity.other", "gpu=" + declared)
+            .service(this::offerAll)
+            .start()) {
+      ring.duplicate(faults.contains(FaultKind.DUPLICATION) ? dice.upTo(MOST_DOUBLED) : 0);
+      askForTooMuch(ring);
+      ring.lose(faults.contains(FaultKind.LOSS) ? dice.upTo(MOST_LOST) : 0);
+      overload(ring);
+      ring.heal();
+      // A call may wait for the end of a pause before its own time begins.
+      ring.run(LONGEST.multipliedBy(2));
+      traceHash = ring.traceHash();
+    } catch (AssertionError broken) {
+      log.wrong(String.valueOf(broken.getMessage()));
+    }
+    return log.verdict().map(what -> "admission: " + what);
+  }
+
+  /** A digest of every delivery of the run. */
+  long traceHash() {
+    return traceHash;
+  }
+
+  private void askForTooMuch(SimulatedRing<Kringle> ring) {
+    ring.get(call(ring.node(0), HUGE, LONGEST), LONGEST.multipliedBy(2));
+    log.asked(
+        IntStream.range(0, NODES)
+            .mapToObj(
+                node ->
+                    ring.node(node)
+                        .meters()
+                        .counter("kringle.refused", "service", HUGE.name(), "resource", "cpu"))
+            .map(refusals -> Math.round(refusals.count()))
+            .toList());
+  }
+
+  private void overload(SimulatedRing<Kringle> ring) {
+    List<FaultKind> blows =
+        Stream.of(FaultKind.CRASH, FaultKind.PAUSE, FaultKind.PARTITION)
+            .filter(faults::contains)
+            .toList();
+    for (int i = 0; i < CALLS; i++) {
+      int node = dice.between(0, NODES - 1);
+      if (!ring.isUp(node)) {
+        ring.restart(node);
+      } else if (!blows.isEmpty() && dice.chance(IS_STRUCK)) {
+        strike(ring, node, dice.pick(blows));
+      } else if (ring.joined(node).toCompletableFuture().isDone()) {
+        call(ring.node(node), dice.pick(OFFERS), dice.between(SHORTEST, LONGEST));
+      }
+      ring.run(dice.about(BETWEEN_CALLS));
+    }
+  }
+
+  private void strike(SimulatedRing<Kringle> ring, int node, FaultKind how) {
+    String id = ring.node(node).id();
+    log.struck(id);
+    switch (how) {
+      case CRASH -> {
+        log.crashed(id);
+        ring.crash(node);
+      }
+      case PAUSE -> ring.pause(node, dice.between(SHORTEST, LONGEST));
+      default ->
+          ring.partition(
+              List.of(node),
+              IntStream.range(0, NODES).filter(other -> other != node).boxed().toList());
+    }
+  }
+
+  /** Makes a call; the stage has its number when it has ended in any way. */
+  private CompletionStage<Integer> call(Kringle node, Offer offer, Duration timeout) {
+    int number = log.called(node.id());
+    return service(node, offer)
+        .call(
+            "key " + dice.between(1, KEYS),
+            number,
+            Call.within(timeout).priority(dice.between(0, LEAST_URGENT)))
+        .handle(
+            (answer, failure) -> {
+              log.ended(
+                  number,
+                  failure instanceof KringleException known
+                      && known.kind() == KringleException.Kind.OVERLOADED);
+              return number;
+            });
+  }
+
+  private Kringle offerAll(Kringle node) {
+    Map<String, Double> used = new HashMap<>();
+    Stream.concat(OFFERS.stream(), Stream.of(HUGE))
+        .forEach(
+            offer ->
+                service(node, offer)
+                    .handleLater((number, call) -> handle(node, used, offer, number)));
+    return node;
+  }
+
+  private CompletionStage<Integer> handle(
+      Kringle node, Map<String, Double> used, Offer offer, int number) {
+    log.handled(number, node.id());
+    for (Need need : offer.needs()) {
+      double sum = used.merge(need.resource(), need.amount(), Double::sum);
+      if (sum > CAPACITY) {
+        log.wrong("node " + node.id() + " uses " + need.resource() + " " + sum + " of " + CAPACITY);
+      }
+    }
+    CompletableFuture<Integer> done = new CompletableFuture<>();
+    node.clock()
+        .after(
+            dice.between(SHORTEST, LONGEST_WORK),
+            () -> {
+              offer
+                  .needs()
+                  .forEach(need -> used.merge(need.resource(), -need.amount(), Double::sum));
+              done.complete(number);
+            });
+    return done;
+  }
+
+  private static KringleService<Integer, Integer> service(Kringle node, Offer offer) {
+    KringleService<Integer, Integer> service =
+        node.services()
+            .service(offer.name(), Integer.class, Integer.class)
+            .needs(offer.needs().toArray(Need[]::new));
+    return offer.isAnywhere() ? service.anywhere() : service;
+  }
+}
