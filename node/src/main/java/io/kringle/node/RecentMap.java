@@ -13,6 +13,10 @@ final class RecentMap<K, V> {
     this.most = most;
   }
 
+  boolean isEmpty() {
+    return entries.isEmpty();
+  }
+
   Optional<V> get(K key) {
     return Optional.ofNullable(entries.get(key));
   }

@@ -59,6 +59,9 @@ final class Refusals {
 
   /** Of the refusals that still count for a request, the one that closes the node longest. */
   Optional<Refused> of(Id node, ServiceRequest request) {
+    if (refusals.isEmpty()) {
+      return Optional.empty();
+    }
     long now = nanos.getAsLong();
     return IntStream.rangeClosed(0, request.priority())
         .mapToObj(priority -> refusals.get(new Asked(node, request.service(), priority)))

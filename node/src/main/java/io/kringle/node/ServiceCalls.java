@@ -89,7 +89,7 @@ final class ServiceCalls {
       refusals
           .of(leaves.covers(key) ? leaves.closest(key).id() : key, request)
           .ifPresent(this::plan);
-      Optional<Peer> best = refusals.best(untried, request);
+      Optional<Peer> best = ofOwner.flatMap(any -> refusals.best(untried, request));
       if (ofOwner.isPresent() && best.isEmpty()) {
         giveUp();
       } else {
