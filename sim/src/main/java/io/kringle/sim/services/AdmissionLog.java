@@ -14,8 +14,8 @@ final class AdmissionLog {
   private final List<Entry> calls = new ArrayList<>();
 
   /**
-   * Nodes that crashed, paused or were cut off. A request from or to one of them may be sent again
-   * to the next owner, which knows nothing of the first.
+   * Nodes that crashed, paused or were cut off. A request from or to one of them, or for one of
+   * their keys, may reach the next owner too, which knows nothing of the first.
    */
   private final Set<String> struck = new HashSet<>();
 
@@ -23,20 +23,28 @@ final class AdmissionLog {
 
   private static final class Entry {
     final String caller;
+    final String owner;
     final List<String> handlers = new ArrayList<>();
     int ends;
     boolean isRefused;
     boolean isOrphan;
+    boolean isRemembered;
 
-    Entry(String caller) {
+    Entry(String caller, String owner) {
       this.caller = caller;
+      this.owner = owner;
     }
   }
 
   /** Notes a call, and returns its number. */
-  int called(String node) {
-    calls.add(new Entry(node));
+  int called(String node, String owner) {
+    calls.add(new Entry(node, owner));
     return calls.size() - 1;
+  }
+
+  /** Whatever happens, this call is not to be handled twice. */
+  void remembered(int call) {
+    calls.get(call).isRemembered = true;
   }
 
   void handled(int call, String node) {
@@ -77,7 +85,9 @@ final class AdmissionLog {
         wrong("call " + number + " ended " + call.ends + " times");
       }
       long handled = call.handlers.stream().filter(node -> !struck.contains(node)).count();
-      if (!struck.contains(call.caller) && handled > (call.isRefused ? 0 : 1)) {
+      boolean isUndisturbed = !struck.contains(call.caller) && !struck.contains(call.owner);
+      if ((isUndisturbed && handled > (call.isRefused ? 0 : 1))
+          || (call.isRemembered && call.handlers.size() > 1)) {
         wrong(
             "call "
                 + number

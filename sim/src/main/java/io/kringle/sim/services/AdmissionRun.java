@@ -5,6 +5,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
 import io.kringle.Need;
+import io.kringle.ring.Id;
 import io.kringle.sim.ExploreDice;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.testing.SimulatedRing;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
@@ -42,8 +44,11 @@ final class AdmissionRun {
 
   private record Offer(String name, boolean isAnywhere, List<Need> needs) {}
 
+  private static final Offer REMEMBERED = new Offer("remembered", true, List.of(Need.cpu(1)));
+
   private static final List<Offer> OFFERS =
       List.of(
+          REMEMBERED,
           new Offer("small", true, List.of(Need.cpu(0.5))),
           new Offer("large", false, List.of(Need.cpu(2))),
           new Offer("twice", false, List.of(Need.cpu(1), Need.cpu(0.5))),
@@ -57,6 +62,7 @@ final class AdmissionRun {
   private final int declared;
   private final ExploreDice dice;
   private final AdmissionLog log = new AdmissionLog();
+  private final Set<Id> ids = new TreeSet<>();
   private long traceHash;
 
   /**
@@ -159,12 +165,18 @@ final class AdmissionRun {
 
   /** Makes a call; the stage has its number when it has ended in any way. */
   private CompletionStage<Integer> call(Kringle node, Offer offer, Duration timeout) {
-    int number = log.called(node.id());
+    String key = "key " + dice.between(1, KEYS);
+    Id place = Id.ofKey(key);
+    Id owner =
+        ids.stream()
+            .reduce((one, other) -> place.isCloserTo(one, other) ? one : other)
+            .orElseThrow();
+    int number = log.called(node.id(), owner.toString());
+    if (offer.equals(REMEMBERED)) {
+      log.remembered(number);
+    }
     return service(node, offer)
-        .call(
-            "key " + dice.between(1, KEYS),
-            number,
-            Call.within(timeout).priority(dice.between(0, LEAST_URGENT)))
+        .call(key, number, Call.within(timeout).priority(dice.between(0, LEAST_URGENT)))
         .handle(
             (answer, failure) -> {
               log.ended(
@@ -176,6 +188,7 @@ final class AdmissionRun {
   }
 
   private Kringle offerAll(Kringle node) {
+    ids.add(Id.ofHex(node.id()));
     Map<String, Double> used = new HashMap<>();
     Stream.concat(OFFERS.stream(), Stream.of(HUGE))
         .forEach(
@@ -212,6 +225,9 @@ final class AdmissionRun {
         node.services()
             .service(offer.name(), Integer.class, Integer.class)
             .needs(offer.needs().toArray(Need[]::new));
+    if (offer.equals(REMEMBERED)) {
+      service = service.remembered(Duration.ofHours(1));
+    }
     return offer.isAnywhere() ? service.anywhere() : service;
   }
 }

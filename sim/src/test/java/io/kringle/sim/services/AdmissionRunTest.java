@@ -34,7 +34,7 @@ class AdmissionRunTest {
 
   @Test
   void aRefusalWithAnEffectIsFound() {
-    int call = log.called("a");
+    int call = log.called("a", "owner");
     log.ended(call, true);
     log.handled(call, "b");
     assertThat(log.verdict()).hasValue("call 0 was refused, and was handled by [b]");
@@ -42,7 +42,7 @@ class AdmissionRunTest {
 
   @Test
   void aCallWithoutAnEndIsFound() {
-    log.called("a");
+    log.called("a", "owner");
     assertThat(log.verdict()).hasValue("call 0 ended 0 times");
   }
 
