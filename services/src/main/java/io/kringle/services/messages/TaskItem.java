@@ -77,36 +77,49 @@ public sealed interface TaskItem extends Message {
    * @param isPaused whether none is to begin
    * @param limits how many may run and begin in the whole queue; empty: any number
    * @param terms how many leaders have asked for permits here
+   * @param time of the shard at its last change, in milliseconds
+   * @param ahead by how many milliseconds that is ahead of the time of the arc
    */
   record Tally(
-      String queue, long open, boolean isPaused, @Added Optional<Limits> limits, @Added long terms)
+      String queue,
+      long open,
+      boolean isPaused,
+      @Added Optional<Limits> limits,
+      @Added long terms,
+      @Added long time,
+      @Added long ahead)
       implements TaskItem {
     /** Nothing was ever there. */
-    public static final Tally NONE = new Tally("", 0, false, Optional.empty(), 0);
+    public static final Tally NONE = new Tally("", 0, false, Optional.empty(), 0, 0, 0);
 
     /** The same of a queue with this name. */
     public Tally named(String name) {
-      return new Tally(name, open, isPaused, limits, terms);
+      return new Tally(name, open, isPaused, limits, terms, time, ahead);
+    }
+
+    /** As of this time. */
+    public Tally at(long now, long aheadOfArc) {
+      return new Tally(queue, open, isPaused, limits, terms, now, aheadOfArc);
     }
 
     /** With more tasks. */
     public Tally more(int tasks) {
-      return new Tally(queue, open + tasks, isPaused, limits, terms);
+      return new Tally(queue, open + tasks, isPaused, limits, terms, time, ahead);
     }
 
     /** Pausing, or not. */
     public Tally pausing(boolean pauses) {
-      return new Tally(queue, open, pauses, limits, terms);
+      return new Tally(queue, open, pauses, limits, terms, time, ahead);
     }
 
     /** With these limits. */
     public Tally limited(Optional<Limits> newLimits) {
-      return new Tally(queue, open, isPaused, newLimits, terms);
+      return new Tally(queue, open, isPaused, newLimits, terms, time, ahead);
     }
 
     /** With another leader that asks for permits. */
     public Tally led() {
-      return new Tally(queue, open, isPaused, limits, terms + 1);
+      return new Tally(queue, open, isPaused, limits, terms + 1, time, ahead);
     }
   }
 

@@ -25,6 +25,7 @@ import io.kringle.services.internal.Shards;
 import io.kringle.services.internal.origin.Enqueuing;
 import io.kringle.services.internal.origin.Questions;
 import io.kringle.services.internal.shard.QueueShard;
+import io.kringle.services.internal.shard.ShardClocks;
 import io.kringle.services.internal.worker.AttemptCounts;
 import io.kringle.services.internal.worker.QueueWork;
 import io.kringle.services.messages.ReplyMessage;
@@ -73,7 +74,9 @@ public final class Tasks implements TaskQueues {
     this.questions = new Questions(node);
     this.schedules = new RingSchedules(node, questions);
     this.replies = new RingReplies(node);
-    this.shards = new LedShelves<>(node, (shelf, term) -> new QueueShard(node, shelf, term));
+    ShardClocks clocks = new ShardClocks(shelves);
+    this.shards =
+        new LedShelves<>(node, (shelf, term) -> new QueueShard(node, shelf, term, clocks));
     shelves.handleBy(new Leader());
   }
 

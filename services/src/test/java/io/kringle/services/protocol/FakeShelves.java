@@ -57,6 +57,9 @@ final class FakeShelves implements Shelves {
     /** How many questions were asked that no handler may hold. */
     int questions;
 
+    /** How far the clocks of the arcs have gone back. */
+    private Duration behind = Duration.ZERO;
+
     Shared(long seed) {
       random = new SplittableRandom(seed);
     }
@@ -104,6 +107,13 @@ final class FakeShelves implements Shelves {
     /** The leaders come across their shelves, as they do now and again. */
     void findAll() {
       shelves.forEach((id, shelf) -> shelf.leader.ifPresent(leader -> leader.handler.found(id)));
+    }
+
+    /** Each arc is merged with one whose clock is so much behind; the leaders stay. */
+    void merge(Duration back) {
+      behind = behind.plus(back);
+      shelves.values().forEach(shelf -> shelf.epoch++);
+      live.forEach(node -> node.handler.changed());
     }
 
     /** Some shelves get other leaders. */
@@ -264,7 +274,7 @@ final class FakeShelves implements Shelves {
 
   @Override
   public long time(Id shelf) {
-    return Duration.ofNanos(world.now()).toMillis();
+    return Duration.ofNanos(world.now()).minus(shared.behind).toMillis();
   }
 
   @Override

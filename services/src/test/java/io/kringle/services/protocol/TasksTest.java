@@ -267,4 +267,31 @@ final class TasksTest {
     assertThat(story.node(1).tasks.stats().done()).isEqualTo(1);
     assertThat(story.node(1).tasks.stats().failed()).isEqualTo(2);
   }
+
+  @Test
+  void aTaskStaysDueWhenTheClockOfItsArcGoesBack() {
+    story.cluster.run(Duration.ofHours(2));
+    story.enqueue("a", TaskOptions.DEFAULT);
+    story.cluster.shelves.merge(Duration.ofHours(1));
+    story.cluster.live().forEach(Cluster.Node::kill);
+    story.node(1).start();
+    story.work(1, 2, QueueStory::succeed);
+    story.awaitRuns(1);
+  }
+
+  @Test
+  void aTimerKeepsItsTimeThroughAMergeAndATakeover() {
+    story.cluster.run(Duration.ofHours(2));
+    story.work(1, 2, QueueStory::succeed);
+    story.enqueue("a", TaskOptions.in("40s"));
+    long added = story.cluster.simulation.now();
+    story.cluster.run(Duration.ofSeconds(20));
+    story.cluster.shelves.merge(Duration.ofHours(1));
+    story.cluster.run(Duration.ofSeconds(5));
+    story.cluster.live().forEach(Cluster.Node::kill);
+    story.node(1).start();
+    story.work(1, 2, QueueStory::succeed);
+    story.awaitRuns(1);
+    assertThat((story.begun.get(0) - added) / 1_000_000).isBetween(39_990L, 40_200L);
+  }
 }

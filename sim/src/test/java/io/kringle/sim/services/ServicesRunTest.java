@@ -61,4 +61,10 @@ class ServicesRunTest {
     assertThat(report.counts().overlapping()).isZero();
     assertThat(report.counts().done()).isGreaterThan(500);
   }
+
+  /** A merge set the clock of an arc back, and tasks were due no more. */
+  @Test
+  void aSeedThatHasFoundABugDoesSoNoMore() {
+    assertThat(run(1_000_629).wrong()).isEmpty();
+  }
 }

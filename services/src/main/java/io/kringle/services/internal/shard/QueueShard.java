@@ -42,9 +42,9 @@ public final class QueueShard implements LedShelves.Led {
   private long alarmAt = Long.MAX_VALUE;
 
   /** The shard as its items say. */
-  public QueueShard(ServicesContext node, Id shelf, Shelves.Term term) {
+  public QueueShard(ServicesContext node, Id shelf, Shelves.Term term, ShardClocks clocks) {
     this.term = term;
-    this.shard = new Shard(node, shelf);
+    this.shard = new Shard(node, shelf, clocks);
     this.allowance = new Allowance(shard, this::handOut);
     this.permits = new Permits(shard);
     this.handOut = new HandOut(shard, allowance);
@@ -196,6 +196,7 @@ public final class QueueShard implements LedShelves.Led {
     if (isOver) {
       return;
     }
+    shard.keepTime();
     schedules.look();
     allowance.look();
     List<Shard.Attempt> lost = handOut.look();

@@ -40,8 +40,7 @@ final class Shard implements Line.Source {
   private long places;
   private TaskItem.Tally tally;
 
-  /** As it lies on the shelf. */
-  private TaskItem.Tally stored;
+  private final ShardClocks.Clock clock;
 
   /** A task that is being run, and by which node. */
   record Attempt(TaskItem.Waiting task, TaskItem.Claim claim) {
@@ -51,7 +50,7 @@ final class Shard implements Line.Source {
   }
 
   /** Reads what is being run, and finds the lines. */
-  Shard(ServicesContext node, Id shelf) {
+  Shard(ServicesContext node, Id shelf, ShardClocks clocks) {
     this.node = node;
     this.shelf = shelf;
     this.items = new ShelfView(node, shelf);
@@ -66,7 +65,7 @@ final class Shard implements Line.Source {
     }
     discoverLines();
     this.tally = items.find(TaskItem.Tally.class, Places.TALLY).orElse(TaskItem.Tally.NONE);
-    this.stored = tally;
+    this.clock = clocks.begin(shelf, tally);
   }
 
   private void discoverLines() {
@@ -124,14 +123,15 @@ final class Shard implements Line.Source {
   }
 
   /** The same, with another tally. */
-  Optional<Failure> change(ShelfView.Draft draft, TaskItem.Tally next) {
-    if (!next.equals(stored)) {
+  Optional<Failure> change(ShelfView.Draft draft, TaskItem.Tally changed) {
+    TaskItem.Tally next = clock.stamp(changed);
+    if (!next.equals(clock.stored())) {
       draft.put(Places.TALLY, next);
     }
     Optional<Failure> refusal = items.change(draft);
     if (refusal.isEmpty()) {
       tally = next;
-      stored = next;
+      clock.store(next);
     }
     return refusal;
   }
@@ -143,7 +143,15 @@ final class Shard implements Line.Source {
 
   /** The time of the shard, in milliseconds. */
   long now() {
-    return node.shelves().time(shelf);
+    return clock.now();
+  }
+
+  /** Writes down that the clock of the arc went back, so that the next leader knows. */
+  void keepTime() {
+    if (!tally.queue().isEmpty() && clock.stamp(tally).ahead() != tally.ahead()) {
+      // If that is refused, the next look tries again.
+      change(items.draft(), 0);
+    }
   }
 
   /** A place that no other task has had, due by the clock of the arc. */
