@@ -54,9 +54,6 @@ public final class TaskKillBenchmark {
   private static final long QUIET_MARK = 20;
   private static final long LATE_MARK = 1_500;
 
-  /** Times of the queue are whole milliseconds. */
-  private static final long UNIT = Duration.ofMillis(1).toNanos();
-
   private static final Map<String, String> DEFAULTS = new LinkedHashMap<>();
 
   static {
@@ -229,7 +226,7 @@ public final class TaskKillBenchmark {
     long[] begun = audit.timersBegun();
     long early =
         IntStream.range(0, begun.length)
-            .filter(timer -> begun[timer] != 0 && begun[timer] < source.dueFrom(timer) - UNIT)
+            .filter(timer -> begun[timer] != 0 && begun[timer] < source.dueFrom(timer))
             .count();
     long[] late = audit.lateness(begun, due -> isWithin(due, -QUIET, 0));
     double quiet = p99(late);

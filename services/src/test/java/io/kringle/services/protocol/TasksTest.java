@@ -294,4 +294,14 @@ final class TasksTest {
     story.awaitRuns(1);
     assertThat((story.begun.get(0) - added) / 1_000_000).isBetween(39_990L, 40_200L);
   }
+
+  /** Those of the delay, and those of the clock. The id of a task says when it is due. */
+  @Test
+  void partsOfMillisecondsAreRoundedUp() {
+    story.enqueue("first", TaskOptions.DEFAULT.lane("l"));
+    long arrives = story.cluster.simulation.now() / 1_000_000 + 1;
+    EnqueuedTask task =
+        story.enqueue("a", TaskOptions.DEFAULT.lane("l").after(Duration.ofNanos(5_500_000)));
+    assertThat(Long.parseLong(task.id(), 6, 18, 16)).isEqualTo(arrives + 7);
+  }
 }

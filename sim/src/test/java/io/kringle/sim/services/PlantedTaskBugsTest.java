@@ -21,8 +21,8 @@ class PlantedTaskBugsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "HANDED_OUT_TOO_EARLY, 10",
-    "OUTCOME_WITHOUT_TOKEN, 296",
+    "HANDED_OUT_TOO_EARLY, 1",
+    "OUTCOME_WITHOUT_TOKEN, 1",
     "ATTEMPTS_FORGOTTEN_IN_A_TAKEOVER, 1",
     "LINES_NOT_REBUILT, 3",
     "SCAN_STOPS_AT_THE_FIRST_FRESH_ONE, 1",
@@ -33,8 +33,8 @@ class PlantedTaskBugsTest {
     "ATTEMPTS_COUNTED_IN_MEMORY, 2",
     "UNIQUE_KEY_FORGOTTEN, 1",
     "ANSWERS_KEPT_IN_MEMORY, 1",
-    "TIME_WITHOUT_TASK, 315",
-    "TIMES_COUNTED_IN_MEMORY, 15",
+    "TIME_WITHOUT_TASK, 1",
+    "TIMES_COUNTED_IN_MEMORY, 1",
   })
   void isFound(PlantedTaskBug bug, long first) {
     Codec codec = new KryoCodec(Schemas.all());

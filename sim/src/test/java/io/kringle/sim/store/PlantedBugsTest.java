@@ -131,7 +131,7 @@ class PlantedBugsTest {
     "merged before the other half has stopped, 183",
     "a record forgotten in a merge, 2",
     "outcomes forgotten in a merge, 1630",
-    "a watch forgotten in a merge, 14",
+    "a watch forgotten in a merge, 28",
   })
   void isFound(String bug, long first) {
     long seed = first;

@@ -9,7 +9,6 @@ import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.Shards;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -20,6 +19,9 @@ public final class Enqueuing {
 
   /** With more shards than this, those without tasks are forgotten. */
   private static final int MANY_SHARDS = 1_024;
+
+  /** Shards count whole milliseconds, and no task may be early by a part of one. */
+  private static final Duration ROUNDING_UP = Duration.ofMillis(1).minusNanos(1);
 
   private final ServicesContext node;
   private final Map<OneShard, EnqueueBatches> shards = new HashMap<>();
@@ -86,8 +88,8 @@ public final class Enqueuing {
         options.tenant(),
         options.priority(),
         options.attempts(),
-        options.delay().toMillis(),
-        options.at().map(Instant::toEpochMilli).orElse(0L),
+        options.delay().plus(ROUNDING_UP).toMillis(),
+        options.at().map(time -> time.plus(ROUNDING_UP).toEpochMilli()).orElse(0L),
         options.startWithin().map(time -> Math.max(1, time.toMillis())).orElse(0L),
         options.runWithin().toMillis(),
         options.lane().orElse(""));

@@ -60,7 +60,7 @@ final class Places {
   static String of(TaskMessage.NewTask task, boolean isByDate, long due, long number, int salt) {
     int tenant =
         task.tenant().isEmpty() ? 0 : Math.floorMod(Id.ofKey(task.tenant()).hashCode(), TENANTS);
-    long priority = Math.floorMod(task.priority(), BY_DATE) + (isByDate ? BY_DATE : 0);
+    long priority = (long) Math.floorMod(task.priority(), BY_DATE) + (isByDate ? BY_DATE : 0);
     HexFormat hex = HexFormat.of();
     return hex.toHexDigits(priority * TENANTS + tenant, LINE)
         + hex.toHexDigits(Math.max(0, Math.min(MOST_DUE, due)), DUE)

@@ -169,11 +169,12 @@ final class Shard implements Line.Source {
 
   /**
    * The same, for the first attempt. A task for a time of day lies by that time, though it be long
-   * over: the clock that says so may be ahead, and the next leader's is not.
+   * over: the clock that says so may be ahead, and the next leader's is not. A delay counts from
+   * the end of the present millisecond.
    */
   String firstPlace(TaskMessage.NewTask task) {
     return task.at() == 0
-        ? newPlace(task, now() + task.delay())
+        ? newPlace(task, now() + task.delay() + Long.signum(task.delay()))
         : Places.of(task, true, task.at(), places++, salt);
   }
 
