@@ -120,10 +120,17 @@ class CrowdTest {
     for (int i = 0; i < 5 * crowd; i++) {
       node.send(new Peer(id(i % crowd), NOWHERE, 1), large);
       assertThat(node.stats().queuedBytes()).isLessThanOrEqualTo(4 * MIB);
+      if (i % 20 == 0) {
+        sockets.forEach(CrowdTest::talk);
+      }
     }
     assertThat(node.stats().droppedFull()).isPositive();
     assertThat(node.send(friend.self(), large)).isTrue();
-    eventually(() -> friend.received.stream().anyMatch(each -> each.message() instanceof Blob));
+    eventually(
+        () -> {
+          sockets.forEach(CrowdTest::talk);
+          return friend.received.stream().anyMatch(each -> each.message() instanceof Blob);
+        });
 
     // They do not read, but are not silent either. What fits the system's own buffers is gone.
     eventually(
