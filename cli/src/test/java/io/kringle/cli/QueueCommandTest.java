@@ -70,7 +70,7 @@ class QueueCommandTest {
         .contains("waiting: 2 waiting, 0 running, 0 dead, 0 nodes; no node works on the queue");
     assertThat(output("task", "list", "waiting"))
         .contains("waiting, attempt 0 of 10: no node works on this queue")
-        .containsPattern(later + " waiting, attempt 0 of 10: it is due in [0-9]+h");
+        .containsPattern(later + " waiting, attempt 0 of 10: it is due in [0-9]+ days");
     output("queue", "pause", "waiting");
     assertThat(output("queue", "list")).contains("; the queue is paused");
     KringleQueue<byte[]> queue = node.tasks().queue("waiting", byte[].class);

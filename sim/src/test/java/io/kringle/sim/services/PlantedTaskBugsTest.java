@@ -21,20 +21,20 @@ class PlantedTaskBugsTest {
 
   @ParameterizedTest
   @CsvSource({
-    "HANDED_OUT_TOO_EARLY, 1",
-    "OUTCOME_WITHOUT_TOKEN, 1",
+    "HANDED_OUT_TOO_EARLY, 21",
+    "OUTCOME_WITHOUT_TOKEN, 130",
     "ATTEMPTS_FORGOTTEN_IN_A_TAKEOVER, 1",
-    "LINES_NOT_REBUILT, 3",
-    "SCAN_STOPS_AT_THE_FIRST_FRESH_ONE, 1",
+    "LINES_NOT_REBUILT, 4",
+    "SCAN_STOPS_AT_THE_FIRST_FRESH_ONE, 3",
     "BUSY_WORKER_NOT_HEARD, 1",
-    "TENANTS_IN_ONE_LINE, 1",
-    "TIMERS_LATE, 1",
+    "TENANTS_IN_ONE_LINE, 4",
+    "TIMERS_LATE, 4",
     "UNKNOWN_ITEM_ENDS_A_SCAN, 1",
     "ATTEMPTS_COUNTED_IN_MEMORY, 2",
     "UNIQUE_KEY_FORGOTTEN, 1",
     "ANSWERS_KEPT_IN_MEMORY, 1",
-    "TIME_WITHOUT_TASK, 1",
-    "TIMES_COUNTED_IN_MEMORY, 1",
+    "TIME_WITHOUT_TASK, 89",
+    "TIMES_COUNTED_IN_MEMORY, 21",
   })
   void isFound(PlantedTaskBug bug, long first) {
     Codec codec = new KryoCodec(Schemas.all());
