@@ -76,6 +76,7 @@ class TopicsRunTest {
     "496, a node refused a message and then published a copy of the same request",
     "1741, a learner waited for an answer about its disk from voters that had left for good",
     "2294, two late members next to an arc kept each other from believing its leader",
+    "1008054, the rollback of a merge was lost and the arc took no write again",
   })
   void aSeedThatHasFoundABugUnderAllFaultsDoesSoNoMore(long seed, String bug) {
     assertThat(run(seed, plan(seed, seed, ALL)).wrong()).as(bug).isEmpty();

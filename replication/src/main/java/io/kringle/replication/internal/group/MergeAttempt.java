@@ -74,12 +74,25 @@ final class MergeAttempt {
     } else if (isPrepared && node.world.now() - since > PATIENCE_NANOS) {
       isUnderWay = false;
       leading(right).change(new Entry.RollbackMerge(rightEpoch));
+      awaitRollback(right.replica.log.last());
     } else {
       if (isPrepared && !isToldCommit) {
         isToldCommit = true;
         leading(right).tellCommit();
       }
       node.world.after(STEP, this::goOn);
+    }
+  }
+
+  /** A rollback that is not committed may be lost with the leadership of the right arc. */
+  private void awaitRollback(long index) {
+    if (!isLed(left, leftEpoch)) {
+      return;
+    }
+    if (!isLed(right, rightEpoch)) {
+      left.election.leaderLost();
+    } else if (right.replica.commit() < index) {
+      node.world.after(STEP, () -> awaitRollback(index));
     }
   }
 
