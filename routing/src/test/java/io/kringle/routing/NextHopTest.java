@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.constraints.DoubleRange;
@@ -96,7 +97,7 @@ class NextHopTest {
       Optional<Peer> next = node.nextHop.towards(key, List.of());
       boolean another =
           peers.stream().anyMatch(peer -> Digits.shared(peer.id(), key) > Digits.shared(self, key));
-      if (node.ring.leafSet().covers(key)) {
+      if (node.ring.leafSet().covers(key) || node.ring.owns(key)) {
         assertThat(next.orElse(node.ring.self())).isEqualTo(closest(peers, key));
       } else if (another) {
         assertThat(Digits.shared(next.orElseThrow().id(), key))
@@ -105,6 +106,22 @@ class NextHopTest {
         assertThat(key.isCloserTo(next.orElseThrow().id(), self)).isTrue();
       }
     }
+  }
+
+  /**
+   * The successor of the last node is nearer the other way round, so the leaves end at the node.
+   */
+  @Test
+  void keysInAGapOfMoreThanHalfTheCircleReachTheirOwners() {
+    List<Peer> peers =
+        TestRing.peers(LongStream.range(0, 40).mapToObj(i -> Id.fromWords(i << 56, 0, 0)).toList());
+    Node last = Node.at(39, peers);
+    Id own = Id.fromWords(0x40L << 56, 0, 0);
+    Id ofTheFirst = Id.fromWords(0xf0L << 56, 0, 0);
+
+    assertThat(last.ring.leafSet().covers(own)).isFalse();
+    assertThat(last.nextHop.towards(own, List.of())).isEmpty();
+    assertThat(last.nextHop.towards(ofTheFirst, List.of())).contains(peers.get(0));
   }
 
   @Test
