@@ -15,12 +15,12 @@ import java.util.function.Function;
 
 /**
  * How fast the store is, through the Java API of one of three nodes in three processes, with three
- * copies: reads, writes and conditional updates of 100-byte values under 10 000 keys, one after the
- * other, for each durability. Prints rounds in turn and their medians, and the ratio of each median
- * rate to that of {@code memory} in the same run.
+ * copies: reads, writes and conditional updates (by default of 100-byte values under 10 000 keys),
+ * one after the other, for each durability. Prints rounds in turn and their medians, and the ratio
+ * of each median rate to that of {@code memory} in the same run.
  */
 public final class StoreBenchmark {
-  private static final int KEYS = 10_000;
+
   private static final int WARM_UP_IN_FLIGHT = 64;
   private static final Duration SETTLE = Duration.ofSeconds(60);
   private static final Map<String, String> DEFAULTS = new LinkedHashMap<>();
@@ -31,6 +31,8 @@ public final class StoreBenchmark {
     DEFAULTS.put("in-flight", "1,16,64");
     DEFAULTS.put("rounds", "3");
     DEFAULTS.put("millis", "1500");
+    DEFAULTS.put("keys", "10000");
+    DEFAULTS.put("value-bytes", "100");
   }
 
   private final BenchRing ring;
@@ -40,7 +42,9 @@ public final class StoreBenchmark {
   /** Median rates of {@code memory}, by operation and number in flight. */
   private final Map<String, Double> references;
 
-  private int keys;
+  private final byte[] value;
+  private final int keys;
+  private int lastKey;
 
   private StoreBenchmark(
       BenchRing ring, BenchOptions arguments, String durability, Map<String, Double> references) {
@@ -48,6 +52,8 @@ public final class StoreBenchmark {
     this.arguments = arguments;
     this.durability = durability;
     this.references = references;
+    this.value = new byte[arguments.number("value-bytes")];
+    this.keys = arguments.number("keys");
   }
 
   /** Runs it. */
@@ -96,7 +102,7 @@ public final class StoreBenchmark {
   }
 
   private CompletionStage<?> put(Load load) {
-    return ring.node().store().put(nextKey(), load.payload());
+    return ring.node().store().put(nextKey(), value);
   }
 
   /** Reads, and replaces what was read if it is still there. */
@@ -105,12 +111,12 @@ public final class StoreBenchmark {
     return ring.node()
         .store()
         .get(key)
-        .thenCompose(read -> ring.node().store().putIfVersion(key, load.payload(), read.version()));
+        .thenCompose(read -> ring.node().store().putIfVersion(key, value, read.version()));
   }
 
   private String nextKey() {
-    keys = (keys + 1) % KEYS;
-    return "key-" + keys;
+    lastKey = (lastKey + 1) % keys;
+    return "key-" + lastKey;
   }
 
   private void print(String what, int inFlight, List<Load.Measured> rounds) {
