@@ -11,6 +11,8 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Scan;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WriteOutcome;
+import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.Places;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -345,6 +347,44 @@ final class LedgerTest {
     assertThat(answers).allMatch(each -> valueOf(each.get()).audience() == 7);
     assertThat(leader.replication.ledgers().readHere(LEDGER, 0).orElseThrow().items())
         .isEqualTo(heard);
+  }
+
+  /** Otherwise a desk would miss the items of a member that leads the other half for a moment. */
+  @Test
+  void theDeskIsToldWhenASplitTakesItsLedgerAway() {
+    grow(3);
+    Cluster.Node leader = leader();
+    Ledgers ledgers = leader.replication.ledgers();
+    List<Boolean> leads = new ArrayList<>();
+    ledgers.listen(
+        new Ledgers.Desk() {
+          @Override
+          public int appended(Id ledger, List<Item> items) {
+            return 0;
+          }
+
+          @Override
+          public int audience(Id ledger) {
+            return 0;
+          }
+
+          @Override
+          public void changed() {
+            leads.add(ledgers.leads(LEDGER));
+          }
+        });
+    Group group = leader.replication.groups.at(LEDGER).orElseThrow();
+
+    leader.later(
+        Duration.ZERO,
+        () ->
+            group
+                .leadership()
+                .orElseThrow()
+                .change(new Entry.Split(group.replica.epoch(), LEDGER)));
+    cluster.run(Duration.ofSeconds(2));
+
+    assertThat(leads).startsWith(false).endsWith(true);
   }
 
   private static List<Long> sequence(long from, long to) {

@@ -32,6 +32,7 @@ import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -281,6 +282,8 @@ public final class Group implements Roles {
                 .with("at", half.configuration().arc().from())
                 .with("other", "%016x".formatted(number)));
         leadership().ifPresent(Leadership::tellCommit);
+        // The other half has its own election, which another member may win.
+        node.world.after(Duration.ZERO, node::leadershipChanged);
       }
       node.replicas.begin(number, half, replica.isLeader());
     }
