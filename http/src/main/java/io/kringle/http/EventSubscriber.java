@@ -55,12 +55,16 @@ final class EventSubscriber implements TopicHandler {
     if (!options.isAcknowledged()) {
       return put(text(message));
     }
+    return unacknowledged.pending(message.sequence()).orElseGet(() -> send(message));
+  }
+
+  private CompletableFuture<Void> send(TopicMessage message) {
     CompletableFuture<Void> acknowledged = unacknowledged.add(message.sequence());
     if (!acknowledged.isDone()) {
       CompletionStage<Void> sent = put(text(message));
       if (options.group().isPresent()) {
-        // The time begins when the message is sent. Before, the group must not deliver it again,
-        // since it could come to this stream a second time.
+        // The time begins when the message is sent. Until it is up, this stream does not send
+        // the message a second time.
         long within = options.join().acknowledgeWithin().toMillis();
         var unused = sent.thenRun(() -> acknowledged.orTimeout(within, TimeUnit.MILLISECONDS));
       }

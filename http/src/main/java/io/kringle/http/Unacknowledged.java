@@ -4,6 +4,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
@@ -51,6 +52,11 @@ final class Unacknowledged {
       oldest.remove();
     }
     return acknowledged;
+  }
+
+  /** What {@link #add} has returned for a message, if that has not completed yet. */
+  synchronized Optional<CompletableFuture<Void>> pending(long sequence) {
+    return Optional.ofNullable(waiting.get(sequence)).filter(earlier -> !earlier.isDone());
   }
 
   /** Acknowledges a message; returns 1, or 0 if it was not waiting. */

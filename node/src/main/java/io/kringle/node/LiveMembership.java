@@ -7,9 +7,12 @@ import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.pubsub.Messaging;
 import io.kringle.ring.Result;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -108,24 +111,38 @@ final class LiveMembership implements GroupMembership {
             .thenApply(left -> null);
   }
 
+  /**
+   * A slow handler is not buried in repetitions: a message waits for it once, and not at all if an
+   * earlier delivery has succeeded meanwhile.
+   */
   private Messaging.Member member(ProtocolStack stack) {
+    Map<Long, Runnable> waiting = new ConcurrentHashMap<>();
     return (event, handled) -> {
-      Consumer<Boolean> answer = well -> calls.enter(stack, () -> handled.accept(well));
+      long sequence = event.sequence();
+      Consumer<Boolean> answer =
+          well -> {
+            if (well) {
+              waiting.remove(sequence);
+            }
+            calls.enter(stack, () -> handled.accept(well));
+          };
       TopicMessage message =
           new TopicMessage(
               event.topic(), event.sequence(), event.payload().array(), event.delivery());
-      lane.execute(
-          () ->
-              Handlers.call(
-                  () ->
-                      take(message).whenComplete((done, failure) -> answer.accept(failure == null)),
-                  () -> answer.accept(false)));
+      if (waiting.put(sequence, () -> deliver(message, answer)) == null) {
+        lane.execute(() -> Optional.ofNullable(waiting.remove(sequence)).ifPresent(Runnable::run));
+      }
     };
   }
 
+  private void deliver(TopicMessage message, Consumer<Boolean> answer) {
+    Handlers.call(
+        () -> take(message).whenComplete((done, failure) -> answer.accept(failure == null)),
+        () -> answer.accept(false));
+  }
+
   // Justification for the broad catch: a failure of the application gives the message back, and
-  // must
-  // not end the node.
+  // must not end the node.
   @SuppressWarnings("IllegalCatch")
   private CompletionStage<?> take(TopicMessage message) {
     try {

@@ -214,6 +214,22 @@ class GroupTest {
   }
 
   @Test
+  void whatTheOnlyMemberDoesNotAcknowledgeInTimeComesToItAgain() {
+    Cluster cluster = Cluster.fixed(4, 8);
+    Worker worker = join(cluster, 1).get(0);
+    List<Consumer<Boolean>> deliveries = new ArrayList<>();
+    worker.work = deliveries::add;
+    publish(cluster, 1);
+    cluster.run(8);
+    assertThat(worker.sequences).containsExactly(1L, 1L);
+
+    deliveries.get(0).accept(false);
+    deliveries.get(1).accept(true);
+    cluster.run(30);
+    assertThat(worker.sequences).containsExactly(1L, 1L);
+  }
+
+  @Test
   void aMemberThatThrowsGivesBack() {
     Cluster cluster = Cluster.fixed(5, 8);
     List<Worker> workers = join(cluster, 1, 2);

@@ -77,6 +77,8 @@ class TopicsRunTest {
     "1741, a learner waited for an answer about its disk from voters that had left for good",
     "2294, two late members next to an arc kept each other from believing its leader",
     "1008054, the rollback of a merge was lost and the arc took no write again",
+    "4000083, a root missed what another node appended between a split and the hand-over",
+    "4000181, a message that each member had once left unacknowledged reached no handler again",
   })
   void aSeedThatHasFoundABugUnderAllFaultsDoesSoNoMore(long seed, String bug) {
     assertThat(run(seed, plan(seed, seed, ALL)).wrong()).as(bug).isEmpty();

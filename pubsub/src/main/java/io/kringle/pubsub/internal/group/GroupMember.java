@@ -43,13 +43,15 @@ import org.slf4j.LoggerFactory;
  *   <li>What it was handed it has in hand until it has acknowledged it or given it back; then that
  *       is told to the dispatcher, whichever node that is by then, until it has recorded it.
  *   <li>It handles nothing that it has in hand, has acknowledged and not been told to be recorded,
- *       or is among the last {@value #RECENT} recorded.
+ *       or is among the last {@value #RECENT} recorded. But what it has not acknowledged in time it
+ *       handles again if it is handed that again: the group may have no other member.
  *   <li>One report is under way at a time; while nothing is new, there is one in each beat.
  * </ul>
  */
 final class GroupMember implements Membership {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
   private static final int RECENT = 1_024;
+  private static final int MOST_IN_HAND = 2 * GroupOptions.MOST_ROOM;
   private static final Duration PATIENCE = Duration.ofSeconds(3);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -60,8 +62,11 @@ final class GroupMember implements Membership {
   private final GroupOptions options;
   private final Consumer<GroupMember> gone;
 
-  /** What it has, and the how manieth delivery that is. */
-  private final Map<Long, Integer> inHand = new LinkedHashMap<>();
+  /** What it has, by the numbers of the messages. */
+  private final Map<Long, Delivery> inHand = new LinkedHashMap<>();
+
+  /** Which delivery of a message it is, from 1, and when it began. */
+  private record Delivery(int number, long since) {}
 
   private final Set<Long> done = new LinkedHashSet<>();
   private final Set<Long> givenBack = new LinkedHashSet<>();
@@ -143,8 +148,7 @@ final class GroupMember implements Membership {
   boolean hand(GroupMessage.Hand hand) {
     NumberedMessage message = hand.message();
     long sequence = message.sequence();
-    boolean isKnown =
-        inHand.containsKey(sequence) || done.contains(sequence) || recent.contains(sequence);
+    boolean isKnown = isAtWorkOn(hand) || done.contains(sequence) || recent.contains(sequence);
     if (isKnown) {
       again(sequence);
     } else if (isLeaving || hasEnded) {
@@ -153,10 +157,26 @@ final class GroupMember implements Membership {
       confirm();
       givenBack.remove(sequence);
       tellingBack.remove(sequence);
-      inHand.put(sequence, Math.max(1, hand.delivery()));
+      inHand.remove(sequence);
+      forgetOldest();
+      inHand.put(sequence, new Delivery(Math.max(1, hand.delivery()), context.world().now()));
       context.world().after(Duration.ZERO, () -> handle(message));
     }
     return true;
+  }
+
+  /** More than it can have room for is in hand only if the dispatcher has taken some back. */
+  private void forgetOldest() {
+    if (inHand.size() >= MOST_IN_HAND) {
+      inHand.remove(inHand.keySet().iterator().next());
+    }
+  }
+
+  private boolean isAtWorkOn(GroupMessage.Hand hand) {
+    Delivery last = inHand.get(hand.message().sequence());
+    return last != null
+        && (hand.delivery() <= last.number()
+            || context.world().now() - last.since() < options.acknowledgeWithin().toNanos());
   }
 
   /** It was recorded, but by a former dispatcher: the present one is to know. */
@@ -193,15 +213,20 @@ final class GroupMember implements Membership {
   }
 
   private void give(long sequence, Bytes payload) {
-    Integer delivery = inHand.get(sequence);
+    Delivery delivery = inHand.get(sequence);
     if (hasEnded || delivery == null) {
       return;
     }
     context.counters().delivered++;
     try {
       handler.handed(
-          new Event(name.topic(), sequence, payload, delivery),
-          isHandled -> settle(sequence, isHandled));
+          new Event(name.topic(), sequence, payload, delivery.number()),
+          isHandled -> {
+            // The failure of an earlier delivery was counted when its time was up.
+            if (isHandled || delivery.equals(inHand.get(sequence))) {
+              settle(sequence, isHandled);
+            }
+          });
     } catch (RuntimeException thrown) {
       context.counters().failing++;
       LOG.warn("a member of {} threw at message {}, which it gives back", name, sequence, thrown);
