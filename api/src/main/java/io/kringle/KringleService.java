@@ -9,9 +9,9 @@ import java.util.function.Function;
  * A service with the types of its requests and answers. Both travel as JSON: a type is a record, or
  * a class that Jackson can read and write. {@code byte[]} travels as it is.
  *
- * <p>Nodes may have different versions of a type. A field that a node's type does not have is
- * passed over, or kept in a map if the type has Jackson's {@code @JsonAnySetter} for that; one that
- * is missing is null, or zero.
+ * <p>Nodes may have different versions of a type. A field that a node's type does not have is kept:
+ * with the object that was read, if that is passed on as a request, answer, task or message; and in
+ * an answer of the same class as its request. A field that is missing is null, or zero.
  *
  * <p>Threads, failures, and how often a request is handled are those of {@link KringleServices}. In
  * addition a call fails with {@code INVALID} if the request does not fit the type of the node that

@@ -84,10 +84,13 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
     return services.register(
         name,
         terms,
-        (request, call) ->
-            handler
-                .apply(read(request), call.get())
-                .thenApply(answer -> answers.write(Objects.requireNonNull(answer, "it is null"))));
+        (bytes, call) -> {
+          Q request = read(bytes);
+          return handler
+              .apply(request, call.get())
+              .thenApply(
+                  answer -> answers.write(Objects.requireNonNull(answer, "it is null"), request));
+        });
   }
 
   private Q read(byte[] request) {

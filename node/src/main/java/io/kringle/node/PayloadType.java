@@ -2,26 +2,32 @@ package io.kringle.node;
 
 import io.kringle.ring.Bytes;
 import io.kringle.store.JsonCodec;
+import io.kringle.store.JsonOriginals;
 import io.kringle.store.MalformedEntityException;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /** How a type of requests, answers or messages travels: as JSON, and {@code byte[]} as it is. */
 final class PayloadType<T> {
-  private final Function<T, byte[]> writer;
+  /** One for all types: a request may be passed on as a task, or as a message. */
+  private static final JsonOriginals ORIGINALS = new JsonOriginals();
+
+  private final BiFunction<T, Object, byte[]> writer;
   private final Function<byte[], T> reader;
 
-  private PayloadType(Function<T, byte[]> writer, Function<byte[], T> reader) {
+  private PayloadType(BiFunction<T, Object, byte[]> writer, Function<byte[], T> reader) {
     this.writer = writer;
     this.reader = reader;
   }
 
   static <T> PayloadType<T> of(Class<T> type) {
     if (type == byte[].class) {
-      return new PayloadType<>(byte[].class::cast, type::cast);
+      return new PayloadType<>((value, source) -> (byte[]) value, type::cast);
     }
     JsonCodec<T> codec = new JsonCodec<>(type);
     return new PayloadType<>(
-        value -> codec.write(value).array(), bytes -> codec.read(Bytes.of(bytes)));
+        (value, source) -> ORIGINALS.write(codec, value, source).array(),
+        bytes -> ORIGINALS.read(codec, Bytes.of(bytes)));
   }
 
   /**
@@ -30,7 +36,12 @@ final class PayloadType<T> {
    * @throws IllegalArgumentException if Jackson cannot write it
    */
   byte[] write(T value) {
-    return writer.apply(value);
+    return write(value, value);
+  }
+
+  /** The same for an answer, which keeps the unknown fields of a request of its own class. */
+  byte[] write(T answer, Object request) {
+    return writer.apply(answer, request);
   }
 
   /**

@@ -103,6 +103,29 @@ final class TypedServiceTest {
   }
 
   @Test
+  void anOlderHandlerKeepsUnknownFieldsOfWhatItChanges() {
+    atBoth(node -> at(node, Image.class, Image.class).handle(image -> new Image(image.name(), 1)));
+    KringleService<LargeImage, LargeImage> newer = at(caller, LargeImage.class, LargeImage.class);
+
+    assertThat(join(newer.call("k", new LargeImage("p", 3, 4, List.of("x")), HOW)))
+        .isEqualTo(new LargeImage("p", 1, 4, List.of("x")));
+  }
+
+  @Test
+  void anOlderCallerKeepsUnknownFieldsOfWhatItPassesOnAndOfNothingElse() {
+    atBoth(
+        node ->
+            at(node, LargeImage.class, LargeImage.class)
+                .handle(image -> new LargeImage("was " + image.height(), 1, 7, List.of())));
+    KringleService<Image, Image> older = at(caller, Image.class, Image.class);
+    Image read = join(older.call("k", new Image("p", 3), HOW));
+
+    assertThat(join(older.call("k", read, HOW)).name()).isEqualTo("was 7");
+    assertThat(join(older.call("k", new Image(read.name(), read.width()), HOW)).name())
+        .isEqualTo("was 0");
+  }
+
+  @Test
   void bytesTravelAsTheyAre() {
     atBoth(node -> at(node, byte[].class, byte[].class).handle(bytes -> bytes));
     byte[] bytes = {0, -1, '"'};

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import io.kringle.ring.Bytes;
 import java.io.IOException;
+import java.util.Optional;
 
 /**
  * Turns values of a type into JSON and back, without losing what the type does not know.
@@ -34,6 +35,7 @@ import java.io.IOException;
 public final class JsonCodec<T> {
   private final Class<T> type;
   private final ObjectReader values;
+  private final ObjectReader exactValues;
   private final ObjectReader trees;
   private final ObjectWriter writer;
   private final ObjectMapper mapper;
@@ -55,6 +57,7 @@ public final class JsonCodec<T> {
             .readerFor(type)
             .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    this.exactValues = values.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
     this.trees =
         mapper
             .readerFor(JsonNode.class)
@@ -79,6 +82,21 @@ public final class JsonCodec<T> {
     } catch (IOException e) {
       throw malformed(json, e);
     }
+  }
+
+  /**
+   * Reads a value; empty if the JSON has a field that the type does not, or does not fit at all.
+   */
+  Optional<T> readExactly(Bytes json) {
+    try {
+      return Optional.ofNullable(exactValues.readValue(json.array()));
+    } catch (IOException misfit) {
+      return Optional.empty();
+    }
+  }
+
+  Class<T> type() {
+    return type;
   }
 
   /**
