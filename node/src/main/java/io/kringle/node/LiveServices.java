@@ -92,7 +92,8 @@ final class LiveServices implements KringleServices {
                 how.once().orElseGet(() -> stack.drawId().toString()),
                 how.timeout().toMillis(),
                 how.once().isPresent(),
-                how.priority()),
+                how.priority(),
+                Addressees.ANY),
         how.timeout(),
         answer);
   }

@@ -23,6 +23,7 @@ sealed interface NodeMessage extends Message {
    * @param withinMillis how long the caller waits; 0: that is not told
    * @param once whether it is to be handled only if its answer is remembered
    * @param priority how urgent it is; 0: first
+   * @param addressee the one node that may admit it, see {@link Addressees}
    */
   record ServiceRequest(
       String service,
@@ -31,17 +32,17 @@ sealed interface NodeMessage extends Message {
       @Added String id,
       @Added long withinMillis,
       @Added boolean once,
-      @Added int priority)
+      @Added int priority,
+      @Added long addressee)
       implements NodeMessage {
     ServiceRequest(String service, Bytes payload) {
-      this(service, payload, "", "", 0, false, 1);
+      this(service, payload, "", "", 0, false, 1, Addressees.ANY);
     }
 
-    /** The same request with the time that its caller has left, if it tells that time at all. */
-    ServiceRequest within(Duration left) {
-      return withinMillis == 0
-          ? this
-          : new ServiceRequest(service, payload, key, id, left.toMillis(), once, priority);
+    /** The same for one node, with the time that its caller has left if it tells that at all. */
+    ServiceRequest to(long node, Duration left) {
+      long within = withinMillis == 0 ? 0 : left.toMillis();
+      return new ServiceRequest(service, payload, key, id, within, once, priority, node);
     }
   }
 
@@ -61,6 +62,9 @@ sealed interface NodeMessage extends Message {
       others = List.copyOf(others);
     }
   }
+
+  /** A request has reached another node than its addressee, which has not handled it. */
+  record Misdirected(Peer reached) implements NodeMessage {}
 
   /** Asks a node for its {@link NodeDescription}. */
   record DescribeNode() implements NodeMessage {}

@@ -14,6 +14,7 @@ final class NodeWireNumbers {
         .addCarried(253, NodeMessage.NodeDescription.class)
         .addCarried(255, NodeMessage.CountHops.class)
         .addCarried(256, NodeMessage.HopCount.class)
-        .addCarried(257, NodeMessage.ServiceRefused.class);
+        .addCarried(257, NodeMessage.ServiceRefused.class)
+        .addCarried(258, NodeMessage.Misdirected.class);
   }
 }

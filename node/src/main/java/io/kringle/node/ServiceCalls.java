@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.NodeMessage.Misdirected;
 import io.kringle.node.NodeMessage.ServiceRefused;
 import io.kringle.node.NodeMessage.ServiceRequest;
 import io.kringle.ring.Failure;
@@ -23,7 +24,9 @@ import java.util.function.LongSupplier;
  * is refused here. Used in steps of the node.
  *
  * <p>Invariants: a request goes to the owner and to three others at the most, to each once; to the
- * next only when the last has said that it did nothing, and {@link RetryBudget} pays.
+ * next only when the last has said that it did nothing, and {@link RetryBudget} pays. A call to a
+ * service with needs fails as {@code OVERLOADED} only if each of its {@link Addressees} has refused
+ * it.
  */
 final class ServiceCalls {
   private static final int MOST_OTHERS = 3;
@@ -66,6 +69,9 @@ final class ServiceCalls {
     /** Nodes that may still be asked, the nearest to the key first. */
     private final List<Peer> untried = new ArrayList<>();
 
+    /** Addressees for which another node has answered: they may have handled the request. */
+    private final List<Peer> unheard = new ArrayList<>();
+
     /** The last refusal by the owner, remembered or new. Only the first fills {@code untried}. */
     private Optional<Refusals.Refused> ofOwner = Optional.empty();
 
@@ -85,17 +91,21 @@ final class ServiceCalls {
     }
 
     void begin() {
-      LeafSet leaves = stack.ring().leafSet();
-      refusals
-          .of(leaves.covers(key) ? leaves.closest(key).id() : key, request)
-          .ifPresent(this::plan);
+      Optional<Peer> owner = nearOwner();
+      refusals.of(owner.map(Peer::id).orElse(key), request).ifPresent(this::plan);
       Optional<Peer> best = ofOwner.flatMap(any -> refusals.best(untried, request));
       if (ofOwner.isPresent() && best.isEmpty()) {
         giveUp();
       } else {
         budget.earn(request.service());
-        best.ifPresentOrElse(node -> ask(node, timeout), () -> askOwner(timeout));
+        best.ifPresentOrElse(node -> ask(node, timeout), () -> askOwner(owner, timeout));
       }
+    }
+
+    /** The owner of the key, if it is among the leaves. */
+    private Optional<Peer> nearOwner() {
+      LeafSet leaves = stack.ring().leafSet();
+      return leaves.covers(key) ? Optional.of(leaves.closest(key)) : Optional.empty();
     }
 
     private void plan(Refusals.Refused refused) {
@@ -118,23 +128,30 @@ final class ServiceCalls {
     private void ask(Peer node, Duration left) {
       untried.remove(node);
       if (node.equals(ofOwner.orElseThrow().refusal().by())) {
-        askOwner(left);
+        askOwner(nearOwner().or(() -> Optional.of(node)), left);
       } else {
         stack
             .routing()
             .ask(
                 node,
-                request.within(left),
+                request.to(Addressees.of(node), left),
                 AskOptions.within(left),
                 result -> standInAnswered(node, result));
       }
     }
 
-    private void askOwner(Duration left) {
-      stack.routing().ask(key, request.within(left), AskOptions.within(left), this::ownerAnswered);
+    private void askOwner(Optional<Peer> owner, Duration left) {
+      long addressee = owner.map(Addressees::of).orElse(Addressees.UNKNOWN);
+      stack
+          .routing()
+          .ask(
+              key,
+              request.to(addressee, left),
+              AskOptions.within(left),
+              result -> ownerAnswered(owner, result));
     }
 
-    private void ownerAnswered(Result<Message> result) {
+    private void ownerAnswered(Optional<Peer> asked, Result<Message> result) {
       if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
         Refusals.Refused refused = refusals.remember(refusal.by().id(), request, refusal);
         if (!stack.ring().leafSet().covers(key)) {
@@ -147,8 +164,23 @@ final class ServiceCalls {
         ofOwner = Optional.of(refused);
         untried.remove(refusal.by());
         goOn();
+      } else if (result instanceof Result.Ok<Message> ok
+          && ok.value() instanceof Misdirected other) {
+        asked.ifPresent(unheard::add);
+        redirect(other.reached());
       } else {
-        done.accept(result);
+        end(result);
+      }
+    }
+
+    private void redirect(Peer owner) {
+      Duration left = left();
+      if (left.toMillis() <= 0) {
+        end(Result.failed(Failure.Kind.TIMEOUT, "no answer within " + timeout.toMillis() + " ms"));
+      } else if (unheard.contains(owner) || unheard.size() > MOST_OTHERS) {
+        endInDoubt("the owner of its key keeps changing");
+      } else {
+        askOwner(Optional.of(owner), left);
       }
     }
 
@@ -156,10 +188,13 @@ final class ServiceCalls {
       if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
         refusals.remember(node.id(), request, refusal);
         goOn();
+      } else if (result instanceof Result.Ok<Message> ok && ok.value() instanceof Misdirected) {
+        unheard.add(node);
+        endInDoubt("it has started again");
       } else if (result instanceof Result.Failed<Message> failed) {
         standInFailed(node, failed.failure());
       } else {
-        done.accept(result);
+        end(result);
       }
     }
 
@@ -171,20 +206,21 @@ final class ServiceCalls {
         }
         case TIMEOUT -> {
           refusals.failedToStandIn(node, request.service());
-          done.accept(Result.failed(failure));
+          end(Result.failed(failure));
         }
         case UNAVAILABLE -> {
           // The connection may have been lost after the request had arrived.
           refusals.failedToStandIn(node, request.service());
-          done.accept(Result.failed(Failure.Kind.OUTCOME_UNKNOWN, failure.message()));
+          end(Result.failed(Failure.Kind.OUTCOME_UNKNOWN, failure.message()));
         }
-        default -> done.accept(Result.failed(failure));
+        default -> end(Result.failed(failure));
       }
     }
 
     private void goOn() {
+      untried.removeAll(unheard);
       Optional<Peer> next = refusals.best(untried, request);
-      Duration left = timeout.minusNanos(nanos.getAsLong() - begun);
+      Duration left = left();
       if (next.isPresent() && left.toMillis() > 0 && budget.spend(request.service())) {
         ask(next.get(), left);
       } else {
@@ -197,13 +233,39 @@ final class ServiceCalls {
       long closed = Math.max(0, refused.closedUntil() - nanos.getAsLong());
       // Rounded up, so that the owner is closed no more by then.
       long millis = Duration.ofNanos(closed).toMillis() + 1;
-      retryAfter.accept(Duration.ofMillis(millis));
-      done.accept(
+      if (unheard.isEmpty()) {
+        retryAfter.accept(Duration.ofMillis(millis));
+      }
+      end(
           Result.failed(
               Failure.Kind.OVERLOADED,
               "node %s has no room for a request to '%s': %s. Try again in %d ms"
                   .formatted(
                       refused.refusal().by(), request.service(), refused.refusal().why(), millis)));
+    }
+
+    private Duration left() {
+      return timeout.minusNanos(nanos.getAsLong() - begun);
+    }
+
+    private void end(Result<Message> result) {
+      if (!unheard.isEmpty()
+          && result instanceof Result.Failed<Message> failed
+          && failed.failure().kind() == Failure.Kind.OVERLOADED) {
+        endInDoubt(failed.failure().message());
+      } else {
+        done.accept(result);
+      }
+    }
+
+    private void endInDoubt(String why) {
+      done.accept(
+          Result.failed(
+              Failure.Kind.OUTCOME_UNKNOWN,
+              "node "
+                  + unheard.get(unheard.size() - 1)
+                  + " may have handled the request, and "
+                  + why));
     }
   }
 }

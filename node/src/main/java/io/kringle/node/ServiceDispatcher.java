@@ -147,6 +147,9 @@ final class ServiceDispatcher {
           Failure.of(
               Failure.Kind.INVALID,
               "service '" + request.service() + "' does not remember what it has answered"));
+    } else if (!service.terms().needs().isEmpty()
+        && !Addressees.includes(request.addressee(), stack.ring().self())) {
+      responder.reply(new NodeMessage.Misdirected(stack.ring().self()));
     } else if (owed.owe()) {
       accept(stack, delivery, service, request, responder);
     }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -136,6 +137,50 @@ class SimulatedAdmissionTest {
               refused ->
                   assertThat(refused.retryAfter().orElseThrow().toMillis()).isBetween(45L, 55L));
       assertThat(ring.get(service.call(key, 4, how.priority(0)), how.timeout())).isEqualTo(4);
+    }
+  }
+
+  /** Found by seed 1000214 of {@code sim services}. */
+  @Test
+  void aCallThatALostOwnerHasHandledIsNotSaidToBeRefused() {
+    try (SimulatedRing<Kringle> ring =
+        SimulatedRing.builder().nodes(3).seed(5).service(node -> node).start()) {
+      for (int node = 0; node < ring.size(); node++) {
+        ring.node(node)
+            .services()
+            .service("pay", byte[].class, byte[].class)
+            .needs(node == 1 ? Need.cpu(0.5) : Need.of("gpu", 1))
+            .handleLater(
+                (order, call) -> {
+                  answered++;
+                  return new CompletableFuture<>();
+                });
+      }
+      Duration patience = Duration.ofSeconds(30);
+      CompletionStage<byte[]> call =
+          ring.node(0).services().askId(ring.node(1).id(), "pay", new byte[0], patience);
+      ring.run(Duration.ofMillis(500));
+      assertThat(answered).isOne();
+
+      ring.crash(1);
+
+      assertThatThrownBy(() -> ring.get(call, patience))
+          .hasMessageContaining("may have handled the request")
+          .isInstanceOfSatisfying(
+              KringleException.class,
+              failure ->
+                  assertThat(failure.kind()).isEqualTo(KringleException.Kind.OUTCOME_UNKNOWN));
+    }
+  }
+
+  @Test
+  void ownersBeyondTheLeafSetHandleEachCallOnce() {
+    try (SimulatedRing<KringleService<Integer, Integer>> ring =
+        SimulatedRing.builder().nodes(40).seed(5).service(node -> offer(node, false)).start()) {
+      load(ring, 5);
+
+      assertThat(failures).isEmpty();
+      assertThat(handled.values().stream().mapToInt(count -> count).sum()).isEqualTo(50);
     }
   }
 }

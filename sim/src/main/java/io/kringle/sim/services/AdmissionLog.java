@@ -15,7 +15,8 @@ final class AdmissionLog {
 
   /**
    * Nodes that crashed, paused or were cut off. A request from or to one of them, or for one of
-   * their keys, may reach the next owner too, which knows nothing of the first.
+   * their keys, may reach the next owner too, which knows nothing of the first. That excuses a
+   * second handler, but none of a refused call.
    */
   private final Set<String> struck = new HashSet<>();
 
@@ -86,7 +87,8 @@ final class AdmissionLog {
       }
       long handled = call.handlers.stream().filter(node -> !struck.contains(node)).count();
       boolean isUndisturbed = !struck.contains(call.caller) && !struck.contains(call.owner);
-      if ((isUndisturbed && handled > (call.isRefused ? 0 : 1))
+      if ((call.isRefused && !call.handlers.isEmpty())
+          || (isUndisturbed && handled > 1)
           || (call.isRemembered && call.handlers.size() > 1)) {
         wrong(
             "call "

@@ -35,6 +35,7 @@ class AdmissionRunTest {
   @Test
   void aRefusalWithAnEffectIsFound() {
     int call = log.called("a", "owner");
+    log.struck("owner");
     log.ended(call, true);
     log.handled(call, "b");
     assertThat(log.verdict()).hasValue("call 0 was refused, and was handled by [b]");
