@@ -2,6 +2,7 @@ package io.kringle.testkit;
 
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
+import io.kringle.ring.UnknownFields;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -76,6 +77,8 @@ public final class SampleRecords {
       return pick(Arrays.asList(type.getEnumConstants()));
     } else if (type.isSealed()) {
       return of(pick(records(type)));
+    } else if (type == UnknownFields.class) {
+      return UnknownFields.NONE;
     } else if (type.isRecord()) {
       return of(type);
     } else if (type == boolean.class) {

@@ -3,13 +3,15 @@ package io.kringle.ring.wire;
 import static java.lang.invoke.MethodType.methodType;
 
 import io.kringle.ring.Added;
+import io.kringle.ring.UnknownFields;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
-import java.lang.invoke.MethodType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,8 +22,6 @@ import org.jspecify.annotations.Nullable;
  * call, which reads the components straight into the arguments of the constructor. There is no
  * reflection on the way, and no boxing.
  */
-@SuppressWarnings(
-    "UnusedMethod") // Justification: the helpers are looked up by name, as method handles.
 final class RecordShape {
   private static final ClassValue<RecordShape> SHAPES =
       new ClassValue<>() {
@@ -32,23 +32,14 @@ final class RecordShape {
       };
 
   private static final MethodHandles.Lookup LOOKUP = MethodHandles.lookup();
-  private static final MethodHandle PUT_ADDED_COUNT =
-      helper("putAddedCount", methodType(void.class, int.class, WireOutput.class));
-  private static final MethodHandle PUT_ADDED =
-      helper(
-          "putAdded", methodType(void.class, Format.Writer.class, WireOutput.class, Object.class));
-  private static final MethodHandle TAKE_ADDED_COUNT =
-      helper("takeAddedCount", methodType(int.class, WireInput.class));
-  private static final MethodHandle TAKE_ADDED =
-      helper(
-          "takeAdded", methodType(Object.class, AddedComponent.class, int.class, WireInput.class));
-  private static final MethodHandle SKIP_MORE =
-      helper("skipMore", methodType(void.class, int.class, int.class, WireInput.class));
 
   private final Class<? extends Record> type;
   private final List<RecordComponent> components;
   private final List<Format> formats = new ArrayList<>();
   private final int base;
+
+  /** The last component, if it keeps unknown ones; it is not among {@link #components}. */
+  private final Optional<RecordComponent> unknown;
 
   /** Made when first used, as is the reader: a node that starts has no time for all messages. */
   private volatile @Nullable MethodHandle writer;
@@ -57,7 +48,11 @@ final class RecordShape {
 
   private RecordShape(Class<? extends Record> type) {
     this.type = type;
-    this.components = List.of(type.getRecordComponents());
+    List<RecordComponent> all = List.of(type.getRecordComponents());
+    int last = all.size() - 1;
+    boolean keeps = last >= 0 && all.get(last).getType() == UnknownFields.class;
+    this.components = keeps ? all.subList(0, last) : all;
+    this.unknown = keeps ? Optional.of(all.get(last)) : Optional.empty();
     this.base = countBase();
     for (RecordComponent component : components) {
       formats.add(format(component));
@@ -119,6 +114,10 @@ final class RecordShape {
   }
 
   private Format format(RecordComponent component) {
+    if (component.getType() == UnknownFields.class) {
+      throw new IllegalArgumentException(
+          name(component) + " keeps unknown fields, so it stands last");
+    }
     Format format;
     try {
       format = Formats.of(component.getGenericType());
@@ -146,14 +145,20 @@ final class RecordShape {
     List<MethodHandle> steps = new ArrayList<>();
     for (int i = 0; i < components.size(); i++) {
       MethodHandle write =
-          i < base ? formats.get(i).writer() : PUT_ADDED.bindTo(formats.get(i).boxedWriter());
+          i < base ? formats.get(i).writer() : AddedComponents.writer(formats.get(i));
       MethodHandle accessor = accessor(components.get(i));
       write = write.asType(methodType(void.class, WireOutput.class, accessor.type().returnType()));
       steps.add(MethodHandles.filterArguments(write, 1, accessor));
     }
-    MethodHandle count =
-        MethodHandles.insertArguments(PUT_ADDED_COUNT, 0, components.size() - base);
-    steps.add(base, MethodHandles.dropArguments(count, 1, type));
+    MethodHandle count = AddedComponents.countWriter(components.size() - base);
+    if (unknown.isPresent()) {
+      MethodHandle accessor = accessor(unknown.get());
+      steps.add(base, MethodHandles.filterArguments(count, 1, accessor));
+      steps.add(MethodHandles.filterArguments(AddedComponents.unknownWriter(), 1, accessor));
+    } else {
+      count = MethodHandles.insertArguments(count, 1, UnknownFields.NONE);
+      steps.add(base, MethodHandles.dropArguments(count, 1, type));
+    }
     MethodHandle sequence = steps.get(steps.size() - 1);
     for (int i = steps.size() - 2; i >= 0; i--) {
       sequence = MethodHandles.foldArguments(sequence, steps.get(i));
@@ -169,20 +174,21 @@ final class RecordShape {
   private MethodHandle makeReader() {
     int size = components.size();
     MethodHandle handle = constructor();
-    handle = MethodHandles.dropArguments(handle, size, int.class, WireInput.class);
-    MethodHandle skip = MethodHandles.insertArguments(SKIP_MORE, 0, size - base);
-    handle = MethodHandles.foldArguments(handle, size, skip);
+    handle =
+        MethodHandles.dropArguments(
+            handle, handle.type().parameterCount(), int.class, WireInput.class);
+    MethodHandle rest =
+        unknown.isPresent()
+            ? AddedComponents.unknownReader(size - base)
+            : AddedComponents.unknownSkipper(size - base);
+    handle = MethodHandles.foldArguments(handle, size, rest);
     for (int i = size - 1; i >= base; i--) {
-      Format format = formats.get(i);
-      AddedComponent added =
-          new AddedComponent(i - base, format.boxedReader(), format.zero().orElseThrow());
       MethodHandle take =
-          TAKE_ADDED
-              .bindTo(added)
+          AddedComponents.reader(i - base, formats.get(i))
               .asType(methodType(components.get(i).getType(), int.class, WireInput.class));
       handle = MethodHandles.foldArguments(handle, i, take);
     }
-    handle = MethodHandles.foldArguments(handle, base, TAKE_ADDED_COUNT);
+    handle = MethodHandles.foldArguments(handle, base, AddedComponents.countReader());
     for (int i = base - 1; i >= 0; i--) {
       MethodHandle take =
           formats.get(i).reader().asType(methodType(components.get(i).getType(), WireInput.class));
@@ -202,54 +208,15 @@ final class RecordShape {
 
   private MethodHandle constructor() {
     try {
-      Class<?>[] types = components.stream().map(RecordComponent::getType).toArray(Class<?>[]::new);
+      Class<?>[] types =
+          Stream.of(type.getRecordComponents())
+              .map(RecordComponent::getType)
+              .toArray(Class<?>[]::new);
       Constructor<?> canonical = type.getDeclaredConstructor(types);
       canonical.setAccessible(true);
       return LOOKUP.unreflectConstructor(canonical);
     } catch (ReflectiveOperationException impossible) {
       throw new LinkageError("every record has its canonical constructor", impossible);
-    }
-  }
-
-  private static MethodHandle helper(String name, MethodType type) {
-    try {
-      return LOOKUP.findStatic(RecordShape.class, name, type);
-    } catch (ReflectiveOperationException missing) {
-      throw new LinkageError("this class has these helpers", missing);
-    }
-  }
-
-  /** An added component: its place among the added ones, and what it is when it did not come. */
-  private record AddedComponent(int index, Format.Reader<Object> reader, Object zero) {}
-
-  private static void putAddedCount(int count, WireOutput out) {
-    out.putCount(count);
-  }
-
-  private static void putAdded(Format.Writer<Object> writer, WireOutput out, Object value) {
-    int mark = out.begin();
-    writer.write(out, value);
-    out.end(mark);
-  }
-
-  private static int takeAddedCount(WireInput in) {
-    return in.takeCount();
-  }
-
-  private static Object takeAdded(AddedComponent component, int count, WireInput in) {
-    if (component.index() >= count) {
-      return component.zero();
-    }
-    int outerLimit = in.narrow(in.takeCount());
-    Object value = component.reader().read(in);
-    in.widen(outerLimit);
-    return value;
-  }
-
-  /** Skips added components that a newer peer knows and this node does not. */
-  private static void skipMore(int known, int count, WireInput in) {
-    for (int i = known; i < count; i++) {
-      in.skip(in.takeCount());
     }
   }
 }

@@ -1,12 +1,14 @@
 package io.kringle.ring.wire;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Schema;
+import io.kringle.ring.UnknownFields;
 import java.io.IOException;
 import java.io.StringReader;
 import java.util.HexFormat;
@@ -75,6 +77,31 @@ class SchemaEvolutionTest {
   void theOldReleaseSkipsAlsoWithinAList() {
     Message batch = new New.Batch(List.of(newEntry(5, "five"), newEntry(6, "six")), 77, true);
     assertThat(older.decode(newer.encode(batch))).isEqualTo(oldBatch());
+  }
+
+  /** A release between the two, which keeps what it does not know. */
+  record Keeping(
+      long version, String name, @Added Optional<Id> author, @Added UnknownFields unknown)
+      implements Message {}
+
+  record Misplaced(@Added UnknownFields unknown, @Added int later) implements Message {}
+
+  @Test
+  void unknownFieldsOutliveAChangeByAnOlderRelease() {
+    KryoCodec between = new KryoCodec(new Schema().add(1000, Keeping.class));
+    Keeping read = (Keeping) between.decode(newer.encode(newEntry(5, "five")));
+
+    Keeping changed = new Keeping(6, "six", read.author(), read.unknown());
+
+    assertThat(newer.decode(between.encode(changed))).isEqualTo(newEntry(6, "six"));
+    assertThat(between.decode(older.encode(oldEntry())))
+        .isEqualTo(new Keeping(5, "five", Optional.empty(), UnknownFields.NONE));
+  }
+
+  @Test
+  void unknownFieldsStandLast() {
+    assertThatThrownBy(() -> new KryoCodec(new Schema().add(1000, Misplaced.class)))
+        .hasMessageContaining("Misplaced.unknown keeps unknown fields, so it stands last");
   }
 
   private static Message oldEntry() {

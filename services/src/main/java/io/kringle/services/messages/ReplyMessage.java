@@ -4,6 +4,7 @@ import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
 
 /**
  * What a node that handles requests once says to the leader of their key, and what that answers.
@@ -60,7 +61,12 @@ public sealed interface ReplyMessage extends Message {
    * @param until when, by the clock of the arc
    * @param isWithdrawn whether it is over without an answer, and free for any other token
    */
-  record Remembered(long token, boolean isOver, long until, @Added boolean isWithdrawn)
+  record Remembered(
+      long token,
+      boolean isOver,
+      long until,
+      @Added boolean isWithdrawn,
+      @Added UnknownFields unknown)
       implements ReplyMessage {}
 
   /** An answer as it is remembered. By itself, as all {@link Remembered} are read together. */

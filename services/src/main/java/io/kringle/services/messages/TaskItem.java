@@ -5,12 +5,16 @@ import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
-/** What lies on the shelves of a queue. */
+/**
+ * What lies on the shelves of a queue. Items that a leader changes or moves keep their {@link
+ * UnknownFields}; the others are written once.
+ */
 public sealed interface TaskItem extends Message {
 
   /**
@@ -21,17 +25,28 @@ public sealed interface TaskItem extends Message {
    * @param expires when it is too late to begin, by the clock of the arc; 0: never
    * @param why the last attempt failed; empty if none has
    */
-  record Waiting(String id, TaskMessage.NewTask task, int attempt, long expires, String why)
+  record Waiting(
+      String id,
+      TaskMessage.NewTask task,
+      int attempt,
+      long expires,
+      String why,
+      @Added UnknownFields unknown)
       implements TaskItem {
+    /** A task that was just added. */
+    public static Waiting fresh(String place, TaskMessage.NewTask task, long expires) {
+      return new Waiting(place, task, 0, expires, "", UnknownFields.NONE);
+    }
+
     /** After an attempt that came to nothing. */
     public Waiting after(int attempts, String reason) {
-      return new Waiting(id, task, attempts, expires, reason);
+      return new Waiting(id, task, attempts, expires, reason, unknown);
     }
 
     /** As if no attempt had ever begun, from now on. */
     public Waiting anew(long now) {
       long late = task.startWithin() == 0 ? 0 : now + task.startWithin();
-      return new Waiting(id, task, 0, late, why);
+      return new Waiting(id, task, 0, late, why, unknown);
     }
   }
 
@@ -87,39 +102,41 @@ public sealed interface TaskItem extends Message {
       @Added Optional<Limits> limits,
       @Added long terms,
       @Added long time,
-      @Added long ahead)
+      @Added long ahead,
+      @Added UnknownFields unknown)
       implements TaskItem {
     /** Nothing was ever there. */
-    public static final Tally NONE = new Tally("", 0, false, Optional.empty(), 0, 0, 0);
+    public static final Tally NONE =
+        new Tally("", 0, false, Optional.empty(), 0, 0, 0, UnknownFields.NONE);
 
     /** The same of a queue with this name. */
     public Tally named(String name) {
-      return new Tally(name, open, isPaused, limits, terms, time, ahead);
+      return new Tally(name, open, isPaused, limits, terms, time, ahead, unknown);
     }
 
     /** As of this time. */
     public Tally at(long now, long aheadOfArc) {
-      return new Tally(queue, open, isPaused, limits, terms, now, aheadOfArc);
+      return new Tally(queue, open, isPaused, limits, terms, now, aheadOfArc, unknown);
     }
 
     /** With more tasks. */
     public Tally more(int tasks) {
-      return new Tally(queue, open + tasks, isPaused, limits, terms, time, ahead);
+      return new Tally(queue, open + tasks, isPaused, limits, terms, time, ahead, unknown);
     }
 
     /** Pausing, or not. */
     public Tally pausing(boolean pauses) {
-      return new Tally(queue, open, pauses, limits, terms, time, ahead);
+      return new Tally(queue, open, pauses, limits, terms, time, ahead, unknown);
     }
 
     /** With these limits. */
     public Tally limited(Optional<Limits> newLimits) {
-      return new Tally(queue, open, isPaused, newLimits, terms, time, ahead);
+      return new Tally(queue, open, isPaused, newLimits, terms, time, ahead, unknown);
     }
 
     /** With another leader that asks for permits. */
     public Tally led() {
-      return new Tally(queue, open, isPaused, limits, terms + 1, time, ahead);
+      return new Tally(queue, open, isPaused, limits, terms + 1, time, ahead, unknown);
     }
   }
 
@@ -129,16 +146,17 @@ public sealed interface TaskItem extends Message {
    * @param mostRunning at a time; {@code Integer.MAX_VALUE}: any number
    * @param mostBegun within so many milliseconds; {@code Integer.MAX_VALUE}: any number
    */
-  record Limits(int mostRunning, int mostBegun, long per) implements TaskItem {}
+  record Limits(int mostRunning, int mostBegun, long per, @Added UnknownFields unknown)
+      implements TaskItem {}
 
   /** A permit for one attempt that is out, and to which leader of which shard it was given. */
   record Permit(int shard, long term) implements TaskItem {}
 
   /** The last leaders of all shards that have asked for permits, by the numbers of their terms. */
-  record Leaders(List<Long> terms) implements TaskItem {
+  record Leaders(List<Long> terms, @Added UnknownFields unknown) implements TaskItem {
     /** None has asked. */
     public static final Leaders NONE =
-        new Leaders(Collections.nCopies(TaskMessage.MOST_SHARD + 1, 0L));
+        new Leaders(Collections.nCopies(TaskMessage.MOST_SHARD + 1, 0L), UnknownFields.NONE);
 
     /** Copies the list. */
     public Leaders {
@@ -154,7 +172,7 @@ public sealed interface TaskItem extends Message {
     public Leaders with(int shard, long term) {
       List<Long> next = new ArrayList<>(terms);
       next.set(shard, term);
-      return new Leaders(next);
+      return new Leaders(next, unknown);
     }
   }
 
@@ -165,9 +183,10 @@ public sealed interface TaskItem extends Message {
    * @param first the number of the first slot
    * @param counts by slots
    */
-  record Begun(long length, long first, List<Long> counts) implements TaskItem {
+  record Begun(long length, long first, List<Long> counts, @Added UnknownFields unknown)
+      implements TaskItem {
     /** None has. */
-    public static final Begun NONE = new Begun(0, 0, List.of());
+    public static final Begun NONE = new Begun(0, 0, List.of(), UnknownFields.NONE);
 
     /** Copies the list. */
     public Begun {
@@ -196,7 +215,8 @@ public sealed interface TaskItem extends Message {
       String lastTask,
       long added,
       long leftOut,
-      @Added int madeUp)
+      @Added int madeUp,
+      @Added UnknownFields unknown)
       implements TaskItem {
     /** After it has added so many tasks, and left some times out. */
     public Recurring wentOn(
@@ -213,14 +233,15 @@ public sealed interface TaskItem extends Message {
           task,
           added + more,
           leftOut + notAdded,
-          nowMadeUp);
+          nowMadeUp,
+          unknown);
     }
 
     /** Pausing, or going on. */
     public Recurring pausing(boolean pauses, long nextTime) {
       return new Recurring(
           name, times, missed, overlaps, task, pauses, nextTime, last, lastTask, added, leftOut,
-          madeUp);
+          madeUp, unknown);
     }
   }
 
@@ -233,10 +254,28 @@ public sealed interface TaskItem extends Message {
    * @param first the id of the one that has its turn
    * @param next the number for the next one that stands behind
    */
-  record Lane(String first, long next) implements TaskItem {}
+  record Lane(String first, long next, @Added UnknownFields unknown) implements TaskItem {
+
+    /** A lane with this task alone. */
+    public static Lane of(String task) {
+      return new Lane(task, 1, UnknownFields.NONE);
+    }
+
+    /** With one more task that stands behind. */
+    public Lane longer() {
+      return new Lane(first, next + 1, unknown);
+    }
+
+    /** When another task has its turn. */
+    public Lane turnOf(String task) {
+      return new Lane(task, next, unknown);
+    }
+  }
 
   /** What a node was told last of the tasks that it has added, in case it asks again. */
-  record Session(long number, List<TaskMessage.Accepted> told, long at) implements TaskItem {
+  record Session(
+      long number, List<TaskMessage.Accepted> told, long at, @Added UnknownFields unknown)
+      implements TaskItem {
     /** Copies the list. */
     public Session {
       told = List.copyOf(told);

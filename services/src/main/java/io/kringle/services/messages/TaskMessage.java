@@ -7,6 +7,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
 import java.util.List;
 import java.util.Optional;
 
@@ -229,11 +230,12 @@ public sealed interface TaskMessage extends Message {
       long at,
       long startWithin,
       long runWithin,
-      @Added String lane) {
+      @Added String lane,
+      @Added UnknownFields unknown) {
     /** The same for a time of day; 0: for none. */
     public NewTask at(long time) {
       return new NewTask(
-          body, unique, tenant, priority, attempts, 0, time, startWithin, runWithin, lane);
+          body, unique, tenant, priority, attempts, 0, time, startWithin, runWithin, lane, unknown);
     }
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.services.protocol;
 
 import io.kringle.QueueLimits;
+import io.kringle.ring.UnknownFields;
 import io.kringle.services.messages.TaskItem;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,7 +20,8 @@ final class Limits {
             new TaskItem.Limits(
                 limits.running().orElse(ANY),
                 limits.rate().map(QueueLimits.Rate::count).orElse(ANY),
-                limits.rate().map(rate -> rate.per().toMillis()).orElse(0L)));
+                limits.rate().map(rate -> rate.per().toMillis()).orElse(0L),
+                UnknownFields.NONE));
   }
 
   /** As callers have them. */

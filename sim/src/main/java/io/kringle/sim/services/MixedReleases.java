@@ -5,18 +5,23 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.sim.ForwardingShelves;
+import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
- * The shelves of a node in a ring with two releases. Newer nodes write tasks with one more field,
+ * The shelves of a node in a ring with two releases. Newer nodes write items with one more field,
  * and among the tasks an item of a new type. All nodes have to run these tasks, and to leave that
- * item alone.
+ * item alone. Older nodes have to keep that field wherever they change or move an item.
  */
 final class MixedReleases extends ForwardingShelves {
   /** Before all tasks of the usual priority, where a new leader looks for them. */
@@ -25,9 +30,25 @@ final class MixedReleases extends ForwardingShelves {
   /** A record without components, of number 999. */
   private static final Bytes NEW_ITEM = Bytes.of(new byte[] {(byte) 0xe7, 7, 0});
 
+  private static final UnknownFields NEW_FIELD = new UnknownFields(List.of(Bytes.utf8("new")));
+
+  /** What reflection says, which is slow to say it. */
+  private static final ClassValue<RecordComponent[]> COMPONENTS =
+      new ClassValue<>() {
+        @Override
+        protected RecordComponent[] computeValue(Class<?> type) {
+          return type.isRecord() ? type.getRecordComponents() : new RecordComponent[0];
+        }
+      };
+
   private final boolean isNewer;
   private final Codec codec;
   private final TaskLog log;
+
+  /** Items that this node has ever removed: what it puts there next may be a new thing. */
+  private final Set<Place> removed = new HashSet<>();
+
+  private record Place(Id shelf, String key) {}
 
   MixedReleases(Shelves shelves, boolean isNewer, Codec codec, TaskLog log) {
     super(shelves);
@@ -41,25 +62,72 @@ final class MixedReleases extends ForwardingShelves {
     if (change.removed().contains(NEW_KEY)) {
       log.wrong("a node has removed an item that it does not know");
     }
+    if (!isNewer) {
+      checkFields(shelf, change);
+    }
     return super.change(shelf, isNewer ? newer(change) : change, done);
   }
 
+  private void checkFields(Id shelf, Change change) {
+    change.removed().forEach(key -> removed.add(new Place(shelf, key)));
+    for (Item put : change.puts()) {
+      Message item = codec.decode(put.value().array());
+      if (!isNew(item) && earlier(shelf, change, put.key(), item).anyMatch(MixedReleases::isNew)) {
+        log.wrong("a node has dropped a field that it does not know of " + item);
+      }
+    }
+  }
+
+  /** What an item was before a change. A task may have lain at another place. */
+  private Stream<Message> earlier(Id shelf, Change change, String key, Message item) {
+    if (item instanceof TaskItem.Waiting task) {
+      return change.removed().stream()
+          .flatMap(place -> stored(shelf, place))
+          .filter(old -> old instanceof TaskItem.Waiting same && same.id().equals(task.id()));
+    }
+    return removed.contains(new Place(shelf, key)) ? Stream.empty() : stored(shelf, key);
+  }
+
+  private Stream<Message> stored(Id shelf, String key) {
+    return item(shelf, key).stream().map(bytes -> codec.decode(bytes.array()));
+  }
+
+  private static boolean isNew(Message item) {
+    return with(NEW_FIELD, item).equals(item);
+  }
+
   private Change newer(Change change) {
-    List<Item> puts = new ArrayList<>(change.puts());
-    puts.replaceAll(
-        put ->
-            codec.decode(put.value().array()) instanceof TaskItem.Waiting ? withAField(put) : put);
-    if (!puts.equals(change.puts())) {
+    List<Item> puts = new ArrayList<>();
+    boolean hasTask = false;
+    for (Item put : change.puts()) {
+      Message item = codec.decode(put.value().array());
+      puts.add(new Item(put.key(), Bytes.of(codec.encode((Message) with(NEW_FIELD, item)))));
+      hasTask |= item instanceof TaskItem.Waiting;
+    }
+    if (hasTask) {
       puts.add(new Item(NEW_KEY, NEW_ITEM));
     }
     return new Change(puts, change.removed());
   }
 
-  /** A task ends with the number of its added fields: now one, of length 1, which is true. */
-  private static Item withAField(Item task) {
-    int size = task.value().size();
-    byte[] longer = Arrays.copyOf(task.value().array(), size + 2);
-    Arrays.fill(longer, size - 1, longer.length, (byte) 1);
-    return new Item(task.key(), Bytes.of(longer));
+  /** A copy with these unknown fields wherever it keeps any, also in the records within it. */
+  static Object with(UnknownFields fields, Object value) {
+    if (value instanceof UnknownFields) {
+      return fields;
+    }
+    RecordComponent[] parts = COMPONENTS.get(value.getClass());
+    Class<?>[] types = Stream.of(parts).map(RecordComponent::getType).toArray(Class<?>[]::new);
+    if (!List.of(types).contains(UnknownFields.class)) {
+      return value;
+    }
+    try {
+      Object[] values = new Object[parts.length];
+      for (int i = 0; i < parts.length; i++) {
+        values[i] = with(fields, parts[i].getAccessor().invoke(value));
+      }
+      return value.getClass().getConstructor(types).newInstance(values);
+    } catch (ReflectiveOperationException impossible) {
+      throw new LinkageError("items are public records", impossible);
+    }
   }
 }

@@ -8,6 +8,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.UnknownFields;
 import io.kringle.ring.World;
 import io.kringle.services.messages.ReplyMessage;
 import io.kringle.services.messages.TaskItem;
@@ -184,6 +185,27 @@ enum PlantedTaskBug {
     }
   },
 
+  /** An item is written with the fields that this release knows, and no others. */
+  UNKNOWN_FIELDS_DROPPED {
+    @Override
+    Shelves around(Codec codec, World world, Shelves shelves) {
+      return new ForwardingShelves(shelves) {
+        @Override
+        public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+          return super.change(
+              shelf,
+              new Change(change.puts().stream().map(this::known).toList(), change.removed()),
+              done);
+        }
+
+        private Item known(Item put) {
+          Object item = MixedReleases.with(UnknownFields.NONE, codec.decode(put.value().array()));
+          return new Item(put.key(), Bytes.of(codec.encode((Message) item)));
+        }
+      };
+    }
+  },
+
   /** A schedule goes on to its next time without the task for the last one. */
   TIME_WITHOUT_TASK {
     @Override
@@ -309,7 +331,8 @@ enum PlantedTaskBug {
         task.at(),
         task.startWithin(),
         task.runWithin(),
-        task.lane());
+        task.lane(),
+        task.unknown());
   }
 
   private static boolean holds(Codec codec, Shelves.Change change, Class<?> type) {

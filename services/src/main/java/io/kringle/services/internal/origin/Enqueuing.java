@@ -5,6 +5,7 @@ import io.kringle.TaskOptions;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
+import io.kringle.ring.UnknownFields;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.Shards;
 import io.kringle.services.messages.TaskMessage;
@@ -92,6 +93,7 @@ public final class Enqueuing {
         options.at().map(time -> time.plus(ROUNDING_UP).toEpochMilli()).orElse(0L),
         options.startWithin().map(time -> Math.max(1, time.toMillis())).orElse(0L),
         options.runWithin().toMillis(),
-        options.lane().orElse(""));
+        options.lane().orElse(""),
+        UnknownFields.NONE);
   }
 }

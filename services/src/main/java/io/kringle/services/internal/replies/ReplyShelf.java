@@ -4,6 +4,7 @@ import io.kringle.replication.Shelves;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
 import io.kringle.services.internal.LedShelves;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.ShelfView;
@@ -136,8 +137,13 @@ public final class ReplyShelf implements LedShelves.Led {
               Failure.Kind.OVERLOADED, MOST + " requests with this key are being handled"));
       return;
     }
+    UnknownFields unknown =
+        Optional.ofNullable(requests.get(begin.request()))
+            .map(ReplyMessage.Remembered::unknown)
+            .orElse(UnknownFields.NONE);
     ReplyMessage.Remembered taken =
-        new ReplyMessage.Remembered(begin.token(), false, now() + begin.keepMillis(), false);
+        new ReplyMessage.Remembered(
+            begin.token(), false, now() + begin.keepMillis(), false, unknown);
     draft.put(REQUEST + begin.request(), taken);
     Optional<Failure> refusal = items.change(draft);
     if (refusal.isPresent()) {
@@ -235,7 +241,7 @@ public final class ReplyShelf implements LedShelves.Led {
     // An older node does not say for how long: then it counts from the beginning.
     long until = end.keepMillis() == 0 ? known.until() : now() + end.keepMillis();
     ReplyMessage.Remembered over =
-        new ReplyMessage.Remembered(known.token(), true, until, end.isWithdrawn());
+        new ReplyMessage.Remembered(known.token(), true, until, end.isWithdrawn(), known.unknown());
     ShelfView.Draft draft = items.draft();
     draft.put(REQUEST + end.request(), over);
     if (!end.isWithdrawn()) {

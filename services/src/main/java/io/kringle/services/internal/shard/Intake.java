@@ -2,6 +2,7 @@ package io.kringle.services.internal.shard;
 
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
 import io.kringle.services.internal.ShelfView;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
@@ -64,10 +65,11 @@ final class Intake {
                   () -> new TaskMessage.NotNow(Failure.Kind.CLOSED, "this question was answered")));
       return;
     }
-    take(request, key, answer);
+    take(request, key, known.map(TaskItem.Session::unknown).orElse(UnknownFields.NONE), answer);
   }
 
-  private void take(TaskMessage.Enqueue request, String key, Consumer<Message> answer) {
+  private void take(
+      TaskMessage.Enqueue request, String key, UnknownFields unknown, Consumer<Message> answer) {
     long now = shard.now();
     request.tasks().forEach(this::expireRival);
     ShelfView.Draft draft = shard.items.draft();
@@ -76,7 +78,7 @@ final class Intake {
         request.tasks().stream().map(task -> accept(task, now, draft, waiting)).toList();
     List<String> old = oldSessions(now);
     old.forEach(draft::remove);
-    draft.put(key, new TaskItem.Session(request.number(), told, now));
+    draft.put(key, new TaskItem.Session(request.number(), told, now, unknown));
     UnderWay question = new UnderWay(request.number(), new ArrayList<>(List.of(answer)));
     int fresh = (int) told.stream().filter(TaskMessage.Accepted::isNew).count();
     Optional<Failure> refusal = shard.change(draft, fresh);
@@ -127,7 +129,7 @@ final class Intake {
     String place = shard.firstPlace(task);
     long due = now + Math.max(0, shard.untilDue(place));
     long expires = task.startWithin() == 0 ? 0 : due + task.startWithin();
-    TaskItem.Waiting fresh = new TaskItem.Waiting(place, task, 0, expires, "");
+    TaskItem.Waiting fresh = TaskItem.Waiting.fresh(place, task, expires);
     unique.ifPresent(key -> draft.put(key, new TaskItem.Pointer(place)));
     if (shard.lanes.enter(draft, fresh)) {
       draft.put(Places.TASK + place, fresh);

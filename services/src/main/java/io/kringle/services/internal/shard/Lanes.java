@@ -34,10 +34,9 @@ final class Lanes {
     }
     String lane = Places.LANE + name(task);
     Optional<TaskItem.Lane> known = items.find(TaskItem.Lane.class, lane, draft);
-    long number = known.map(TaskItem.Lane::next).orElse(0L);
-    String first = known.map(TaskItem.Lane::first).orElse(task.id());
-    draft.put(lane, new TaskItem.Lane(first, number + 1));
+    draft.put(lane, known.map(TaskItem.Lane::longer).orElseGet(() -> TaskItem.Lane.of(task.id())));
     if (known.isPresent()) {
+      long number = known.get().next();
       String stands = Places.STANDS + name(task) + String.format(Locale.ROOT, "%016x", number);
       draft.put(stands, task);
       draft.put(Places.BEHIND + task.id(), new TaskItem.Pointer(stands));
@@ -61,8 +60,12 @@ final class Lanes {
     TaskItem.Waiting first = next.get().item();
     remove(draft, next.get());
     draft.put(Places.TASK + first.id(), first);
-    long number = items.find(TaskItem.Lane.class, lane).map(TaskItem.Lane::next).orElse(0L);
-    draft.put(lane, new TaskItem.Lane(first.id(), number));
+    draft.put(
+        lane,
+        items
+            .find(TaskItem.Lane.class, lane)
+            .map(known -> known.turnOf(first.id()))
+            .orElseGet(() -> TaskItem.Lane.of(first.id())));
     return Optional.of(first);
   }
 

@@ -1,5 +1,6 @@
 package io.kringle.services.internal.shard;
 
+import io.kringle.ring.UnknownFields;
 import io.kringle.services.messages.TaskItem;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ final class Pacing {
   private final long length;
   private final long slot;
   private final long now;
+  private final UnknownFields unknown;
 
   /** What has begun in each slot that counts, the present one last. */
   private final List<Long> counts = new ArrayList<>();
@@ -26,6 +28,7 @@ final class Pacing {
     this.most = limits.map(TaskItem.Limits::mostBegun).orElse(Integer.MAX_VALUE);
     this.length = Math.max(1, (limits.map(TaskItem.Limits::per).orElse(0L) + SLOTS - 1) / SLOTS);
     this.now = now;
+    this.unknown = begun.unknown();
     this.slot = now / length;
     for (long each = slot - SLOTS; each <= slot; each++) {
       long place = begun.length() == length ? each - begun.first() : -1;
@@ -55,6 +58,6 @@ final class Pacing {
     }
     List<Long> next = new ArrayList<>(counts);
     next.set(SLOTS, next.get(SLOTS) + more);
-    return Optional.of(new TaskItem.Begun(length, slot - SLOTS, next));
+    return Optional.of(new TaskItem.Begun(length, slot - SLOTS, next, unknown));
   }
 }

@@ -4,6 +4,7 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
+import io.kringle.ring.UnknownFields;
 import io.kringle.services.internal.Recurrence;
 import io.kringle.services.internal.ShelfView;
 import io.kringle.services.messages.TaskItem;
@@ -146,7 +147,7 @@ final class Schedules {
         TaskMessage.NewTask task = item.task().at(times.isByDate() ? time : 0);
         String place = shard.firstPlace(task);
         long expires = task.startWithin() == 0 ? 0 : shard.now() + task.startWithin();
-        TaskItem.Waiting added = new TaskItem.Waiting(place, task, 0, expires, "");
+        TaskItem.Waiting added = TaskItem.Waiting.fresh(place, task, expires);
         fresh.put(place, added);
         draft.put(Places.TASK + place, added);
         last = times.isByDate() ? time : shard.node.world().wallClock();
@@ -180,22 +181,24 @@ final class Schedules {
               Failure.Kind.INVALID, "there are no times '" + request.times() + "'"));
       return;
     }
-    if (read.value().next(now(read.value())) == 0) {
+    Recurrence times = read.value();
+    Optional<Known> before = Optional.ofNullable(byName.get(request.name()));
+    Optional<TaskItem.Recurring> same =
+        before.map(Known::item).filter(item -> item.times().equals(request.times()));
+    if (same.isEmpty() && times.next(now(times)) == 0) {
       answer.accept(
           new TaskMessage.NotNow(
-              Failure.Kind.INVALID, "the time '" + request.times() + "' never comes"));
+              Failure.Kind.INVALID, "the time '" + request.times() + "' never comes, or is over"));
       return;
     }
-    Optional<Known> before = Optional.ofNullable(byName.get(request.name()));
+
     if (before.isEmpty() && byName.size() >= MOST) {
       answer.accept(
           new TaskMessage.NotNow(
               Failure.Kind.OVERLOADED, "this part of the queue has " + MOST + " schedules"));
       return;
     }
-    Recurrence times = read.value();
-    Optional<TaskItem.Recurring> same =
-        before.map(Known::item).filter(item -> item.times().equals(request.times()));
+
     TaskItem.Recurring item =
         new TaskItem.Recurring(
             request.name(),
@@ -209,7 +212,8 @@ final class Schedules {
             before.map(known -> known.item().lastTask()).orElse(""),
             before.map(known -> known.item().added()).orElse(0L),
             before.map(known -> known.item().leftOut()).orElse(0L),
-            same.map(TaskItem.Recurring::madeUp).orElse(0));
+            same.map(TaskItem.Recurring::madeUp).orElse(0),
+            before.map(known -> known.item().unknown()).orElse(UnknownFields.NONE));
     change(item, times, () -> new TaskMessage.Schedules(List.of(told(item, times))), answer);
   }
 
@@ -226,7 +230,7 @@ final class Schedules {
     } else {
       TaskItem.Recurring item = known.get().item();
       Recurrence times = known.get().times();
-      boolean goesOn = item.isPaused() && !request.isPaused();
+      boolean goesOn = item.isPaused() && !request.isPaused() && item.next() != 0;
       long next = goesOn ? Math.max(item.next(), times.next(now(times))) : item.next();
       TaskItem.Recurring changed = item.pausing(request.isPaused(), next);
       change(changed, times, () -> told, answer);

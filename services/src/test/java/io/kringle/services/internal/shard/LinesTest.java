@@ -3,6 +3,7 @@ package io.kringle.services.internal.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ring.Bytes;
+import io.kringle.ring.UnknownFields;
 import io.kringle.services.internal.ShelfView;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
@@ -61,8 +62,18 @@ final class LinesTest {
   private static TaskItem.Waiting task(int tenant) {
     TaskMessage.NewTask task =
         new TaskMessage.NewTask(
-            Bytes.utf8("task"), Optional.empty(), "tenant " + tenant, 1, 1, 0, 0, 0, 1, "");
-    return new TaskItem.Waiting("", task, 0, 0, "");
+            Bytes.utf8("task"),
+            Optional.empty(),
+            "tenant " + tenant,
+            1,
+            1,
+            0,
+            0,
+            0,
+            1,
+            "",
+            UnknownFields.NONE);
+    return TaskItem.Waiting.fresh("", task, 0);
   }
 
   private void fill() {

@@ -1,0 +1,119 @@
+package io.kringle.ring.wire;
+
+import io.kringle.ring.Added;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.UnknownFields;
+import java.lang.invoke.MethodHandle;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.MethodType;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The end of a record on the wire: the number of its {@linkplain Added added} components, then
+ * these, each behind its length. {@link RecordShape} puts its handles together from the ones here.
+ */
+@SuppressWarnings(
+    "UnusedMethod") // Justification: the helpers are looked up by name, as method handles.
+final class AddedComponents {
+  private AddedComponents() {}
+
+  /** (WireOutput, UnknownFields)void: writes how many there are, of both kinds. */
+  static MethodHandle countWriter(int known) {
+    return MethodHandles.insertArguments(
+        helper("putCount", void.class, int.class, WireOutput.class, UnknownFields.class), 0, known);
+  }
+
+  /** (WireOutput, Object)void. */
+  static MethodHandle writer(Format format) {
+    return helper("put", void.class, Format.Writer.class, WireOutput.class, Object.class)
+        .bindTo(format.boxedWriter());
+  }
+
+  /** (WireOutput, UnknownFields)void. */
+  static MethodHandle unknownWriter() {
+    return helper("putUnknown", void.class, WireOutput.class, UnknownFields.class);
+  }
+
+  /** (WireInput)int: reads how many have come. */
+  static MethodHandle countReader() {
+    return helper("takeCount", int.class, WireInput.class);
+  }
+
+  /** (int count, WireInput)Object: reads the one at {@code index}, or gives its zero. */
+  static MethodHandle reader(int index, Format format) {
+    return helper("take", Object.class, Known.class, int.class, WireInput.class)
+        .bindTo(new Known(index, format.boxedReader(), format.zero().orElseThrow()));
+  }
+
+  /** (int count, WireInput)UnknownFields: reads all after the known ones. */
+  static MethodHandle unknownReader(int known) {
+    return MethodHandles.insertArguments(
+        helper("takeUnknown", UnknownFields.class, int.class, int.class, WireInput.class),
+        0,
+        known);
+  }
+
+  /** (int count, WireInput)void: skips all after the known ones. */
+  static MethodHandle unknownSkipper(int known) {
+    return MethodHandles.insertArguments(
+        helper("skipUnknown", void.class, int.class, int.class, WireInput.class), 0, known);
+  }
+
+  private static MethodHandle helper(String name, Class<?> result, Class<?>... parameters) {
+    try {
+      return MethodHandles.lookup()
+          .findStatic(AddedComponents.class, name, MethodType.methodType(result, parameters));
+    } catch (ReflectiveOperationException missing) {
+      throw new LinkageError("this class has these helpers", missing);
+    }
+  }
+
+  /** An added component: its place among the added ones, and what it is when it did not come. */
+  private record Known(int index, Format.Reader<Object> reader, Object zero) {}
+
+  private static void putCount(int known, WireOutput out, UnknownFields unknown) {
+    out.putCount(known + unknown.values().size());
+  }
+
+  private static void put(Format.Writer<Object> writer, WireOutput out, Object value) {
+    int mark = out.begin();
+    writer.write(out, value);
+    out.end(mark);
+  }
+
+  private static void putUnknown(WireOutput out, UnknownFields unknown) {
+    unknown.values().forEach(out::putBytes);
+  }
+
+  private static int takeCount(WireInput in) {
+    return in.takeCount();
+  }
+
+  private static Object take(Known component, int count, WireInput in) {
+    if (component.index() >= count) {
+      return component.zero();
+    }
+    int outerLimit = in.narrow(in.takeCount());
+    Object value = component.reader().read(in);
+    in.widen(outerLimit);
+    return value;
+  }
+
+  private static UnknownFields takeUnknown(int known, int count, WireInput in) {
+    if (count <= known) {
+      return UnknownFields.NONE;
+    }
+    List<Bytes> values = new ArrayList<>();
+    for (int i = known; i < count; i++) {
+      values.add(in.takeBytes());
+    }
+    return new UnknownFields(values);
+  }
+
+  private static void skipUnknown(int known, int count, WireInput in) {
+    for (int i = known; i < count; i++) {
+      in.skip(in.takeCount());
+    }
+  }
+}
