@@ -41,6 +41,14 @@ public interface KringleQueue<T> {
    */
   CompletionStage<EnqueuedTask> enqueue(T task, TaskOptions options);
 
+  /**
+   * Returns the same queue, for work in which each task takes so much of {@code kringle.capacity}
+   * until its handler has ended. Tasks and {@linkplain KringleService#needs requests} share that
+   * room, and stand in one line for it. A task that finds no room goes to another node or waits,
+   * and loses no attempt; a node that has too little even when idle takes none.
+   */
+  KringleQueue<T> needs(Need... needs);
+
   /** Works on the tasks of the queue at this node, from now on; as below. */
   default Registration work(Consumer<T> handler) {
     return work((task, run) -> handler.accept(task), USUALLY_AT_ONCE);

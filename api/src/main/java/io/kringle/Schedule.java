@@ -1,10 +1,12 @@
 package io.kringle;
 
+import java.time.Instant;
+
 /**
  * When a task is added to a queue again and again.
  *
- * @param times {@code every 15m}, or a line of cron and a time zone, as {@code 0 3 * * *
- *     Europe/Berlin}
+ * @param times {@code every 15m}, {@code once 2030-01-01T00:00:00Z}, or a line of cron and a time
+ *     zone, as {@code 0 3 * * * Europe/Berlin}
  * @param missed how many of the times that have passed while no node could add a task are made up
  *     for: the first so many. A time counts as missed after a minute. 0 to {@link #MAX_MISSED}
  * @param overlaps whether a task is added although the one before it has no outcome yet; otherwise
@@ -35,6 +37,14 @@ public record Schedule(String times, int missed, boolean overlaps) {
   /** Each time that so much has passed, such as {@code 15m}; at least a second. */
   public static Schedule every(String period) {
     return new Schedule("every " + period, 1, false);
+  }
+
+  /**
+   * At one time of day, which is still to come. Unlike a task with {@link TaskOptions#at}, it has a
+   * name by which it is moved, paused and listed; it stays until it is removed.
+   */
+  public static Schedule once(Instant time) {
+    return new Schedule("once " + time, 1, false);
   }
 
   /** Makes up for so many missed times. */

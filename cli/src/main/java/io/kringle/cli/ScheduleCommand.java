@@ -80,22 +80,12 @@ final class ScheduleCommand implements Runnable {
 
     @Override
     public Integer call() throws InterruptedException {
-      HttpNode http = node.connect();
-      if (!queue.isEmpty()) {
-        print(http, queue, "");
-        return Exit.DONE;
-      }
-      for (JsonNode each : http.getJson("/v1/queues").path("queues")) {
-        String name = each.path("queue").asText();
-        print(http, name, Escaped.text(name) + ": ");
+      String path = queue.isEmpty() ? "/v1/schedules" : schedules(queue);
+      for (JsonNode schedule : node.connect().getJson(path).path("schedules")) {
+        String of = queue.isEmpty() ? Escaped.text(schedule.path("queue").asText()) + ": " : "";
+        System.out.println(node.json() ? schedule.toString() : of + line(schedule));
       }
       return Exit.DONE;
-    }
-
-    private void print(HttpNode http, String of, String before) throws InterruptedException {
-      for (JsonNode schedule : http.getJson(schedules(of)).path("schedules")) {
-        System.out.println(node.json() ? schedule.toString() : before + line(schedule));
-      }
     }
   }
 

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 /** {@code schedule put Q NAME [BODY]}. */
 @Command(
     name = "put",
-    description = "Have a task added to a queue again and again; say --cron or --every.",
+    description = "Have a task added to a queue again and again; say --cron, --every or --once.",
     mixinStandardHelpOptions = true)
 final class SchedulePutCommand implements Callable<Integer> {
   @Mixin private final NodeAddress node = new NodeAddress();
@@ -41,6 +41,12 @@ final class SchedulePutCommand implements Callable<Integer> {
   private Optional<String> every = Optional.empty();
 
   @Option(
+      names = "--once",
+      paramLabel = "TIME",
+      description = "At one time of day, such as 2030-12-24T18:00:00+01:00.")
+  private Optional<String> once = Optional.empty();
+
+  @Option(
       names = "--missed",
       paramLabel = "N",
       description = "Make up for so many missed times, 0 to 100. Default: 1.")
@@ -58,6 +64,7 @@ final class SchedulePutCommand implements Callable<Integer> {
     query.add("cron", cron);
     query.add("zone", zone);
     query.add("every", every);
+    query.add("once", once);
     query.add("missed", missed);
     query.add("overlaps", Optional.of(overlaps));
     HttpRequest request =

@@ -57,6 +57,17 @@ final class ServeCommand implements Callable<Integer> {
           "With --remembered: a request may be handled again if its node or this process is lost.")
   private boolean isIdempotent;
 
+  @Option(
+      names = "--needs",
+      paramLabel = "AMOUNTS",
+      description = "What each request takes of the node's capacity, such as cpu=1,memory=64MB.")
+  private Optional<String> needs = Optional.empty();
+
+  @Option(
+      names = "--anywhere",
+      description = "With --needs: other nodes may handle what this one has no room for.")
+  private boolean isAnywhere;
+
   @Override
   public Integer call() throws InterruptedException {
     Wanted.name("service", service);
@@ -65,6 +76,8 @@ final class ServeCommand implements Callable<Integer> {
     query.add("at-once", Optional.of(atOnce));
     query.add("remembered", remembered);
     query.add("idempotent", Optional.of(isIdempotent).filter(is -> is));
+    query.add("needs", needs);
+    query.add("anywhere", Optional.of(isAnywhere).filter(is -> is));
     Executables.require(command.get(0));
     return new CommandWork(
             node.connect(),

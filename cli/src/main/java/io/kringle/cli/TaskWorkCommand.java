@@ -2,6 +2,7 @@ package io.kringle.cli;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,10 +42,19 @@ final class TaskWorkCommand implements Callable<Integer> {
       description = "So many tasks are run at a time. Default: as many as processors.")
   private int atOnce = Runtime.getRuntime().availableProcessors();
 
+  @Option(
+      names = "--needs",
+      paramLabel = "AMOUNTS",
+      description = "What each task takes of the node's capacity, such as cpu=1,memory=64MB.")
+  private Optional<String> needs = Optional.empty();
+
   @Override
   public Integer call() throws InterruptedException {
     Wanted.name("queue", queue);
     Wanted.atLeast(1, "--at-once", atOnce);
+    Query query = new Query();
+    query.add("at-once", Optional.of(atOnce));
+    query.add("needs", needs);
     Executables.require(command.get(0));
     return new CommandWork(
             node.connect(),
@@ -56,6 +66,6 @@ final class TaskWorkCommand implements Callable<Integer> {
                 Map.of(
                     "KRINGLE_TASK", task.path("task").asText(),
                     "KRINGLE_ATTEMPT", task.path("attempt").asText()))
-        .forever(HttpNode.queue(queue) + "/work?at-once=" + atOnce, grace.time());
+        .forever(HttpNode.queue(queue) + "/work" + query, grace.time());
   }
 }

@@ -147,7 +147,7 @@ class QueueCommandTest {
       value = {
         "--cron|0 0 3 * * *|is no line of cron",
         "--every|1 fortnight|every is followed by a time",
-        "--missed|1|either cron or every",
+        "--missed|1|one of cron, every and once",
       })
   void whatIsNoScheduleIsRefused(String option, String value, String reason) {
     assertThat(run("schedule", "put", "reports", "wrong", "all", option, value))

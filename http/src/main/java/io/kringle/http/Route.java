@@ -20,7 +20,7 @@ record Route(
     String does,
     List<String> parameters,
     List<Integer> statuses,
-    Need need,
+    Permission need,
     boolean isStream,
     Handler handler) {
 

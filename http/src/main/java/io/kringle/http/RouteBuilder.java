@@ -17,7 +17,7 @@ final class RouteBuilder {
   private String does = "";
   private List<String> parameters = List.of();
   private List<Integer> statuses = List.of();
-  private Optional<Need> need = Optional.empty();
+  private Optional<Permission> need = Optional.empty();
 
   private RouteBuilder(HttpMethod method, String path, boolean isStream) {
     this.method = method;
@@ -54,13 +54,13 @@ final class RouteBuilder {
 
   /** Where the node needs tokens: one with a role, and for the names that the call is about. */
   RouteBuilder needs(Scope scope, Role... oneOf) {
-    need = Optional.of(new Need(List.of(oneOf), scope));
+    need = Optional.of(new Permission(List.of(oneOf), scope));
     return this;
   }
 
   /** Any caller may do this, without a token. */
   RouteBuilder needsNothing() {
-    need = Optional.of(Need.NOTHING);
+    need = Optional.of(Permission.NOTHING);
     return this;
   }
 
@@ -116,7 +116,7 @@ final class RouteBuilder {
       throw new IllegalArgumentException(
           path + " has " + path.names() + " names, and its handler takes " + names);
     }
-    Need needed =
+    Permission needed =
         need.orElseThrow(() -> new IllegalArgumentException(path + " does not say what it needs"));
     return new Route(method, path, does, parameters, statuses, needed, isStream, handler);
   }

@@ -120,7 +120,7 @@ final class RouteTable {
           stream("/v1/services/{service}")
               .does("[serves](#serving): the client answers requests to this node")
               .needs(Scope.TOPIC, Role.WORK)
-              .parameters("at-once", "remembered", "idempotent")
+              .parameters("at-once", "remembered", "idempotent", "needs", "anywhere")
               .answers(200, 409)
               .by(Resources::work, WorkStreams::serve),
           get("/v1/queues")
@@ -199,6 +199,11 @@ final class RouteTable {
               .needs(Scope.TOPIC, Role.PUBLISH)
               .answers(204, 404, 409)
               .by(Resources::queues, QueueResource::retry),
+          get("/v1/schedules")
+              .does("lists the [schedules](#schedules) of all queues")
+              .needs(Scope.NONE, Role.MONITOR)
+              .answers(200)
+              .by(Resources::schedules, ScheduleResource::ofAllQueues),
           get("/v1/queues/{queue}/schedules")
               .does("lists the [schedules](#schedules) of a queue")
               .needs(Scope.TOPIC, Role.READ)
@@ -211,6 +216,7 @@ final class RouteTable {
                   "cron",
                   "zone",
                   "every",
+                  "once",
                   "missed",
                   "overlaps",
                   "tenant",
@@ -243,7 +249,7 @@ final class RouteTable {
           stream("/v1/queues/{queue}/work")
               .does("[works](#working-on-tasks) on the tasks of a queue")
               .needs(Scope.TOPIC, Role.WORK)
-              .parameters("at-once")
+              .parameters("at-once", "needs")
               .answers(200)
               .by(Resources::work, WorkStreams::work),
           post("/v1/work/{stream}/{number}")

@@ -4,12 +4,16 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.KringleSchedules;
 import io.kringle.KringleTasks;
+import io.kringle.QueueStatus;
 import io.kringle.Schedule;
 import io.kringle.ScheduleStatus;
 import io.kringle.TaskOptions;
 import io.kringle.http.server.Response;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 
 /** {@code /v1/queues/{queue}/schedules}: what adds tasks again and again. */
 final class ScheduleResource {
@@ -34,14 +38,19 @@ final class ScheduleResource {
   }
 
   private static Schedule schedule(Parameters query) {
-    Optional<String> cron = query.text("cron");
-    Optional<String> every = query.text("every");
-    if (cron.isPresent() == every.isPresent()) {
-      throw new Problem.Refusal(400, "a schedule has either cron or every");
+    List<Schedule> said =
+        Stream.of(
+                query
+                    .text("cron")
+                    .map(line -> Schedule.cron(line, query.text("zone").orElse("UTC"))),
+                query.text("every").map(Schedule::every),
+                query.instant("once").map(Schedule::once))
+            .flatMap(Optional::stream)
+            .toList();
+    if (said.size() != 1) {
+      throw new Problem.Refusal(400, "a schedule has one of cron, every and once");
     }
-    Schedule times =
-        cron.map(line -> Schedule.cron(line, query.text("zone").orElse("UTC")))
-            .orElseGet(() -> Schedule.every(every.orElseThrow()));
+    Schedule times = said.get(0);
     try {
       return new Schedule(
           times.times(), query.count("missed").orElse(times.missed()), query.flag("overlaps"));
@@ -51,14 +60,26 @@ final class ScheduleResource {
   }
 
   CompletionStage<Response> all(Request request, String queue) {
-    return of(queue)
-        .all()
-        .thenApply(
-            schedules -> {
-              ArrayNode listed = Json.array();
-              schedules.forEach(each -> listed.add(json(each)));
-              return Json.response(200, Json.object().set("schedules", listed));
-            });
+    return list(List.of(queue));
+  }
+
+  CompletionStage<Response> ofAllQueues(Request request) {
+    return tasks
+        .queues()
+        .thenCompose(queues -> list(queues.stream().map(QueueStatus::name).toList()));
+  }
+
+  /** Asks one queue after the other, as there may be thousands. */
+  private CompletionStage<Response> list(List<String> queues) {
+    ArrayNode listed = Json.array();
+    CompletionStage<?> asked = CompletableFuture.completedFuture(null);
+    for (String queue : queues) {
+      asked =
+          asked
+              .thenCompose(before -> of(queue).all())
+              .thenAccept(all -> all.forEach(each -> listed.add(json(each).put("queue", queue))));
+    }
+    return asked.thenApply(all -> Json.response(200, Json.object().set("schedules", listed)));
   }
 
   CompletionStage<Response> find(Request request, String queue, String name) {

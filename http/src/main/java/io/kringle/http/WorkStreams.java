@@ -1,7 +1,6 @@
 package io.kringle.http;
 
 import io.kringle.KringleQueue;
-import io.kringle.KringleService;
 import io.kringle.KringleServices;
 import io.kringle.KringleTasks;
 import io.kringle.ReceivedCall;
@@ -44,30 +43,7 @@ final class WorkStreams {
   /** By their names. Guarded by this. */
   private final Map<String, Served> served = new HashMap<>();
 
-  private record Served(ClientWork requests, Memory memory, Registration registration) {}
-
-  /**
-   * Whether answers are remembered.
-   *
-   * @param keep how long; empty: they are not
-   * @param isIdempotent whether a request may be handled again if this node is lost
-   */
-  private record Memory(Optional<Duration> keep, boolean isIdempotent) {
-    static Memory of(Parameters query) {
-      Optional<Duration> keep =
-          query.time("remembered", KringleService.LEAST_REMEMBERED, KringleService.MOST_REMEMBERED);
-      Memory memory = new Memory(keep, query.flag("idempotent"));
-      if (memory.isIdempotent() && memory.keep().isEmpty()) {
-        throw new Problem.Refusal(400, "idempotent is said of a service that is remembered");
-      }
-      return memory;
-    }
-
-    KringleService<byte[], byte[]> of(KringleService<byte[], byte[]> service) {
-      KringleService<byte[], byte[]> remembered = keep.map(service::remembered).orElse(service);
-      return isIdempotent ? remembered.idempotent() : remembered;
-    }
-  }
+  private record Served(ClientWork requests, ServingTerms terms, Registration registration) {}
 
   /**
    * The work of a node.
@@ -89,17 +65,19 @@ final class WorkStreams {
 
   /** A client becomes a service; several may serve together. */
   CompletionStage<Response> serve(Request request, String service) {
-    Memory memory = Memory.of(request.query());
+    ServingTerms terms = ServingTerms.of(request.query());
     return open(
         request,
         (events, atOnce) -> {
-          ClientWork.Offer offer = serve(service, memory, events, atOnce);
+          ClientWork.Offer offer = serve(service, terms, events, atOnce);
           return new Begun(offer, answers, () -> leave(service, offer));
         });
   }
 
   /** A client runs tasks of a queue. */
   CompletionStage<Response> work(Request request, String queue) {
+    KringleQueue<byte[]> needing =
+        tasks.queue(queue, byte[].class).needs(ServingTerms.needs(request.query()));
     return open(
         request,
         (events, atOnce) -> {
@@ -107,9 +85,7 @@ final class WorkStreams {
           ClientWork.Offer offer = work.new Offer(events, atOnce);
           work.add(offer);
           Registration registration =
-              tasks
-                  .queue(queue, byte[].class)
-                  .workLater((body, run) -> attempt(work, body, run), atOnce);
+              needing.workLater((body, run) -> attempt(work, body, run), atOnce);
           return new Begun(
               offer,
               answers.upTo(KringleQueue.MAX_RESULT_BYTES),
@@ -178,34 +154,36 @@ final class WorkStreams {
   }
 
   private synchronized ClientWork.Offer serve(
-      String service, Memory memory, EventQueue events, int atOnce) {
+      String service, ServingTerms terms, EventQueue events, int atOnce) {
     Served here = served.get(service);
-    if (here != null && !here.memory().equals(memory)) {
+    if (here != null && !here.terms().equals(terms)) {
       throw new IllegalArgumentException(
-          "another client serves '" + service + "' here, and remembers its answers differently");
+          "another client serves '"
+              + service
+              + "' here on other terms: remembered, idempotent, needs and anywhere have to agree");
     }
     ClientWork requests = here == null ? new ClientWork() : here.requests();
     ClientWork.Offer offer = requests.new Offer(events, atOnce);
     requests.add(offer);
     if (here == null) {
       Registration registration =
-          memory
-              .of(services.service(service, byte[].class, byte[].class))
-              .handleLater((body, call) -> ask(requests, memory, body, call));
-      served.put(service, new Served(requests, memory, registration));
+          terms
+              .applyTo(services.service(service, byte[].class, byte[].class))
+              .handleLater((body, call) -> ask(requests, terms, body, call));
+      served.put(service, new Served(requests, terms, registration));
     }
     return offer;
   }
 
   /** A request whose answer is remembered goes on without its caller, which may ask again. */
   private static CompletionStage<byte[]> ask(
-      ClientWork requests, Memory memory, byte[] body, ReceivedCall call) {
+      ClientWork requests, ServingTerms terms, byte[] body, ReceivedCall call) {
     Duration time = call.timeLeft().isZero() ? LONGEST : call.timeLeft();
     long until = System.nanoTime() + time.toNanos();
     return requests.ask(
         number -> EventText.request(number, body, call, until),
         time,
-        memory.keep().isPresent() ? time.plus(LONGEST) : time);
+        terms.keep().isPresent() ? time.plus(LONGEST) : time);
   }
 
   private synchronized void leave(String service, ClientWork.Offer offer) {

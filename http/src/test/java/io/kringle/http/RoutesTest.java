@@ -93,7 +93,7 @@ class RoutesTest {
                         "",
                         List.of(),
                         List.of(),
-                        Need.NOTHING,
+                        Permission.NOTHING,
                         false,
                         (resources, request) -> {
                           throw new AssertionError("not called");

@@ -116,6 +116,16 @@ final class Admission {
         });
   }
 
+  /** Begins an entrant, however long it has to wait. For a caller that has one at a time. */
+  void await(Entrant entrant) {
+    change(news -> join(entrant));
+  }
+
+  /** How many that need so much fit into the idle node. */
+  int fitting(List<Need> needs) {
+    return room.fitting(needs);
+  }
+
   /** Makes a change, lets the line move up, and then tells the requests what came of both. */
   private void change(Consumer<List<Runnable>> change) {
     List<Runnable> news = new ArrayList<>();

@@ -67,19 +67,18 @@ public final class LiveNode implements Kringle {
             platform.callbacks(),
             time::nanos,
             new OperationTimes(meters.registry()));
-    dispatcher =
-        new ServiceDispatcher(
-            calls,
-            config.handlers(),
-            new Admission(Capacity.of(config.capacity()), platform.loopClock(), meters.registry()),
-            time::nanos);
+    Admission admission =
+        new Admission(Capacity.of(config.capacity()), platform.loopClock(), meters.registry());
+    dispatcher = new ServiceDispatcher(calls, config.handlers(), admission, time::nanos);
     StoreWatches watches = new StoreWatches(calls);
     store =
         new LiveStore(
             calls, watches, ProtocolStack::store, platform.handlers(), platform.handlers());
     topics = new LiveTopics(calls, platform.handlers());
     broadcasts = new LiveBroadcasts(calls, platform.handlers());
-    tasks = new LiveTasks(calls, platform.handlers(), () -> nodes(LOOK_AROUND));
+    tasks =
+        new LiveTasks(
+            calls, platform.handlers(), admission, platform.loopClock(), () -> nodes(LOOK_AROUND));
     services =
         new LiveServices(
             calls,

@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.EnqueuedTask;
 import io.kringle.KringleQueue;
 import io.kringle.KringleSchedules;
+import io.kringle.Need;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.Registration;
@@ -26,12 +27,19 @@ final class LiveQueue<T> implements KringleQueue<T> {
   private final Calls calls;
   private final String name;
   private final PayloadType<T> types;
+  private final List<Need> needs;
 
-  LiveQueue(LiveTasks tasks, Calls calls, String name, Class<T> type) {
+  LiveQueue(LiveTasks tasks, Calls calls, String name, PayloadType<T> types, List<Need> needs) {
     this.tasks = tasks;
     this.calls = calls;
     this.name = name;
-    this.types = PayloadType.of(type);
+    this.types = types;
+    this.needs = needs;
+  }
+
+  @Override
+  public KringleQueue<T> needs(Need... newNeeds) {
+    return new LiveQueue<>(tasks, calls, name, types, Room.sums(List.of(newNeeds)));
   }
 
   @Override
@@ -58,6 +66,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
     return tasks.begin(
         name,
         atOnce,
+        needs,
         run -> {
           TaskRun told =
               new TaskRun(

@@ -1,8 +1,11 @@
 package io.kringle.node;
 
+import io.kringle.KringleClock;
 import io.kringle.KringleQueue;
 import io.kringle.KringleTasks;
+import io.kringle.Need;
 import io.kringle.QueueStatus;
+import io.kringle.Registration;
 import io.kringle.RingNodes;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,11 +17,17 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The {@link KringleTasks} of a node in this process. */
 final class LiveTasks implements KringleTasks {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveTasks.class);
+
   private final Calls calls;
   private final Handlers handlers;
+  private final Admission admission;
+  private final KringleClock clock;
   private final Supplier<CompletionStage<RingNodes>> nodes;
 
   /** Work that was closed stays until its last task has ended. */
@@ -31,15 +40,27 @@ final class LiveTasks implements KringleTasks {
    *
    * @param nodes all nodes of the ring, which know the queues
    */
-  LiveTasks(Calls calls, Handlers handlers, Supplier<CompletionStage<RingNodes>> nodes) {
+  LiveTasks(
+      Calls calls,
+      Handlers handlers,
+      Admission admission,
+      KringleClock clock,
+      Supplier<CompletionStage<RingNodes>> nodes) {
     this.calls = calls;
     this.handlers = handlers;
+    this.admission = admission;
+    this.clock = clock;
     this.nodes = nodes;
   }
 
   @Override
   public <T> KringleQueue<T> queue(String name, Class<T> type) {
-    return new LiveQueue<>(this, calls, Objects.requireNonNull(name, "the name is null"), type);
+    return new LiveQueue<>(
+        this,
+        calls,
+        Objects.requireNonNull(name, "the name is null"),
+        PayloadType.of(type),
+        List.of());
   }
 
   @Override
@@ -70,8 +91,17 @@ final class LiveTasks implements KringleTasks {
   }
 
   /** Begins to work on a queue. */
-  LiveWork begin(String queue, int atOnce, LiveWork.Handler handler) {
-    LiveWork begun = new LiveWork(calls, handlers, queue, atOnce, handler, work::remove);
+  Registration begin(String queue, int atOnce, List<Need> needs, LiveWork.Handler handler) {
+    int fitting = Math.min(atOnce, admission.fitting(needs));
+    if (fitting == 0) {
+      LOG.warn(
+          "this node takes no tasks of queue '{}': kringle.capacity has less than {}",
+          queue,
+          needs);
+      return () -> {};
+    }
+    TaskRoom room = new TaskRoom(admission, clock, queue, needs);
+    LiveWork begun = new LiveWork(calls, handlers, queue, fitting, room, handler, work::remove);
     work.add(begun);
     if (isStopping) {
       begun.close();

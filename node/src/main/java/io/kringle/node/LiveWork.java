@@ -24,6 +24,7 @@ final class LiveWork implements Registration {
   private final Calls calls;
   private final String queue;
   private final int atOnce;
+  private final TaskRoom room;
   private final Handler handler;
   private final Executor threads;
   private final Consumer<LiveWork> over;
@@ -45,11 +46,13 @@ final class LiveWork implements Registration {
       Handlers handlers,
       String queue,
       int atOnce,
+      TaskRoom room,
       Handler handler,
       Consumer<LiveWork> over) {
     this.calls = calls;
     this.queue = queue;
     this.atOnce = atOnce;
+    this.room = room;
     this.handler = handler;
     this.threads = handlers.atOnce("queue '" + queue + "'");
     this.over = over;
@@ -107,12 +110,22 @@ final class LiveWork implements Registration {
   private final class Performer implements TaskQueues.Performer {
     private final ProtocolStack stack;
 
+    /** Gives back the room of the attempt that begins next. */
+    private Optional<Runnable> reserved = Optional.empty();
+
     Performer(ProtocolStack stack) {
       this.stack = stack;
     }
 
     @Override
+    public boolean reserve(Runnable later) {
+      reserved = room.take(() -> calls.enter(stack, later));
+      return reserved.isPresent();
+    }
+
+    @Override
     public void perform(TaskQueues.Run run, Consumer<TaskQueues.Outcome> done) {
+      Runnable giveBack = reserved.orElseThrow();
       Attempt attempt = new Attempt(run);
       running.put(run.token(), attempt);
       threads.execute(
@@ -121,6 +134,7 @@ final class LiveWork implements Registration {
                   .make()
                   .thenAccept(
                       outcome -> {
+                        giveBack.run();
                         calls.enter(stack, () -> done.accept(outcome));
                         running.remove(run.token());
                         endIfIdle();

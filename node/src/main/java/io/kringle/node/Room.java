@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.Need;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -18,6 +19,13 @@ final class Room {
 
   Room(Capacity capacity) {
     this.capacity = capacity;
+  }
+
+  /** The same needs with each resource named once. */
+  static List<Need> sums(List<Need> needs) {
+    Map<String, Double> sums = new LinkedHashMap<>();
+    needs.forEach(need -> sums.merge(need.resource(), need.amount(), Double::sum));
+    return sums.entrySet().stream().map(sum -> Need.of(sum.getKey(), sum.getValue())).toList();
   }
 
   Room copy() {
@@ -37,6 +45,14 @@ final class Room {
   /** The first resource of which the node has too little even when idle. */
   Optional<String> alwaysLacking(List<Need> needs) {
     return new Room(capacity).lacking(needs);
+  }
+
+  /** How many times so much the node has; any number of nothing. */
+  int fitting(List<Need> needs) {
+    return needs.stream()
+        .mapToInt(need -> (int) ((declared(need) + ROUNDING) / need.amount()))
+        .min()
+        .orElse(Integer.MAX_VALUE);
   }
 
   void take(List<Need> needs) {

@@ -4,9 +4,7 @@ import io.kringle.DurationText;
 import io.kringle.KringleService;
 import io.kringle.Need;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 
 /**
  * On what terms a service handles requests.
@@ -20,9 +18,7 @@ record ServiceTerms(Duration keep, boolean isIdempotent, List<Need> needs, boole
   static final ServiceTerms USUAL = new ServiceTerms(Duration.ZERO, false, List.of(), false);
 
   ServiceTerms {
-    Map<String, Double> sums = new LinkedHashMap<>();
-    needs.forEach(need -> sums.merge(need.resource(), need.amount(), Double::sum));
-    needs = sums.entrySet().stream().map(sum -> Need.of(sum.getKey(), sum.getValue())).toList();
+    needs = Room.sums(needs);
   }
 
   ServiceTerms keeping(Duration newKeep) {

@@ -205,4 +205,14 @@ final class ServicesHttpTest {
         at(path).header("Idempotency-Key", key).POST(BodyPublishers.ofString("10")).build();
     return answer(CLIENT.sendAsync(request, BodyHandlers.ofString()));
   }
+
+  @Test
+  void aClientThatNeedsMoreThanTheNodeHasIsNotAsked() throws IOException {
+    StreamWorker worker = worker("/v1/services/render?needs=gpu=1&anywhere");
+    HttpResponse<String> refused = answer(post("/v1/services/render/k", ""));
+    worker.close();
+
+    assertThat(refused.statusCode()).isEqualTo(429);
+    assertThat(refused.body()).contains("gpu 0.0 of 0.0");
+  }
 }

@@ -8,6 +8,7 @@ import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -125,5 +126,32 @@ final class TasksHttpTest extends GatewayTest {
   @Test
   void thePlusOfAnOffsetNeedsNoEscape() {
     await(add("later/tasks?at=2026-12-24T18:00:00+01:00"), "waiting");
+  }
+
+  @Test
+  void theSchedulesOfAllQueuesAreListed() {
+    HttpResponse<String> put =
+        send(
+            at("/v1/queues/feast/schedules/eve?once=2100-12-24T18:00:00%2B01:00")
+                .PUT(BodyPublishers.noBody()));
+    assertThat(put.statusCode()).as(put.body()).isEqualTo(200);
+
+    assertThat(json(get("/v1/schedules")).path("schedules"))
+        .filteredOn(each -> each.path("queue").asText().equals("feast"))
+        .extracting(each -> each.path("times").asText())
+        .containsExactly("once 2100-12-24T17:00:00Z");
+  }
+
+  @Test
+  void aWorkerSaysWhatItsTasksNeed() throws IOException {
+    for (String wrong : List.of("", "cpu", "cpu=0", "cpu=NaN", "memory=much", "cpu=1,")) {
+      assertProblem(get("/v1/queues/heavy/work?needs=" + wrong), 400);
+    }
+    try (StreamWorker worker =
+        new StreamWorker(node, "/v1/queues/heavy/work?needs=cpu=0.25,memory=1MB")) {
+      add("heavy/tasks");
+      worker.next();
+      assertThat(get("/metrics").body()).contains("kringle_capacity_used{resource=\"cpu\"} 0.25");
+    }
   }
 }

@@ -100,6 +100,16 @@ public interface TaskQueues {
   /** Runs tasks. */
   interface Performer {
     /**
+     * Sets aside what the next attempt takes of the node. If that succeeds, {@link #perform}
+     * follows in the same step.
+     *
+     * @param later runs once, in a later step, if it has not succeeded: when to ask again
+     */
+    default boolean reserve(Runnable later) {
+      return true;
+    }
+
+    /**
      * Begins an attempt; {@code done} is to be told once what came of it, in a step of the node.
      */
     void perform(Run run, Consumer<Outcome> done);

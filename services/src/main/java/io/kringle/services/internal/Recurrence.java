@@ -35,6 +35,9 @@ public sealed interface Recurrence {
     if (trimmed.startsWith(Every.WORD)) {
       return every(trimmed.substring(Every.WORD.length()));
     }
+    if (trimmed.startsWith(Once.WORD)) {
+      return once(trimmed.substring(Once.WORD.length()));
+    }
     int last = trimmed.lastIndexOf(' ');
     return last < 0
         ? invalid("'" + text + "' is neither 'every 15m' nor a line of cron with a time zone")
@@ -51,6 +54,17 @@ public sealed interface Recurrence {
                     "every is followed by a time from 1s to 3650d, such as 90s or 2h, not '"
                         + period
                         + "'"));
+  }
+
+  private static Result<Recurrence> once(String time) {
+    try {
+      Instant at = Instant.parse(time);
+      return at.isAfter(Once.LATEST)
+          ? invalid("'" + time + "' is after " + Once.LATEST)
+          : Result.ok(new Once(at.plus(Once.ROUNDING_UP).toEpochMilli()));
+    } catch (DateTimeException | ArithmeticException wrong) {
+      return invalid("once is followed by a time such as 2030-01-01T00:00:00Z, not '" + time + "'");
+    }
   }
 
   private static Result<Recurrence> cron(String line, String zone) {
@@ -96,6 +110,27 @@ public sealed interface Recurrence {
     @Override
     public boolean isByDate() {
       return false;
+    }
+  }
+
+  /**
+   * One time of day.
+   *
+   * @param time in milliseconds since 1970
+   */
+  record Once(long time) implements Recurrence {
+    private static final String WORD = "once ";
+    private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
+    private static final Duration ROUNDING_UP = Duration.ofMillis(1).minusNanos(1);
+
+    @Override
+    public long next(long after) {
+      return time > after ? time : 0;
+    }
+
+    @Override
+    public boolean isByDate() {
+      return true;
     }
   }
 

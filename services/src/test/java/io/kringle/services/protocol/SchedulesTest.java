@@ -128,6 +128,36 @@ final class SchedulesTest {
   }
 
   @Test
+  void oneTimeComesOnceThoughItIsPutAgainAndTheClocksGoBack() {
+    work();
+    Schedule once = Schedule.once(Simulation.BEGIN.plus(MINUTE));
+    put(once);
+    cluster.run(MINUTE.minusSeconds(1));
+    assertThat(runs).isEmpty();
+    cluster.run(MINUTE);
+    assertThat(put(once).why()).isEqualTo("its last time is over");
+
+    setClocks(MINUTE.multipliedBy(-2));
+    for (boolean pauses : List.of(true, false)) {
+      cluster.await(
+          node()
+              .<Boolean>call(
+                  done -> node().tasks.schedules().pause(Cluster.QUEUE, "report", pauses, done)));
+    }
+    cluster.shelves.moveSome();
+    cluster.run(MINUTE.multipliedBy(3));
+
+    assertThat(times()).containsExactly("2026-01-01T00:01:00Z");
+  }
+
+  @Test
+  void oneTimeThatIsOverOrOutOfReachIsRefused() {
+    for (Instant time : List.of(Simulation.BEGIN.minus(HOUR), Instant.MIN, Instant.MAX)) {
+      assertThat(tryPut(Schedule.once(time)).toString()).contains("INVALID", time.toString());
+    }
+  }
+
+  @Test
   void timesOfDayComeOnceAndNotBefore() {
     work();
     ScheduleStatus status = put(Schedule.cron("*/15 * * * *", "Europe/Berlin"));

@@ -3,6 +3,7 @@ package io.kringle.sim.services;
 import io.kringle.Call;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.KringleQueue;
 import io.kringle.KringleService;
 import io.kringle.Need;
 import io.kringle.ring.Id;
@@ -32,6 +33,7 @@ final class AdmissionRun {
 
   private static final int NODES = 5;
   private static final int CALLS = 80;
+  private static final int CALLS_FOR_A_TASK = 10;
   private static final int KEYS = 4;
   private static final int LEAST_URGENT = 3;
   private static final double IS_STRUCK = 0.025;
@@ -53,6 +55,9 @@ final class AdmissionRun {
           new Offer("large", false, List.of(Need.cpu(2))),
           new Offer("twice", false, List.of(Need.cpu(1), Need.cpu(0.5))),
           new Offer("mixed", true, List.of(Need.cpu(1), Need.of("gpu", 2))));
+
+  /** A queue: its tasks share the room with the requests. */
+  private static final Offer TASKS = new Offer("tasks", true, List.of(Need.cpu(1)));
 
   /** No node has room for it. It is called once, so its refusals tell which nodes were asked. */
   private static final Offer HUGE = new Offer("huge", true, List.of(Need.cpu(100)));
@@ -142,6 +147,9 @@ final class AdmissionRun {
         strike(ring, node, dice.pick(blows));
       } else if (ring.joined(node).toCompletableFuture().isDone()) {
         call(ring.node(node), dice.pick(OFFERS), dice.between(SHORTEST, LONGEST));
+        if (i % CALLS_FOR_A_TASK == 0) {
+          tasks(ring.node(node)).enqueue(i);
+        }
       }
       ring.run(dice.about(BETWEEN_CALLS));
     }
@@ -195,19 +203,33 @@ final class AdmissionRun {
             offer ->
                 service(node, offer)
                     .handleLater((number, call) -> handle(node, used, offer, number)));
+    tasks(node)
+        .workLater(
+            (task, run) -> use(node, used, TASKS).thenApply(over -> Optional.empty()), CAPACITY);
     return node;
+  }
+
+  private static KringleQueue<Integer> tasks(Kringle node) {
+    return node.tasks()
+        .queue(TASKS.name(), Integer.class)
+        .needs(TASKS.needs().toArray(Need[]::new));
   }
 
   private CompletionStage<Integer> handle(
       Kringle node, Map<String, Double> used, Offer offer, int number) {
     log.handled(number, node.id());
+    return use(node, used, offer).thenApply(over -> number);
+  }
+
+  /** Uses what an offer needs, for a while. */
+  private CompletionStage<Boolean> use(Kringle node, Map<String, Double> used, Offer offer) {
     for (Need need : offer.needs()) {
       double sum = used.merge(need.resource(), need.amount(), Double::sum);
       if (sum > CAPACITY) {
         log.wrong("node " + node.id() + " uses " + need.resource() + " " + sum + " of " + CAPACITY);
       }
     }
-    CompletableFuture<Integer> done = new CompletableFuture<>();
+    CompletableFuture<Boolean> done = new CompletableFuture<>();
     node.clock()
         .after(
             dice.between(SHORTEST, LONGEST_WORK),
@@ -215,7 +237,7 @@ final class AdmissionRun {
               offer
                   .needs()
                   .forEach(need -> used.merge(need.resource(), -need.amount(), Double::sum));
-              done.complete(number);
+              done.complete(true);
             });
     return done;
   }

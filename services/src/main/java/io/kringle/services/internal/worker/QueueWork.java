@@ -33,6 +33,9 @@ public final class QueueWork implements TaskQueues.Work {
   private int running;
   private boolean isStopped;
 
+  /** Whether other work has what a task needs of this node; no more tasks are asked for then. */
+  private boolean isReserving;
+
   /**
    * Begins to take tasks.
    *
@@ -60,7 +63,7 @@ public final class QueueWork implements TaskQueues.Work {
     int free = atOnce - running - waiting.size();
     long ahead = (long) free * Math.min(Shards.COUNT, pace.together());
     int share = (int) Math.min(TaskMessage.MOST_TASKS, Math.max(1, ahead / Shards.COUNT));
-    return isStopped || free <= 0 ? 0 : share;
+    return isStopped || isReserving || free <= 0 ? 0 : share;
   }
 
   /** There may be room that there was not. */
@@ -95,10 +98,21 @@ public final class QueueWork implements TaskQueues.Work {
   }
 
   private void beginSome() {
-    while (!isStopped && running < atOnce && !waiting.isEmpty()) {
+    while (!isStopped && running < atOnce && !waiting.isEmpty() && reserve()) {
       running++;
       waiting.remove().begin();
     }
+  }
+
+  private boolean reserve() {
+    isReserving = isReserving || !performer.reserve(this::reserved);
+    return !isReserving;
+  }
+
+  private void reserved() {
+    isReserving = false;
+    beginSome();
+    hasRoom();
   }
 
   @Override

@@ -10,8 +10,8 @@ import java.util.Optional;
  * @param roles one of these; none if it needs no token at all
  * @param scope which names have to be within the prefixes of the token
  */
-record Need(List<Role> roles, Scope scope) {
-  static final Need NOTHING = new Need(List.of(), Scope.NONE);
+record Permission(List<Role> roles, Scope scope) {
+  static final Permission NOTHING = new Permission(List.of(), Scope.NONE);
 
   /** Refuses, 403, a caller that may not do this, and says what it lacks. */
   void check(Request request, PathTemplate path) {

@@ -1,0 +1,118 @@
+package io.kringle.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.Kringle;
+import io.kringle.KringleQueue;
+import io.kringle.Need;
+import io.kringle.TaskOptions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Tasks that need room, on nodes with one processor each. */
+class RoomForTasksTest {
+  private static final TaskOptions ONE_ATTEMPT = TaskOptions.DEFAULT.attempts(1);
+  private static final Duration SECOND = Duration.ofSeconds(1);
+
+  private final SimulatedRing<Kringle> ring =
+      SimulatedRing.builder()
+          .nodes(3)
+          .seed(7)
+          .set("capacity.cpu", "1")
+          .service(node -> node)
+          .start();
+
+  /** Queue and node of each task that has begun. */
+  private final List<String> begun = new ArrayList<>();
+
+  private final int[] running = new int[3];
+  private int mostAtOneNode;
+
+  @AfterEach
+  void close() {
+    ring.close();
+  }
+
+  private KringleQueue<Integer> queue(int node, String name) {
+    return ring.node(node).tasks().queue(name, Integer.class);
+  }
+
+  /** A task says how many seconds it takes. */
+  private void work(int node, String name, Need need) {
+    queue(node, name)
+        .needs(need)
+        .workLater(
+            (seconds, run) -> {
+              begun.add(name + " at " + node);
+              mostAtOneNode = Math.max(mostAtOneNode, ++running[node]);
+              CompletableFuture<Optional<?>> done = new CompletableFuture<>();
+              ring.node(node)
+                  .clock()
+                  .after(
+                      Duration.ofSeconds(seconds),
+                      () -> {
+                        running[node]--;
+                        done.complete(Optional.empty());
+                      });
+              return done;
+            },
+            16);
+  }
+
+  private void add(String name, int count, int seconds) {
+    for (int i = 0; i < count; i++) {
+      ring.get(queue(0, name).enqueue(seconds, ONE_ATTEMPT), SECOND.multipliedBy(10));
+    }
+  }
+
+  @Test
+  void twoQueuesTakeTurnsAndLoseNoAttempt() {
+    add("a", 10, 1);
+    add("b", 10, 1);
+    work(0, "a", Need.cpu(1));
+    work(0, "b", Need.cpu(0.75));
+    ring.run(SECOND.multipliedBy(30));
+
+    assertThat(mostAtOneNode).isEqualTo(1);
+    assertThat(begun).hasSize(20);
+    assertThat(begun.subList(0, 10)).filteredOn("a at 0"::equals).hasSizeBetween(4, 6);
+    assertThat(
+            ring.node(0)
+                .meters()
+                .get("kringle.capacity.used")
+                .tag("resource", "cpu")
+                .gauge()
+                .value())
+        .isZero();
+  }
+
+  @Test
+  void aTaskFindsTheNodeThatHasRoom() {
+    for (int node = 0; node < 2; node++) {
+      work(node, "long", Need.cpu(1));
+      work(node, "short", Need.cpu(1));
+    }
+    add("long", 2, 100);
+    ring.run(SECOND);
+    work(2, "short", Need.cpu(1));
+    add("short", 1, 1);
+    ring.run(SECOND);
+
+    assertThat(begun).containsExactlyInAnyOrder("long at 0", "long at 1", "short at 2");
+  }
+
+  @Test
+  void aNodeWithoutTheResourceTakesNoTask() {
+    work(0, "render", Need.of("gpu", 1));
+    add("render", 1, 1);
+    ring.run(SECOND);
+
+    assertThat(ring.get(queue(0, "render").status(), SECOND).why())
+        .isEqualTo("no node works on the queue");
+  }
+}
