@@ -20,6 +20,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -193,6 +194,35 @@ final class BlockingHandlersTest {
     join(node.topics().publish("work", "text"));
     await(begun);
     goesOn(List.of(node));
+  }
+
+  @Test
+  void aSlowMemberIsSparedTheRepetitionsOfWhatItHasHandledMeanwhile() {
+    Kringle node = start(Kringle.builder());
+    List<Long> handled = new CopyOnWriteArrayList<>();
+    GroupOptions hasty =
+        GroupOptions.DEFAULT.acknowledgeWithin(Duration.ofSeconds(1)).pause(Duration.ofMillis(100));
+    join(
+        node.topics()
+            .join(
+                "work",
+                "group",
+                message -> {
+                  handled.add(message.sequence());
+                  block();
+                },
+                hasty));
+    join(node.topics().publish("work", "first"));
+    // Once to the dispatcher, and twice to the member.
+    Patience.await()
+        .untilAsserted(
+            () -> assertThat(join(node.metrics())).containsPattern("topics_delivered_total [3-9]"));
+
+    end.countDown();
+    join(node.topics().publish("work", "second"));
+
+    Patience.await().until(() -> handled.contains(2L));
+    assertThat(handled).startsWith(1L, 2L);
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
@@ -154,6 +155,49 @@ final class MergeTest {
         };
     awaitOneArcEach(cluster);
     assertThat(decided).isNotEmpty();
+    expectFilled(cluster, 40);
+  }
+
+  /**
+   * The leader keeps the left arc, and the next leader of the right one never sees the rollback.
+   */
+  @Test
+  void anArcGoesOnWhenTheRollbackOfItsMergeIsLost() {
+    Cluster cluster = aRingThatANodeHasLeft(1);
+    for (int i = 0; i < 600_000 && !isMerging(cluster); i++) {
+      cluster.run(Duration.ofNanos(100_000));
+    }
+    Group right =
+        cluster.leaders().stream()
+            .filter(group -> group.replica.configuration().merging().isPresent())
+            .findFirst()
+            .orElseThrow();
+    long arc = right.replica.arc;
+    long epoch = right.replica.epoch();
+    long prepared = right.replica.log.last();
+    cluster.lost =
+        message ->
+            message instanceof LogMessage.Append append
+                && append.arc() == arc
+                && append.epoch() == epoch
+                && append.commit() >= prepared;
+    assertThat(cluster.run(() -> right.replica.log.last() > prepared, SETTLING)).isTrue();
+    assertThat(right.replica.log.entry(prepared + 1)).isInstanceOf(Entry.RollbackMerge.class);
+
+    cluster.lost =
+        cluster.lost.or(
+            message ->
+                message instanceof ElectionMessage.RequestVote vote
+                    && vote.arc() == arc
+                    && vote.lastEpoch() == epoch
+                    && vote.lastIndex() > prepared);
+    for (Cluster.Node node : cluster.live()) {
+      node.groups().stream()
+          .filter(group -> group.replica.arc == arc && group != right)
+          .forEach(follower -> node.later(Duration.ZERO, follower.election::leaderLost));
+    }
+
+    awaitOneArcEach(cluster);
     expectFilled(cluster, 40);
   }
 
