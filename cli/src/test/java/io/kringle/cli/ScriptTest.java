@@ -403,7 +403,7 @@ class ScriptTest {
 
   /** Here a Java that writes a small archive, and else tells its options. */
   @Test
-  void anArchiveThatWasCutShortIsNotShownToJava() throws IOException, InterruptedException {
+  void aDamagedArchiveIsNotShownToJava() throws IOException, InterruptedException {
     Path other = home(directory.resolve("cut"));
     Files.writeString(
         Files.createDirectories(other.resolveSibling("bin")).resolve("java"),
@@ -415,7 +415,7 @@ echo "$@"
     String run = "chmod +x cut/bin/java; JAVA_HOME=$PWD/cut '" + other + "' --version";
     assertThat(bash(run).text()).contains("SharedArchiveFile");
 
-    Files.writeString(other.resolveSibling("cli/target/classes-0.jsa"), "cla");
+    Files.writeString(other.resolveSibling("cli/target/classes-0.jsa"), "glasses\n");
     assertThat(bash(run).text()).contains("--version").doesNotContain("SharedArchiveFile");
   }
 
