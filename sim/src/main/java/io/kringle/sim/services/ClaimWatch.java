@@ -30,7 +30,7 @@ final class ClaimWatch extends ForwardingShelves {
   /** When each session of a worker was heard last. */
   private final Map<Worker, Map<Long, Long>> heard = new HashMap<>();
 
-  /** Whether the leader is noting what a worker says of its own attempts. */
+  /** Whether the leader is noting what a worker says of its own attempts, or cancels one. */
   private boolean isFinishing;
 
   private record Worker(Id shelf, Id node) {}
@@ -49,7 +49,7 @@ final class ClaimWatch extends ForwardingShelves {
           .computeIfAbsent(new Worker(shelf, take.node()), none -> new HashMap<>())
           .put(take.session(), world.now());
     }
-    isFinishing = question instanceof TaskMessage.Finish;
+    isFinishing = question instanceof TaskMessage.Finish || question instanceof TaskMessage.Manage;
     super.pass(handler, shelf, question, answer);
     isFinishing = false;
   }

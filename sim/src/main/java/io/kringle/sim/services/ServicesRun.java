@@ -34,7 +34,8 @@ import java.util.function.Consumer;
  *
  * <ol>
  *   <li>Growth, without faults.
- *   <li>Tasks are added, some of them for later; attempts take a while, and some fail.
+ *   <li>Tasks are added, some of them for later; attempts take a while, and some fail. Some tasks
+ *       are cancelled, or expire.
  *   <li>Healing: the nodes are one ring again, with all replicas equal.
  *   <li>Within {@link #LONGEST_HEALING} each acknowledged task has its outcome, as {@link TaskLog}
  *       says.
@@ -57,6 +58,8 @@ final class ServicesRun {
   private static final int LANES = 3;
   private static final double HAS_LANE = 0.2;
   private static final double IS_DELAYED = 0.3;
+  private static final double MAY_EXPIRE = 0.1;
+  private static final double IS_CANCELLED = 0.15;
   private static final double HAS_TIME = 0.1;
   private static final double CLOCKS_ARE_SET = 0.4;
   private static final double IS_SET = 0.3;
@@ -228,8 +231,30 @@ final class ServicesRun {
                 result.map(
                     enqueued -> {
                       log.acknowledged(task, enqueued);
+                      if (enqueued.isNew() && dice.chance(IS_CANCELLED)) {
+                        simulation.at(dice.between(SOONEST, LONGEST_RUN), () -> cancel(task));
+                      }
                       return enqueued;
                     }));
+  }
+
+  /**
+   * A cancelled attempt runs until its node hears of it, which the checks of lanes and limits would
+   * count.
+   */
+  private void cancel(TaskLog.Added task) {
+    List<ExploreProcess<StackNode>> awake = ring.awake();
+    if (!awake.isEmpty() && task.options.lane().isEmpty() && limits.equals(QueueLimits.NONE)) {
+      task.mayBeCancelled = true;
+      dice.pick(awake)
+          .node()
+          .orElseThrow()
+          .tasks()
+          .cancel(
+              QUEUE,
+              task.id.orElseThrow(),
+              result -> task.isCancelled = result.equals(Result.ok(true)));
+    }
   }
 
   private TaskOptions options() {
@@ -243,6 +268,9 @@ final class ServicesRun {
       options = options.unique("key " + dice.between(1, UNIQUE_KEYS));
     } else if (dice.chance(HAS_LANE)) {
       options = options.lane("lane " + dice.between(1, LANES));
+    }
+    if (dice.chance(MAY_EXPIRE)) {
+      options = options.startWithin(dice.between(1, 500) + "ms");
     }
     if (dice.chance(HAS_TIME)) {
       Duration later = dice.between(SOONEST, LONGEST_DELAY);

@@ -71,6 +71,11 @@ final class TaskLog {
 
     boolean hasBegun;
 
+    /** Whether a caller has tried to cancel it, and whether the caller was told that it is. */
+    boolean mayBeCancelled;
+
+    boolean isCancelled;
+
     Added(String body, TaskOptions options, long at) {
       this.body = body;
       this.options = options;
@@ -215,7 +220,8 @@ final class TaskLog {
       lost++;
       task.hasOutcome = true;
       wrong(task.body + " was acknowledged, and the queue knows nothing of it");
-    } else if (status.get().state() == TaskState.DONE || status.get().state() == TaskState.DEAD) {
+    } else if (status.get().state() != TaskState.WAITING
+        && status.get().state() != TaskState.RUNNING) {
       task.hasOutcome = true;
       check(task, status.get());
     }
@@ -225,6 +231,25 @@ final class TaskLog {
     if (task.isOther) {
       return;
     }
+    if (status.state() == TaskState.CANCELLED ? !task.mayBeCancelled : task.isCancelled) {
+      wrong("%s has another outcome than its callers were told: %s".formatted(task.body, status));
+    } else if (status.state() == TaskState.EXPIRED) {
+      checkExpiry(task, status);
+    } else if (status.state() != TaskState.CANCELLED) {
+      checkAttempts(task, status);
+    }
+  }
+
+  private void checkExpiry(Added task, Status status) {
+    boolean hasBegun =
+        attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
+    if (hasBegun || task.options.startWithin().isEmpty()) {
+      lost++;
+      wrong(task.body + " has expired, though it had begun or had no limit");
+    }
+  }
+
+  private void checkAttempts(Added task, Status status) {
     boolean isDone = status.state() == TaskState.DONE;
     boolean hasSucceeded =
         attempts.getOrDefault(status.id(), List.of()).stream()

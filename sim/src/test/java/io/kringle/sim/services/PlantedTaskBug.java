@@ -206,6 +206,23 @@ enum PlantedTaskBug {
     }
   },
 
+  /** A caller is told that its task is cancelled, and the task goes on. */
+  CANCELLED_IN_WORDS_ONLY {
+    @Override
+    Shelves around(Codec codec, World world, Shelves shelves) {
+      return new ForwardingShelves(shelves) {
+        @Override
+        protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
+          if (question instanceof TaskMessage.Manage) {
+            answer.accept(new TaskMessage.Managed(true));
+          } else {
+            super.pass(handler, shelf, question, answer);
+          }
+        }
+      };
+    }
+  },
+
   /** A schedule goes on to its next time without the task for the last one. */
   TIME_WITHOUT_TASK {
     @Override
