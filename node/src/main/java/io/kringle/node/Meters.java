@@ -16,6 +16,7 @@ final class Meters {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final Map<String, Double> latest = new ConcurrentHashMap<>();
+  private final QueueMeters queues = new QueueMeters(registry);
 
   Meters() {
     registry.config().meterFilter(new MeterRules());
@@ -29,7 +30,8 @@ final class Meters {
    * Takes the values of the protocol layers, and returns all meters in Prometheus' text format.
    * Thread-safe.
    */
-  String scrape(MetricsSnapshot metrics) {
+  synchronized String scrape(MetricsSnapshot metrics) {
+    queues.show(metrics.queues());
     metrics
         .counters()
         .forEach(

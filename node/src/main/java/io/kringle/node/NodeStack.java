@@ -61,7 +61,6 @@ import java.util.function.UnaryOperator;
  * that it belongs to. It is the same in a simulation and on a network.
  */
 public final class NodeStack implements ProtocolStack {
-  private static final double MILLIS = 1e3;
 
   private final World world;
   private final Ring ring;
@@ -440,10 +439,7 @@ public final class NodeStack implements ProtocolStack {
     metrics
         .counter("tasks.attempts.done", stats.done())
         .counter("tasks.attempts.failed", stats.failed())
-        .gauge("tasks.waiting", (double) stats.waiting())
-        .gauge("tasks.running", (double) stats.running())
-        .gauge("tasks.dead", (double) stats.dead())
-        .gauge("tasks.oldest.due.seconds", stats.oldestDueMillis() / MILLIS);
+        .queues(stats.queues());
   }
 
   private static void add(TopicsStats stats, MetricsSnapshot metrics) {

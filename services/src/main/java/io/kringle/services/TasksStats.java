@@ -1,28 +1,20 @@
 package io.kringle.services;
 
+import io.kringle.QueueStatus;
 import java.util.List;
 
 /**
  * The tasks of the shards that a node leads, and its own attempts.
  *
- * @param waiting those that no node runs at present
- * @param running those that one does
- * @param dead those without attempts left
- * @param oldestDueMillis for how long the first waiting one has been due
+ * @param queues by their names, each as far as it is led here
  * @param done attempts that have succeeded at this node
  * @param failed attempts that have not
  * @param warnings what an operator should look into, in words
  */
-public record TasksStats(
-    long waiting,
-    long running,
-    long dead,
-    long oldestDueMillis,
-    long done,
-    long failed,
-    List<String> warnings) {
-  /** Copies the list. */
+public record TasksStats(List<QueueStatus> queues, long done, long failed, List<String> warnings) {
+  /** Copies the lists. */
   public TasksStats {
+    queues = List.copyOf(queues);
     warnings = List.copyOf(warnings);
   }
 }

@@ -7,9 +7,12 @@ import io.kringle.services.internal.shard.QueueShard;
 import io.kringle.services.internal.worker.AttemptCounts;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** What the shards of a queue say together. */
@@ -40,17 +43,13 @@ final class Surveys {
 
   /** The same of shards that are led here, of any queues. */
   static TasksStats stats(Collection<QueueShard> shards, AttemptCounts attempts) {
-    long open = 0;
-    long running = 0;
-    long dead = 0;
-    long oldest = 0;
+    Map<String, List<TaskMessage.TaskCounts>> queues = new TreeMap<>();
     Set<String> warnings = new TreeSet<>();
     for (QueueShard shard : shards) {
       TaskMessage.TaskCounts survey = shard.survey();
-      open += survey.open();
-      running += survey.running();
-      dead += survey.dead();
-      oldest = Math.max(oldest, survey.oldest());
+      if (!shard.queue().isEmpty()) {
+        queues.computeIfAbsent(shard.queue(), none -> new ArrayList<>()).add(survey);
+      }
       String queue = "queue '" + shard.queue() + "' has ";
       if (survey.dead() > 0) {
         warnings.add(queue + "dead tasks: see 'task list', and 'task retry'");
@@ -60,10 +59,7 @@ final class Surveys {
       }
     }
     return new TasksStats(
-        Math.max(0, open - running),
-        running,
-        dead,
-        oldest,
+        queues.entrySet().stream().map(each -> sum(each.getKey(), each.getValue())).toList(),
         attempts.done(),
         attempts.failed(),
         warnings.stream().limit(MOST_WARNINGS).toList());

@@ -1,0 +1,50 @@
+package io.kringle.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.QueueLimits;
+import io.kringle.QueueStatus;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+/** Each queue has gauges of its own, within a bound. */
+final class QueueMetersTest {
+  private final Meters meters = new Meters();
+
+  private String scrape(int queues, long waiting) {
+    return meters.scrape(
+        new MetricsSnapshot()
+            .queues(
+                IntStream.range(0, queues)
+                    .mapToObj(
+                        i ->
+                            new QueueStatus(
+                                "q" + i,
+                                waiting,
+                                0,
+                                0,
+                                0,
+                                Duration.ofSeconds(3),
+                                false,
+                                QueueLimits.NONE,
+                                ""))
+                    .toList()));
+  }
+
+  @Test
+  void gaugesFollowTheirQueuesAndGoWithThem() {
+    assertThat(scrape(2, 5)).contains("kringle_tasks_waiting{queue=\"q1\"} 5.0");
+    assertThat(scrape(1, 7))
+        .contains("kringle_tasks_waiting{queue=\"q0\"} 7.0")
+        .doesNotContain("q1");
+  }
+
+  @Test
+  void furtherQueuesShareALabel() {
+    assertThat(scrape(QueueMeters.MOST_LABELS + 2, 5))
+        .contains(
+            "kringle_tasks_waiting{queue=\"*\"} 10.0",
+            "kringle_tasks_oldest_due_seconds{queue=\"*\"} 3.0");
+  }
+}
