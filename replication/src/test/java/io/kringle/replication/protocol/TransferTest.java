@@ -6,6 +6,9 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Room;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
@@ -135,6 +138,37 @@ final class TransferTest {
 
   private static ReplicationConfig slowly(int rate) {
     return LimitedTransfer.of(CONFIG, rate, PIECE * BYTES);
+  }
+
+  /** Of the two that are left, only the one without records knows that the split is committed. */
+  @Test
+  void anotherLeaderLearnsOfASplitFromTheMemberThatItFills() {
+    grow(3, CONFIG);
+    Cluster.Node receiver = returnAfterTheLogWasCut(1);
+    cluster.lost = SnapshotMessage.Chunk.class::isInstance;
+    assertThat(cluster.run(() -> isInstalling(receiver), Duration.ofMinutes(1))).isTrue();
+    Group filling = largest(receiver);
+    long arc = filling.replica.arc;
+    Cluster.Node leader = leaderOf(filling);
+    Group led = leader.replication.groups.byArc().get(arc);
+    long split = led.replica.log.last() + 1;
+    cluster.lost =
+        cluster.lost.or(
+            message ->
+                message instanceof LogMessage.Append append
+                    && append.arc() == arc
+                    && append.commit() >= split
+                    && append.previous() >= split);
+    Entry entry = new Entry.Split(led.replica.epoch(), led.replica.range().from().next());
+    leader.later(Duration.ZERO, () -> led.leadership().orElseThrow().change(entry));
+    assertThat(cluster.run(() -> filling.replica.applied() >= split, Duration.ofMinutes(1)))
+        .isTrue();
+
+    leader.kill();
+    cluster.lost = message -> false;
+
+    assertThat(cluster.run(() -> !isInstalling(receiver), Duration.ofMinutes(1))).isTrue();
+    expectAll("w");
   }
 
   @Test

@@ -79,6 +79,8 @@ class TopicsRunTest {
     "1008054, the rollback of a merge was lost and the arc took no write again",
     "4000083, a root missed what another node appended between a split and the hand-over",
     "4000181, a message that each member had once left unacknowledged reached no handler again",
+    "5005086, a new leader offered its arc for ever as it was before a split that the receiver"
+        + " knew",
   })
   void aSeedThatHasFoundABugUnderAllFaultsDoesSoNoMore(long seed, String bug) {
     assertThat(run(seed, plan(seed, seed, ALL)).wrong()).as(bug).isEmpty();

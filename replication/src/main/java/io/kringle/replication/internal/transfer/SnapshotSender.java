@@ -228,19 +228,21 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
 
   /**
    * Whether what the receiver has is a beginning of what this leader would send. What another
-   * leader had applied is committed, so that this one may apply it too.
+   * leader had applied is committed, so that this one may apply it too. It has to, also if no
+   * record has arrived yet: a receiver that knows of a split takes no offer from before that, and
+   * may be needed for a majority.
    */
   private boolean isWithinReach(SnapshotMessage.SnapshotStatus reply) {
     Log log = replica.log;
     boolean isInLog =
-        reply.cursor().isPresent()
-            && reply.index() >= log.base()
+        reply.index() >= log.base()
             && reply.index() <= log.last()
             && log.epochAt(reply.index()) == reply.indexEpoch();
     if (isInLog) {
       application.commitTo(reply.index());
     }
     return isInLog
+        && reply.cursor().isPresent()
         && !over
         && replica.applied() >= reply.index()
         && replica.range().to().equals(reply.to());
