@@ -95,8 +95,20 @@ public final class JsonCodec<T> {
     }
   }
 
-  Class<T> type() {
-    return type;
+  /**
+   * Writes a value of the type, and besides the fields of {@code original} that the type does not
+   * have.
+   */
+  Bytes writeWithUnknown(Bytes original, Object value) {
+    UnknownProperties unknown = new UnknownProperties();
+    try {
+      Object before = values.withHandler(unknown).readValue(original.array());
+      JsonNode after = parse(bytes(value));
+      unknown.copy(parse(original), parse(bytes(before)), after);
+      return bytes(after);
+    } catch (IOException e) {
+      throw malformed(original, e);
+    }
   }
 
   /**

@@ -10,14 +10,10 @@ import io.kringle.ring.Bytes;
  * application lets go of them. Thread-safe.
  */
 public final class JsonOriginals {
-  private final Cache<Object, Original<?>> originals =
+  private final Cache<Object, Original> originals =
       Caffeine.newBuilder().weakKeys().executor(Runnable::run).build();
 
-  private record Original<T>(JsonCodec<T> codec, Bytes json) {
-    Bytes merge(Object value) {
-      return codec.merge(json, codec.type().cast(value));
-    }
-  }
+  private record Original(JsonCodec<?> codec, Bytes json) {}
 
   /** Knows no value yet. */
   public JsonOriginals() {}
@@ -29,7 +25,7 @@ public final class JsonOriginals {
         .orElseGet(
             () -> {
               T value = codec.read(json);
-              originals.put(value, new Original<>(codec, json));
+              originals.put(value, new Original(codec, json));
               return value;
             });
   }
@@ -41,10 +37,12 @@ public final class JsonOriginals {
    * @param source what the value was made from; the value itself if nothing is known of that
    */
   public <T> Bytes write(JsonCodec<T> codec, T value, Object source) {
-    Original<?> original = originals.getIfPresent(value);
+    Original original = originals.getIfPresent(value);
     if (original == null && source.getClass() == value.getClass()) {
       original = originals.getIfPresent(source);
     }
-    return original == null ? codec.write(value) : original.merge(value);
+    return original == null
+        ? codec.write(value)
+        : original.codec().writeWithUnknown(original.json(), value);
   }
 }
