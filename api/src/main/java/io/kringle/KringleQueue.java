@@ -43,9 +43,11 @@ public interface KringleQueue<T> {
 
   /**
    * Returns the same queue, for work in which each task takes so much of {@code kringle.capacity}
-   * until its handler has ended. Tasks and {@linkplain KringleService#needs requests} share that
-   * room, and stand in one line for it. A task that finds no room goes to another node or waits,
-   * and loses no attempt; a node that has too little even when idle takes none.
+   * until a blocking handler has returned, or the stage of {@link #workLater} is complete or
+   * cancelled. Tasks and {@linkplain KringleService#needs requests} share that room, and stand in
+   * one line for it. A task that finds no room goes to another node or waits, and loses no attempt.
+   * At a node that has too little even when idle, beginning to work throws {@link
+   * IllegalArgumentException}.
    */
   KringleQueue<T> needs(Need... needs);
 

@@ -175,7 +175,8 @@ final class CommandWork {
       }
     } catch (CommandRun.FailedException failed) {
       if (run.isOver()) {
-        System.err.println("kringle: a command was ended: its time was up, or it was cancelled");
+        System.err.println(
+            "kringle: a command was ended: its time was up, it was cancelled, or the node is gone");
       } else {
         fail(answer, String.valueOf(failed.getMessage()));
       }

@@ -250,7 +250,7 @@ final class RouteTable {
               .does("[works](#working-on-tasks) on the tasks of a queue")
               .needs(Scope.TOPIC, Role.WORK)
               .parameters("at-once", "needs")
-              .answers(200)
+              .answers(200, 409)
               .by(Resources::work, WorkStreams::work),
           post("/v1/work/{stream}/{number}")
               .does("answers a request, or says what came of a task, of an open stream")

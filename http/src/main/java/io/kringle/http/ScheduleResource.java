@@ -50,6 +50,9 @@ final class ScheduleResource {
     if (said.size() != 1) {
       throw new Problem.Refusal(400, "a schedule has one of cron, every and once");
     }
+    if (query.text("zone").isPresent() && query.text("cron").isEmpty()) {
+      throw new Problem.Refusal(400, "a zone is said of cron only");
+    }
     Schedule times = said.get(0);
     try {
       return new Schedule(

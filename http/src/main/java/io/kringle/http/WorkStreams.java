@@ -3,6 +3,7 @@ package io.kringle.http;
 import io.kringle.KringleQueue;
 import io.kringle.KringleServices;
 import io.kringle.KringleTasks;
+import io.kringle.Need;
 import io.kringle.ReceivedCall;
 import io.kringle.Registration;
 import io.kringle.TaskOptions;
@@ -76,8 +77,7 @@ final class WorkStreams {
 
   /** A client runs tasks of a queue. */
   CompletionStage<Response> work(Request request, String queue) {
-    KringleQueue<byte[]> needing =
-        tasks.queue(queue, byte[].class).needs(ServingTerms.needs(request.query()));
+    Need[] needs = ServingTerms.needs(request.query());
     return open(
         request,
         (events, atOnce) -> {
@@ -85,7 +85,10 @@ final class WorkStreams {
           ClientWork.Offer offer = work.new Offer(events, atOnce);
           work.add(offer);
           Registration registration =
-              needing.workLater((body, run) -> attempt(work, body, run), atOnce);
+              tasks
+                  .queue(queue, byte[].class)
+                  .needs(needs)
+                  .workLater((body, run) -> attempt(work, body, run), atOnce);
           return new Begun(
               offer,
               answers.upTo(KringleQueue.MAX_RESULT_BYTES),

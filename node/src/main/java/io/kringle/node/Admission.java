@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
@@ -116,14 +117,56 @@ final class Admission {
         });
   }
 
-  /** Begins an entrant, however long it has to wait. For a caller that has one at a time. */
-  void await(Entrant entrant) {
-    change(news -> join(entrant));
+  /**
+   * Takes a place in the line, for however long it takes. For a caller that has one at a time.
+   *
+   * @return completes with what gives the room back, to be run once; cancelling it gives the place
+   *     up
+   */
+  CompletableFuture<Runnable> await(String name, List<Need> needs, int priority) {
+    CompletableFuture<Runnable> place = new CompletableFuture<>();
+    Consumer<Runnable> begin =
+        giveBack -> {
+          if (!place.complete(giveBack)) {
+            giveBack.run();
+          }
+        };
+    Entrant entrant = new Entrant(name, needs, priority, 0, begin, refusal -> {});
+    change(
+        news -> {
+          Waiter waiter = join(entrant);
+          var unused =
+              place.whenComplete(
+                  (giveBack, cancelled) -> {
+                    if (cancelled != null) {
+                      withdraw(waiter);
+                    }
+                  });
+        });
+    return place;
   }
 
-  /** How many that need so much fit into the idle node. */
+  private void withdraw(Waiter waiter) {
+    change(
+        news -> {
+          if (line.contains(waiter)) {
+            leave(waiter);
+          }
+        });
+  }
+
+  /**
+   * How many that need so much fit into the idle node.
+   *
+   * @throws IllegalArgumentException if not one does
+   */
   int fitting(List<Need> needs) {
-    return room.fitting(needs);
+    Optional<String> never = room.alwaysLacking(needs);
+    if (never.isPresent()) {
+      throw new IllegalArgumentException(
+          "one task needs more '" + never.get() + "' than kringle.capacity of this node has");
+    }
+    return Math.max(1, room.fitting(needs));
   }
 
   /** Makes a change, lets the line move up, and then tells the requests what came of both. */

@@ -17,12 +17,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The {@link KringleTasks} of a node in this process. */
 final class LiveTasks implements KringleTasks {
-  private static final Logger LOG = LoggerFactory.getLogger(LiveTasks.class);
 
   private final Calls calls;
   private final Handlers handlers;
@@ -93,13 +90,7 @@ final class LiveTasks implements KringleTasks {
   /** Begins to work on a queue. */
   Registration begin(String queue, int atOnce, List<Need> needs, LiveWork.Handler handler) {
     int fitting = Math.min(atOnce, admission.fitting(needs));
-    if (fitting == 0) {
-      LOG.warn(
-          "this node takes no tasks of queue '{}': kringle.capacity has less than {}",
-          queue,
-          needs);
-      return () -> {};
-    }
+
     TaskRoom room = new TaskRoom(admission, clock, queue, needs);
     LiveWork begun = new LiveWork(calls, handlers, queue, fitting, room, handler, work::remove);
     work.add(begun);

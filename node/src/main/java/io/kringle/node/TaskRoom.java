@@ -6,16 +6,18 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Gets room from {@link Admission} for the tasks of one queue, one task at a time. The place in the
  * line belongs to the queue and not to a task: the task soon goes back, for a node that has room,
- * and the queue still gets its turn among the others here.
+ * and the queue still gets its turn among the others here. A place holds up those behind it, so a
+ * queue keeps it only while tasks keep coming. Used on the node's loop.
  */
 final class TaskRoom {
-  /** So long room is kept for a task that has to be asked for anew. */
+  /** So often a queue in the line looks whether it still has a task. */
+  private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
+
+  /** So long a place or room is kept for a task that has to be asked for anew. */
   private static final Duration KEPT = Duration.ofMillis(250);
 
   private static final int USUAL_PRIORITY = 1;
@@ -26,8 +28,11 @@ final class TaskRoom {
   private final String name;
   private final List<Need> needs;
 
-  /** What gives back the room that no task has yet. */
-  private final AtomicReference<@Nullable Runnable> kept = new AtomicReference<>();
+  /** The place in the line, or room that no task has yet. */
+  private Optional<CompletableFuture<Runnable>> place = Optional.empty();
+
+  /** Completes, on any thread, when the queue is to ask again after its latest question. */
+  private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
 
   TaskRoom(Admission admission, KringleClock clock, String queue, List<Need> needs) {
     this.admission = admission;
@@ -39,36 +44,39 @@ final class TaskRoom {
   /**
    * Takes room for one task.
    *
-   * @param later runs on any thread when there is room, if there is none now
+   * @param later runs on any thread when it is time to ask again, if there is no room now
    * @return what gives the room back, to be run once; empty if there is none now
    */
   Optional<Runnable> take(Runnable later) {
-    return needs.isEmpty()
-        ? NOTHING_TO_GIVE_BACK
-        : Optional.ofNullable(kept.getAndSet(null)).or(() -> ask(later));
-  }
-
-  private Optional<Runnable> ask(Runnable later) {
-    CompletableFuture<Runnable> room = new CompletableFuture<>();
-    admission.await(
-        new Admission.Entrant(
-            name, needs, USUAL_PRIORITY, 0, room::complete, refusal -> later.run()));
-    if (room.isDone()) {
-      return Optional.of(room.join());
+    if (needs.isEmpty()) {
+      return NOTHING_TO_GIVE_BACK;
     }
-    var unused = room.thenAccept(this::keep).thenRun(later);
+    CompletableFuture<Void> woken = new CompletableFuture<>();
+    wake = woken;
+    CompletableFuture<Runnable> held = place.orElseGet(this::lineUp);
+    if (held.isDone()) {
+      place = Optional.empty();
+      return Optional.of(held.join());
+    }
+    place = Optional.of(held);
+    clock.after(LOOK_AGAIN, () -> woken.complete(null));
+    var unused = woken.thenRun(later).thenRun(() -> clock.after(KEPT, () -> lapse(woken, held)));
     return Optional.empty();
   }
 
-  private void keep(Runnable giveBack) {
-    // There is an earlier one only if the node has started again.
-    Optional.ofNullable(kept.getAndSet(giveBack)).ifPresent(Runnable::run);
-    clock.after(
-        KEPT,
-        () -> {
-          if (kept.compareAndSet(giveBack, null)) {
-            giveBack.run();
-          }
-        });
+  private CompletableFuture<Runnable> lineUp() {
+    CompletableFuture<Runnable> fresh = admission.await(name, needs, USUAL_PRIORITY);
+    var unused = fresh.thenRun(() -> wake.complete(null));
+    return fresh;
+  }
+
+  /** Gives up the place or the room, unless another task has asked since. */
+  private void lapse(CompletableFuture<Void> woken, CompletableFuture<Runnable> held) {
+    if (wake == woken) {
+      place = Optional.empty();
+      if (!held.cancel(false)) {
+        held.join().run();
+      }
+    }
   }
 }

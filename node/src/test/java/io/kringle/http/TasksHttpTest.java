@@ -147,6 +147,7 @@ final class TasksHttpTest extends GatewayTest {
     for (String wrong : List.of("", "cpu", "cpu=0", "cpu=NaN", "memory=much", "cpu=1,")) {
       assertProblem(get("/v1/queues/heavy/work?needs=" + wrong), 400);
     }
+    assertProblem(get("/v1/queues/heavy/work?needs=cpus=1"), 409);
     try (StreamWorker worker =
         new StreamWorker(node, "/v1/queues/heavy/work?needs=cpu=0.25,memory=1MB")) {
       add("heavy/tasks");

@@ -1,6 +1,7 @@
 package io.kringle.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
@@ -72,11 +73,11 @@ class RoomForTasksTest {
 
   @Test
   void twoQueuesTakeTurnsAndLoseNoAttempt() {
-    add("a", 10, 1);
-    add("b", 10, 1);
+    add("a", 10, 3);
+    add("b", 10, 3);
     work(0, "a", Need.cpu(1));
     work(0, "b", Need.cpu(0.75));
-    ring.run(SECOND.multipliedBy(30));
+    ring.run(SECOND.multipliedBy(70));
 
     assertThat(mostAtOneNode).isEqualTo(1);
     assertThat(begun).hasSize(20);
@@ -107,12 +108,22 @@ class RoomForTasksTest {
   }
 
   @Test
-  void aNodeWithoutTheResourceTakesNoTask() {
-    work(0, "render", Need.of("gpu", 1));
-    add("render", 1, 1);
-    ring.run(SECOND);
+  void aNodeWithoutTheResourceSaysSo() {
+    assertThatThrownBy(() -> work(0, "render", Need.of("gpu", 1)))
+        .hasMessageContaining("more 'gpu' than kringle.capacity");
+  }
 
-    assertThat(ring.get(queue(0, "render").status(), SECOND).why())
-        .isEqualTo("no node works on the queue");
+  @Test
+  void aQueueHoldsUpNoOtherOnceItsTaskHasRunElsewhere() {
+    work(0, "small", Need.cpu(0.5));
+    work(0, "large", Need.cpu(1));
+    add("small", 1, 100);
+    add("large", 1, 1);
+    ring.run(SECOND);
+    work(1, "large", Need.cpu(1));
+    add("small", 1, 1);
+    ring.run(SECOND.multipliedBy(4));
+
+    assertThat(begun).containsExactly("small at 0", "large at 1", "small at 0");
   }
 }

@@ -90,6 +90,6 @@ final class Surveys {
     }
     return shards.stream().anyMatch(TaskMessage.TaskCounts::isHeldBack)
         ? "as many have begun as the limits of the queue allow"
-        : "all workers are busy";
+        : "all workers are busy, or their nodes lack capacity";
   }
 }

@@ -151,6 +151,16 @@ final class SchedulesTest {
   }
 
   @Test
+  void oneTimeIsNotLeftOutForTheTaskOfAnEarlierOne() {
+    for (int minutes : List.of(1, 3)) {
+      put(Schedule.once(Simulation.BEGIN.plus(Duration.ofMinutes(minutes))));
+      cluster.run(MINUTE.multipliedBy(2));
+    }
+
+    assertThat(find().added()).isEqualTo(2);
+  }
+
+  @Test
   void oneTimeThatIsOverOrOutOfReachIsRefused() {
     for (Instant time : List.of(Simulation.BEGIN.minus(HOUR), Instant.MIN, Instant.MAX)) {
       assertThat(tryPut(Schedule.once(time)).toString()).contains("INVALID", time.toString());

@@ -172,7 +172,7 @@ final class Reports {
   private String whyNotRun() {
     return allowance.isWanting()
         ? "as many have begun as the limits of the queue allow"
-        : "all workers are busy";
+        : "all workers are busy, or their nodes lack capacity";
   }
 
   /** Such as 3h2m1.5s, or 12 days. */

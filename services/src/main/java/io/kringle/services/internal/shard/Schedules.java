@@ -204,7 +204,7 @@ final class Schedules {
             request.name(),
             request.times(),
             request.missed(),
-            request.overlaps(),
+            request.overlaps() || times instanceof Recurrence.Once,
             request.task(),
             same.map(TaskItem.Recurring::isPaused).orElse(false),
             same.map(TaskItem.Recurring::next).orElseGet(() -> times.next(now(times))),
