@@ -53,6 +53,7 @@ class RouteNeedsTest {
       GET /v1/queues/{queue}/tasks/{task} read
       DELETE /v1/queues/{queue}/tasks/{task} publish
       POST /v1/queues/{queue}/tasks/{task}/retry publish
+      GET /v1/schedules monitor
       GET /v1/queues/{queue}/schedules read
       PUT /v1/queues/{queue}/schedules/{schedule} publish
       GET /v1/queues/{queue}/schedules/{schedule} read
