@@ -8,6 +8,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import io.kringle.services.messages.TaskItem;
+import io.kringle.services.messages.TaskMessage;
 import io.kringle.sim.ForwardingShelves;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
@@ -45,8 +46,10 @@ final class MixedReleases extends ForwardingShelves {
   private final Codec codec;
   private final TaskLog log;
 
-  /** Items that this node has ever removed: what it puts there next may be a new thing. */
-  private final Set<Place> removed = new HashSet<>();
+  /** Items that this node has removed, or a caller has defined anew: a new thing may be there. */
+  private final Set<Place> replaced = new HashSet<>();
+
+  private boolean isDefining;
 
   private record Place(Id shelf, String key) {}
 
@@ -55,6 +58,13 @@ final class MixedReleases extends ForwardingShelves {
     this.isNewer = isNewer;
     this.codec = codec;
     this.log = log;
+  }
+
+  @Override
+  protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
+    isDefining = question instanceof TaskMessage.PutSchedule;
+    super.pass(handler, shelf, question, answer);
+    isDefining = false;
   }
 
   @Override
@@ -69,9 +79,12 @@ final class MixedReleases extends ForwardingShelves {
   }
 
   private void checkFields(Id shelf, Change change) {
-    change.removed().forEach(key -> removed.add(new Place(shelf, key)));
+    change.removed().forEach(key -> replaced.add(new Place(shelf, key)));
     for (Item put : change.puts()) {
       Message item = codec.decode(put.value().array());
+      if (isDefining && item instanceof TaskItem.Recurring) {
+        replaced.add(new Place(shelf, put.key()));
+      }
       if (!isNew(item) && earlier(shelf, change, put.key(), item).anyMatch(MixedReleases::isNew)) {
         log.wrong("a node has dropped a field that it does not know of " + item);
       }
@@ -85,7 +98,7 @@ final class MixedReleases extends ForwardingShelves {
           .flatMap(place -> stored(shelf, place))
           .filter(old -> old instanceof TaskItem.Waiting same && same.id().equals(task.id()));
     }
-    return removed.contains(new Place(shelf, key)) ? Stream.empty() : stored(shelf, key);
+    return replaced.contains(new Place(shelf, key)) ? Stream.empty() : stored(shelf, key);
   }
 
   private Stream<Message> stored(Id shelf, String key) {
