@@ -4,31 +4,33 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 
 /**
- * Names the one life of one node that may admit a request to a service with needs. Routing may
- * bring copies of a request to two owners of its key, one after the other. Only the addressee
- * admits its copy, so a refusal by the addressee proves that no node handles the request.
+ * The lives of nodes that a caller knows. Routing may bring copies of a request to two owners of
+ * its key, or to one before and after its restart. So a request to a service with needs names the
+ * one life that may admit it, and a refusal by that life proves that no node handles the request.
+ * Any other life answers with its own name.
  */
 final class Addressees {
   /** Whichever node gets the request: its caller is of a release that names none. */
   static final long ANY = 0;
 
-  /** No node: the caller does not know the owner of a far key yet. */
+  /** No node: the caller has yet to learn the name. */
   static final long UNKNOWN = 2;
 
-  private Addressees() {}
+  /** A node that is forgotten costs one more round trip. */
+  private static final int MOST = 1_000;
 
-  /** An odd number, and so neither of the above. */
-  static long of(Peer node) {
-    Id id = node.id();
-    return mix(mix(mix(mix(id.high()) + id.middle()) + id.low()) + node.incarnation()) | 1;
+  private final RecentMap<Id, Long> lives = new RecentMap<>(MOST);
+
+  /** A name for the present life of this node: an odd number, and so neither of the above. */
+  static long draw(ProtocolStack stack) {
+    return stack.drawId().high() | 1;
   }
 
-  static boolean includes(long addressee, Peer node) {
-    return addressee == ANY || addressee == of(node);
+  long of(Peer node) {
+    return lives.get(node.id()).orElse(UNKNOWN);
   }
 
-  /** One round of SplitMix64. */
-  private static long mix(long word) {
-    return (word ^ word >>> 30) * 0xBF58476D1CE4E5B9L;
+  void learn(NodeMessage.Misdirected answer) {
+    lives.put(answer.reached().id(), answer.life());
   }
 }

@@ -23,7 +23,7 @@ sealed interface NodeMessage extends Message {
    * @param withinMillis how long the caller waits; 0: that is not told
    * @param once whether it is to be handled only if its answer is remembered
    * @param priority how urgent it is; 0: first
-   * @param addressee the one node that may admit it, see {@link Addressees}
+   * @param addressee the one life of a node that may admit it, see {@link Addressees}
    */
   record ServiceRequest(
       String service,
@@ -63,8 +63,8 @@ sealed interface NodeMessage extends Message {
     }
   }
 
-  /** A request has reached another node than its addressee, which has not handled it. */
-  record Misdirected(Peer reached) implements NodeMessage {}
+  /** A request has reached another life than its addressee, which has not handled it. */
+  record Misdirected(Peer reached, long life) implements NodeMessage {}
 
   /** Asks a node for its {@link NodeDescription}. */
   record DescribeNode() implements NodeMessage {}

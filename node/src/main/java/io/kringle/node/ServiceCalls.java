@@ -31,9 +31,13 @@ import java.util.function.LongSupplier;
 final class ServiceCalls {
   private static final int MOST_OTHERS = 3;
 
+  /** Twice as many as a call takes that meets each of its nodes for the first time. */
+  private static final int MOST_MISDIRECTED = 2 * (1 + MOST_OTHERS);
+
   private final LongSupplier nanos;
   private final Refusals refusals;
   private final RetryBudget budget;
+  private final Addressees addressees = new Addressees();
 
   ServiceCalls(LongSupplier nanos, MeterRegistry registry) {
     this.nanos = nanos;
@@ -70,7 +74,12 @@ final class ServiceCalls {
     private final List<Peer> untried = new ArrayList<>();
 
     /** Addressees for which another node has answered: they may have handled the request. */
-    private final List<Peer> unheard = new ArrayList<>();
+    private final List<Long> unheard = new ArrayList<>();
+
+    /** Of the try that is under way. */
+    private long addressee;
+
+    private int misdirected;
 
     /** The last refusal by the owner, remembered or new. Only the first fills {@code untried}. */
     private Optional<Refusals.Refused> ofOwner = Optional.empty();
@@ -130,28 +139,29 @@ final class ServiceCalls {
       if (node.equals(ofOwner.orElseThrow().refusal().by())) {
         askOwner(nearOwner().or(() -> Optional.of(node)), left);
       } else {
-        stack
-            .routing()
-            .ask(
-                node,
-                request.to(Addressees.of(node), left),
-                AskOptions.within(left),
-                result -> standInAnswered(node, result));
+        askStandIn(node, left);
       }
     }
 
-    private void askOwner(Optional<Peer> owner, Duration left) {
-      long addressee = owner.map(Addressees::of).orElse(Addressees.UNKNOWN);
+    private void askStandIn(Peer node, Duration left) {
+      addressee = addressees.of(node);
       stack
           .routing()
           .ask(
-              key,
+              node,
               request.to(addressee, left),
               AskOptions.within(left),
-              result -> ownerAnswered(owner, result));
+              result -> standInAnswered(node, result));
     }
 
-    private void ownerAnswered(Optional<Peer> asked, Result<Message> result) {
+    private void askOwner(Optional<Peer> owner, Duration left) {
+      addressee = owner.map(addressees::of).orElse(Addressees.UNKNOWN);
+      stack
+          .routing()
+          .ask(key, request.to(addressee, left), AskOptions.within(left), this::ownerAnswered);
+    }
+
+    private void ownerAnswered(Result<Message> result) {
       if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
         Refusals.Refused refused = refusals.remember(refusal.by().id(), request, refusal);
         if (!stack.ring().leafSet().covers(key)) {
@@ -166,21 +176,28 @@ final class ServiceCalls {
         goOn();
       } else if (result instanceof Result.Ok<Message> ok
           && ok.value() instanceof Misdirected other) {
-        asked.ifPresent(unheard::add);
-        redirect(other.reached());
+        redirect(other, left -> askOwner(Optional.of(other.reached()), left));
       } else {
         end(result);
       }
     }
 
-    private void redirect(Peer owner) {
+    private void noteUnheard() {
+      if (addressee != Addressees.UNKNOWN) {
+        unheard.add(addressee);
+      }
+    }
+
+    private void redirect(Misdirected other, Consumer<Duration> askAgain) {
+      noteUnheard();
+      addressees.learn(other);
       Duration left = left();
       if (left.toMillis() <= 0) {
         end(Result.failed(Failure.Kind.TIMEOUT, "no answer within " + timeout.toMillis() + " ms"));
-      } else if (unheard.contains(owner) || unheard.size() > MOST_OTHERS) {
+      } else if (unheard.contains(other.life()) || ++misdirected > MOST_MISDIRECTED) {
         endInDoubt("the owner of its key keeps changing");
       } else {
-        askOwner(Optional.of(owner), left);
+        askAgain.accept(left);
       }
     }
 
@@ -188,9 +205,9 @@ final class ServiceCalls {
       if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
         refusals.remember(node.id(), request, refusal);
         goOn();
-      } else if (result instanceof Result.Ok<Message> ok && ok.value() instanceof Misdirected) {
-        unheard.add(node);
-        endInDoubt("it has started again");
+      } else if (result instanceof Result.Ok<Message> ok
+          && ok.value() instanceof Misdirected other) {
+        redirect(other, left -> askStandIn(node, left));
       } else if (result instanceof Result.Failed<Message> failed) {
         standInFailed(node, failed.failure());
       } else {
@@ -201,6 +218,7 @@ final class ServiceCalls {
     private void standInFailed(Peer node, Failure failure) {
       switch (failure.kind()) {
         case NO_SERVICE -> {
+          noteUnheard();
           refusals.failedToStandIn(node, request.service());
           goOn();
         }
@@ -218,7 +236,7 @@ final class ServiceCalls {
     }
 
     private void goOn() {
-      untried.removeAll(unheard);
+      untried.removeIf(node -> unheard.contains(addressees.of(node)));
       Optional<Peer> next = refusals.best(untried, request);
       Duration left = left();
       if (next.isPresent() && left.toMillis() > 0 && budget.spend(request.service())) {
@@ -262,10 +280,7 @@ final class ServiceCalls {
       done.accept(
           Result.failed(
               Failure.Kind.OUTCOME_UNKNOWN,
-              "node "
-                  + unheard.get(unheard.size() - 1)
-                  + " may have handled the request, and "
-                  + why));
+              "a node that has not answered may have handled the request, and " + why));
     }
   }
 }

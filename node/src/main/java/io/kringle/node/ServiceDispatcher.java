@@ -61,6 +61,9 @@ final class ServiceDispatcher {
 
   private final OwedAnswers owed = new OwedAnswers();
 
+  /** Of the present instance of the node; drawn when it is first needed. */
+  private long life = Addressees.UNKNOWN;
+
   /** Answers the requests of one service. */
   @FunctionalInterface
   interface Answering {
@@ -124,6 +127,7 @@ final class ServiceDispatcher {
     asking.forEach(Answer::release);
     asking.clear();
     owed.forget();
+    life = Addressees.UNKNOWN;
     stack
         .routing()
         .onDeliver(
@@ -147,12 +151,18 @@ final class ServiceDispatcher {
           Failure.of(
               Failure.Kind.INVALID,
               "service '" + request.service() + "' does not remember what it has answered"));
-    } else if (!service.terms().needs().isEmpty()
-        && !Addressees.includes(request.addressee(), stack.ring().self())) {
-      responder.reply(new NodeMessage.Misdirected(stack.ring().self()));
+    } else if (!service.terms().needs().isEmpty() && !isAddressee(stack, request)) {
+      responder.reply(new NodeMessage.Misdirected(stack.ring().self(), life));
     } else if (owed.owe()) {
       accept(stack, delivery, service, request, responder);
     }
+  }
+
+  private boolean isAddressee(ProtocolStack stack, NodeMessage.ServiceRequest request) {
+    if (life == Addressees.UNKNOWN) {
+      life = Addressees.draw(stack);
+    }
+    return request.addressee() == life || request.addressee() == Addressees.ANY;
   }
 
   private void accept(

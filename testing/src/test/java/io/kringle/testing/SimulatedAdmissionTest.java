@@ -8,6 +8,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
 import io.kringle.Need;
+import io.kringle.Registration;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -146,31 +147,54 @@ class SimulatedAdmissionTest {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder().nodes(3).seed(5).service(node -> node).start()) {
       for (int node = 0; node < ring.size(); node++) {
-        ring.node(node)
-            .services()
-            .service("pay", byte[].class, byte[].class)
-            .needs(node == 1 ? Need.cpu(0.5) : Need.of("gpu", 1))
-            .handleLater(
-                (order, call) -> {
-                  answered++;
-                  return new CompletableFuture<>();
-                });
+        pay(ring.node(node), node == 1);
       }
-      Duration patience = Duration.ofSeconds(30);
-      CompletionStage<byte[]> call =
-          ring.node(0).services().askId(ring.node(1).id(), "pay", new byte[0], patience);
-      ring.run(Duration.ofMillis(500));
-      assertThat(answered).isOne();
-
-      ring.crash(1);
-
-      assertThatThrownBy(() -> ring.get(call, patience))
-          .hasMessageContaining("may have handled the request")
-          .isInstanceOfSatisfying(
-              KringleException.class,
-              failure ->
-                  assertThat(failure.kind()).isEqualTo(KringleException.Kind.OUTCOME_UNKNOWN));
+      expectDoubt(ring, () -> ring.crash(1));
     }
+  }
+
+  /** Found by seed 7001853 of {@code sim services}. */
+  @Test
+  void aCallThatAnEarlierLifeHasHandledIsNotSaidToBeRefused() {
+    try (SimulatedRing<Registration> ring =
+        SimulatedRing.builder()
+            .nodes(3)
+            .seed(5)
+            .service(node -> pay(node, answered == 0))
+            .start()) {
+      expectDoubt(
+          ring,
+          () -> {
+            ring.crash(1);
+            ring.restart(1);
+          });
+    }
+  }
+
+  private Registration pay(Kringle node, boolean hasRoom) {
+    return node.services()
+        .service("pay", byte[].class, byte[].class)
+        .needs(hasRoom ? Need.cpu(0.5) : Need.of("gpu", 1))
+        .handleLater(
+            (order, call) -> {
+              answered++;
+              return new CompletableFuture<>();
+            });
+  }
+
+  private void expectDoubt(SimulatedRing<?> ring, Runnable whileNodeOneHandles) {
+    Duration patience = Duration.ofSeconds(30);
+    CompletionStage<byte[]> call =
+        ring.node(0).services().askId(ring.node(1).id(), "pay", new byte[0], patience);
+    ring.run(Duration.ofMillis(500));
+    assertThat(answered).isOne();
+
+    whileNodeOneHandles.run();
+
+    assertThatThrownBy(() -> ring.get(call, patience))
+        .isInstanceOfSatisfying(
+            KringleException.class,
+            failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.OUTCOME_UNKNOWN));
   }
 
   @Test

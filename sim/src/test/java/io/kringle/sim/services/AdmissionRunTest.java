@@ -42,6 +42,11 @@ class AdmissionRunTest {
   }
 
   @Test
+  void aCallThatANodeHasHandledIsNotRefusedAfterItsRestart() {
+    assertThat(run(7_001_853, AdmissionRun.CAPACITY).wrong()).isEmpty();
+  }
+
+  @Test
   void aCallWithoutAnEndIsFound() {
     log.called("a", "owner");
     assertThat(log.verdict()).hasValue("call 0 ended 0 times");
