@@ -93,6 +93,13 @@ class CrowdTest {
     }
   }
 
+  /** In one turn of the loop, so that nothing is written in between. */
+  private static void sendToAll(TcpTransport transport, int strangers, Blob message) {
+    for (int i = 0; i < strangers; i++) {
+      transport.send(new Peer(id(i), NOWHERE, 1), message);
+    }
+  }
+
   private static void exchange(TestNode friend, TestNode node, int number) {
     eventually(
         () -> {
@@ -117,30 +124,41 @@ class CrowdTest {
     assertThat(node.stats().connections()).isEqualTo(crowd + 1);
 
     Blob large = new Blob(Bytes.of(new byte[MIB - 100]));
-    for (int i = 0; i < 5 * crowd; i++) {
-      node.send(new Peer(id(i % crowd), NOWHERE, 1), large);
-      assertThat(node.stats().queuedBytes()).isLessThanOrEqualTo(4 * MIB);
-      if (i % 20 == 0) {
-        sockets.forEach(CrowdTest::talk);
-      }
-    }
-    assertThat(node.stats().droppedFull()).isPositive();
-    assertThat(node.send(friend.self(), large)).isTrue();
+    boolean friendHasRoom =
+        node.on(
+            transport -> {
+              sendToAll(transport, crowd, large);
+              assertThat(transport.stats().queuedBytes()).isBetween(3L * MIB, 4L * MIB);
+              assertThat(transport.stats().droppedFull()).isPositive();
+              return transport.send(friend.self(), large);
+            });
+    assertThat(friendHasRoom).isTrue();
     eventually(
         () -> {
           sockets.forEach(CrowdTest::talk);
           return friend.received.stream().anyMatch(each -> each.message() instanceof Blob);
         });
 
-    // They do not read, but are not silent either. What fits the system's own buffers is gone.
+    // They do not read, but are not silent either. How much the system's own buffers take is not
+    // known, so the node goes on until it closes a connection.
+    eventually(
+        () -> {
+          sockets.forEach(CrowdTest::talk);
+          return node.on(
+              transport -> {
+                if (node.unreachable.isEmpty()) {
+                  sendToAll(transport, crowd, large);
+                }
+                assertThat(transport.stats().queuedBytes()).isLessThanOrEqualTo(4 * MIB);
+                return !node.unreachable.isEmpty();
+              });
+        });
+    assertThat(node.unreachable.get(0).reason()).isEqualTo("takes nothing of what is sent to it");
     eventually(
         () -> {
           sockets.forEach(CrowdTest::talk);
           return node.stats().queuedBytes() == 0;
         });
-    assertThat(node.unreachable)
-        .isNotEmpty()
-        .allMatch(lost -> lost.reason().equals("takes nothing of what is sent to it"));
   }
 
   @Test
