@@ -102,7 +102,7 @@ final class Admission {
           Optional<String> never = room.alwaysLacking(entrant.needs());
           if (never.isPresent()) {
             waiter.lacks = never.get();
-            news.add(refuse(waiter));
+            news.add(refuse(waiter, tooLarge("request", never.get())));
             return;
           }
           advance(news);
@@ -163,10 +163,13 @@ final class Admission {
   int fitting(List<Need> needs) {
     Optional<String> never = room.alwaysLacking(needs);
     if (never.isPresent()) {
-      throw new IllegalArgumentException(
-          "one task needs more '" + never.get() + "' than kringle.capacity of this node has");
+      throw new IllegalArgumentException(tooLarge("task", never.get()));
     }
     return Math.max(1, room.fitting(needs));
+  }
+
+  private static String tooLarge(String what, String resource) {
+    return "one " + what + " needs more '" + resource + "' than kringle.capacity of this node has";
   }
 
   /** Makes a change, lets the line move up, and then tells the requests what came of both. */
@@ -245,10 +248,15 @@ final class Admission {
 
   /** Returns what tells the request. */
   private Runnable refuse(Waiter waiter) {
+    int others = line.size() - 1;
+    return refuse(
+        waiter, room.describe(waiter.entrant.needs()) + ", and " + others + " requests wait");
+  }
+
+  private Runnable refuse(Waiter waiter, String why) {
     Duration retryAfter = waiter.load.retryAfter();
     leave(waiter);
     meters.refused(waiter.entrant.service(), waiter.lacks);
-    String why = room.describe(waiter.entrant.needs()) + ", and " + line.size() + " requests wait";
     return () -> waiter.entrant.refuse().accept(new Refusal(why, retryAfter));
   }
 

@@ -140,7 +140,7 @@ class AdmissionTest {
   @Test
   void whatTheNodeDoesNotHaveIsRefused() {
     assertThat(enter(0, 0, Need.of("licence", 1)).orElseThrow().why())
-        .contains("licence 0.0 of 0.0");
+        .contains("needs more 'licence' than kringle.capacity");
     assertThat(enter(0, 0, Need.cpu(3))).isPresent();
   }
 

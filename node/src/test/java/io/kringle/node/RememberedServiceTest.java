@@ -87,6 +87,9 @@ class RememberedServiceTest {
         .needs(Need.cpu(1))
         .handleLater((amount, call) -> answer);
     service("light").remembered(Duration.ofHours(1)).handle(amount -> 0);
+    // A first call with needs takes a round trip more, in which later calls would overtake it.
+    service("first").needs(Need.cpu(1)).handle(amount -> 0);
+    Patience.join(service("first").call("ann", "10", CALL));
     List<CompletionStage<Integer>> calls =
         IntStream.range(0, 200)
             .mapToObj(i -> service("heavy").call("ann", "10", CALL.once("order 1")))
@@ -102,7 +105,7 @@ class RememberedServiceTest {
     KringleService<String, Integer> huge = service("huge").remembered(Duration.ofHours(1));
     Registration tooLarge = huge.needs(Need.cpu(10_000)).handle(amount -> 1);
     assertThatThrownBy(() -> Patience.join(huge.call("ann", "10", CALL.once("order 1"))))
-        .hasMessageContaining("has no room");
+        .hasMessageContainingAll("has no room", "needs more 'cpu' than kringle.capacity");
     tooLarge.close();
     huge.handle(amount -> 2);
     Patience.await()
