@@ -10,7 +10,7 @@
   <version>0.1.0-SNAPSHOT</version>
 
   <name>Beside Kringle</name>
-  <description>Queues that Kringle's is measured beside. Not shipped.</description>
+  <description>Queues and executors that Kringle is measured beside. Not shipped.</description>
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -33,6 +33,11 @@
       <groupId>com.hazelcast</groupId>
       <artifactId>hazelcast</artifactId>
       <version>5.7.0</version>
+    </dependency>
+    <dependency>
+      <groupId>com.typesafe.akka</groupId>
+      <artifactId>akka-actor_2.13</artifactId>
+      <version>2.8.5</version>
     </dependency>
     <dependency>
       <groupId>com.zaxxer</groupId>

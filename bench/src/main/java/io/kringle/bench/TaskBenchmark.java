@@ -24,7 +24,8 @@ import java.util.function.Function;
  * How fast a queue is: tasks of 100 bytes that do nothing, enqueued by one of three nodes in three
  * processes and run by all of them, until the last outcome is recorded. The yardsticks are writes
  * of records, and messages of a topic with a subscriber at each node, by the same node; they can be
- * left out. Prints rounds in turn, and medians.
+ * left out. Prints rounds in turn, and medians. With {@code --waiting}, the last rounds are
+ * repeated behind so many tasks that are due.
  */
 public final class TaskBenchmark {
   private static final int WARM_UP_IN_FLIGHT = 64;
@@ -44,6 +45,7 @@ public final class TaskBenchmark {
     DEFAULTS.put("rounds", "5");
     DEFAULTS.put("millis", "1500");
     DEFAULTS.put(YARDSTICKS, "true");
+    DEFAULTS.put("waiting", "0");
   }
 
   private final BenchRing ring;
@@ -136,13 +138,49 @@ public final class TaskBenchmark {
     for (int i = 0; i < arguments.number("warm-up"); i++) {
       round(WARM_UP_IN_FLIGHT);
     }
-    for (int inFlight : arguments.numbers("in-flight")) {
+    Load.Measured median = Load.Measured.NOTHING;
+    List<Integer> levels = arguments.numbers("in-flight");
+    for (int inFlight : levels) {
       List<Round> rounds = new ArrayList<>();
       for (int i = 0; i < arguments.number("rounds"); i++) {
         rounds.add(round(inFlight));
       }
+      rounds.sort(Comparator.comparingDouble(round -> round.done().rate()));
+      median = rounds.get(rounds.size() / 2).done();
       print(inFlight, rounds);
     }
+    if (arguments.number("waiting") > 0) {
+      measureBehindBacklog(levels.get(levels.size() - 1), median.rate());
+    }
+  }
+
+  /** The workers run old tasks while new ones are enqueued, so the two rates differ. */
+  private void measureBehindBacklog(int inFlight, double rateWithout) throws InterruptedException {
+    queue.pause().toCompletableFuture().join();
+    new TaskSource(queue, 0).add(arguments.number("waiting"));
+    queue.resume().toCompletableFuture().join();
+    takeBegun();
+    long begin = System.nanoTime();
+    Duration length =
+        Duration.ofMillis(arguments.number("millis")).multipliedBy(arguments.number("rounds"));
+    Load.Measured enqueued = new Load(inFlight, length).drive(ring.node(), this::enqueue);
+    double run = takeBegun() * 1e9 / (System.nanoTime() - begin);
+    System.out.printf(
+        Locale.ROOT,
+        "result what=tasks-behind-backlog durability=%s in-flight=%d still-waiting=%d run=%.0f"
+            + " enqueued=%.0f run-ratio=%.2f enqueued-ratio=%.2f%n",
+        durability,
+        inFlight,
+        queue.status().toCompletableFuture().join().waiting(),
+        run,
+        enqueued.rate(),
+        run / rateWithout,
+        enqueued.rate() / rateWithout);
+  }
+
+  /** How many tasks have begun at all nodes since this was asked last. */
+  private long takeBegun() {
+    return nodes.stream().mapToLong(id -> Arrivals.take(ring.node(), id, QUEUE).count()).sum();
   }
 
   private Round round(int inFlight) throws InterruptedException {
@@ -152,7 +190,7 @@ public final class TaskBenchmark {
     if (yardsticks) {
       nodes.forEach(id -> Arrivals.take(ring.node(), id, TOPIC));
     }
-    nodes.forEach(id -> Arrivals.take(ring.node(), id, QUEUE));
+    takeBegun();
     long processorBegin = ProcessorTime.nanos();
     long begin = System.nanoTime();
     Load load = new Load(inFlight, length);
@@ -224,7 +262,6 @@ public final class TaskBenchmark {
   }
 
   private void print(int inFlight, List<Round> rounds) {
-    rounds.sort(Comparator.comparingDouble(round -> round.done().rate()));
     for (Round round : rounds) {
       if (yardsticks) {
         line(inFlight, "put", round.put());

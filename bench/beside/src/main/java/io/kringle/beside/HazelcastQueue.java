@@ -2,7 +2,6 @@ package io.kringle.beside;
 
 import com.hazelcast.collection.IQueue;
 import com.hazelcast.config.Config;
-import com.hazelcast.config.JoinConfig;
 import com.hazelcast.config.QueueConfig;
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.core.HazelcastInstance;
@@ -32,18 +31,7 @@ final class HazelcastQueue implements Anchor {
 
   /** Starts a member, which joins the one at {@code address} if that is not empty. */
   static HazelcastQueue start(String address, Runs runs) {
-    Config config = new Config();
-    config.setProperty("hazelcast.logging.type", "none");
-    config.setProperty("hazelcast.phone.home.enabled", "false");
-    config.setProperty("hazelcast.socket.bind.any", "false");
-    config.getNetworkConfig().setPort(0).getInterfaces().setEnabled(true).addInterface("127.0.0.1");
-    JoinConfig join = config.getNetworkConfig().getJoin();
-    join.getAutoDetectionConfig().setEnabled(false);
-    join.getMulticastConfig().setEnabled(false);
-    join.getTcpIpConfig().setEnabled(true);
-    if (!address.isEmpty()) {
-      join.getTcpIpConfig().setRequiredMember(address);
-    }
+    Config config = HazelcastLoopback.config(address);
     config.addQueueConfig(new QueueConfig(NAME).setBackupCount(BACKUPS));
     HazelcastQueue anchor = new HazelcastQueue(Hazelcast.newHazelcastInstance(config));
     for (int i = 0; i < TAKERS; i++) {

@@ -1,0 +1,58 @@
+package io.kringle.beside;
+
+import akka.actor.AbstractActor;
+import akka.actor.ActorRef;
+import akka.actor.ActorSystem;
+import akka.actor.Props;
+import akka.pattern.Patterns;
+import akka.routing.RoundRobinPool;
+import com.typesafe.config.ConfigFactory;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Actors that take turns. With a bound, a mailbox drops what it has no room for, and says nothing.
+ */
+final class AkkaMailbox implements BusyService {
+  private static final String QUIET = "akka { loglevel = OFF, stdout-loglevel = OFF }\n";
+  private static final String UNBOUNDED =
+      "busy.mailbox-type = akka.dispatch.SingleConsumerOnlyUnboundedMailbox";
+  private static final String BOUNDED =
+      "busy { mailbox-type = akka.dispatch.NonBlockingBoundedMailbox, mailbox-capacity = %d }";
+
+  private final ActorSystem system;
+  private final ActorRef pool;
+
+  private static final class Worker extends AbstractActor {
+    @Override
+    public Receive createReceive() {
+      return receiveBuilder().matchAny(this::handle).build();
+    }
+
+    private void handle(Object request) {
+      BusyService.work();
+      getSender().tell(request, getSelf());
+    }
+  }
+
+  AkkaMailbox(OptionalInt mostWaiting) {
+    String mailbox =
+        mostWaiting.isPresent()
+            ? BOUNDED.formatted(Math.max(1, mostWaiting.getAsInt() / AT_ONCE))
+            : UNBOUNDED;
+    system = ActorSystem.create("busy", ConfigFactory.parseString(QUIET + mailbox));
+    Props worker = Props.create(Worker.class, Worker::new).withMailbox("busy");
+    pool = system.actorOf(new RoundRobinPool(AT_ONCE).props(worker));
+  }
+
+  @Override
+  public CompletionStage<?> call() {
+    return Patterns.ask(pool, "request", TIMEOUT);
+  }
+
+  @Override
+  public void close() {
+    system.terminate();
+    system.getWhenTerminated().toCompletableFuture().join();
+  }
+}

@@ -1,0 +1,28 @@
+package io.kringle.beside;
+
+import java.time.Duration;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
+
+/** A service that handles one request for each processor at a time, as in Kringle's benchmark. */
+interface BusyService extends AutoCloseable {
+  int AT_ONCE = Runtime.getRuntime().availableProcessors();
+  Duration TAKES = Duration.ofMillis(5);
+
+  /** How long a caller waits. */
+  Duration TIMEOUT = Duration.ofSeconds(2);
+
+  /** Sends a request. */
+  CompletionStage<?> call();
+
+  @Override
+  void close();
+
+  /** Handles a request, which takes a thread but no processor. */
+  static void work() {
+    long end = System.nanoTime() + TAKES.toNanos();
+    for (long left = TAKES.toNanos(); left > 0; left = end - System.nanoTime()) {
+      LockSupport.parkNanos(left);
+    }
+  }
+}
