@@ -213,6 +213,6 @@ final class ServicesHttpTest {
     worker.close();
 
     assertThat(refused.statusCode()).isEqualTo(429);
-    assertThat(refused.body()).contains("gpu 0.0 of 0.0");
+    assertThat(refused.body()).contains("needs more 'gpu' than kringle.capacity");
   }
 }
