@@ -30,7 +30,7 @@ class ContestTest {
   @BeforeEach
   void start() {
     loops = TcpTransport.eventLoops(2);
-    witness = add(TestNode.start(loops.next(), "witness", TestNode.impatient()));
+    witness = add(TestNode.start(loops.next(), "witness", TestNode.impatientOnceConnected()));
   }
 
   @AfterEach

@@ -51,7 +51,8 @@ class CrowdTest {
   }
 
   private TestNode node(String name, TcpConfig.Limits limits) {
-    TcpConfig config = new TcpConfig(TestNode.ANY, limits, TestNode.impatient().timeouts());
+    TcpConfig config =
+        new TcpConfig(TestNode.ANY, limits, TestNode.impatientOnceConnected().timeouts());
     TestNode node = TestNode.start(loops.next(), name, config);
     nodes.add(node);
     return node;

@@ -62,7 +62,9 @@ class PublicHandshakeTest {
         new Identification(Mode.PUBLIC, () -> credentials, InstantSource.system());
     TestNode node =
         TestNode.start(
-            loops.next(), TestNode.impatient(), new TcpIdentity(id, 1, advertised, identification));
+            loops.next(),
+            TestNode.impatientOnceConnected(),
+            new TcpIdentity(id, 1, advertised, identification));
     nodes.add(node);
     return node;
   }

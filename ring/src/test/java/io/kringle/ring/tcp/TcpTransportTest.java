@@ -400,11 +400,11 @@ class TcpTransportTest {
         new TcpConfig(
             TestNode.ANY,
             new TcpConfig.Limits(1000, 10_000, 20_000, 2, 2, 2, true),
-            TestNode.impatient().timeouts());
+            TestNode.impatientOnceConnected().timeouts());
     TestNode hub = node("hub", narrow);
-    TestNode a = node("a", TestNode.impatient());
-    TestNode b = node("b", TestNode.impatient());
-    TestNode c = node("c", TestNode.impatient());
+    TestNode a = node("a", TestNode.impatientOnceConnected());
+    TestNode b = node("b", TestNode.impatientOnceConnected());
+    TestNode c = node("c", TestNode.impatientOnceConnected());
     a.send(hub.self(), new Numbered(1));
     eventually(() -> hub.numbers().equals(List.of(1)));
     b.send(hub.self(), new Numbered(2));
@@ -423,7 +423,7 @@ class TcpTransportTest {
   @Test
   void anUnusedConnectionIsClosedInOrderAndMadeAgainWhenItIsWanted() {
     TestNode a = node("a", TestNode.taciturn(Duration.ofMillis(200)));
-    TestNode b = node("b", TestNode.impatient());
+    TestNode b = node("b", TestNode.impatientOnceConnected());
     for (int round = 0; round < 3; round++) {
       int sent = round;
       a.send(b.self(), new Numbered(2 * sent));

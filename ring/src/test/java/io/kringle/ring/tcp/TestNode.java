@@ -111,7 +111,7 @@ final class TestNode implements Inbound, AutoCloseable {
   static TestNode start(EventLoop loop, Id id, Identification identification) {
     return new TestNode(
         loop,
-        impatient(),
+        impatientOnceConnected(),
         new TcpIdentity(id, 1, Optional.empty(), identification),
         Optional.of(RING));
   }
@@ -135,12 +135,16 @@ final class TestNode implements Inbound, AutoCloseable {
 
   /** Timeouts short enough to wait for, and long enough for a peer on a busy machine. */
   static TcpConfig impatient() {
+    return impatient(Duration.ofSeconds(1));
+  }
+
+  private static TcpConfig impatient(Duration untilConnected) {
     return new TcpConfig(
         ANY,
         TcpConfig.Limits.DEFAULT,
         new TcpConfig.Timeouts(
-            Duration.ofSeconds(1),
-            Duration.ofSeconds(1),
+            untilConnected,
+            untilConnected,
             Duration.ofMillis(500),
             Duration.ofSeconds(1),
             Duration.ofMillis(300),
@@ -150,9 +154,14 @@ final class TestNode implements Inbound, AutoCloseable {
             Duration.ofSeconds(1)));
   }
 
+  /** For tests that wait for no handshake to time out: the first of a JVM may take seconds. */
+  static TcpConfig impatientOnceConnected() {
+    return impatient(PATIENCE);
+  }
+
   /** Parts from others as soon as there is nothing to say for this long. */
   static TcpConfig taciturn(Duration idle) {
-    TcpConfig.Timeouts usual = impatient().timeouts();
+    TcpConfig.Timeouts usual = impatientOnceConnected().timeouts();
     return new TcpConfig(
         ANY,
         TcpConfig.Limits.DEFAULT,
