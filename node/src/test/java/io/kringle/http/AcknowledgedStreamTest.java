@@ -183,7 +183,8 @@ class AcknowledgedStreamTest {
   @Test
   void whatTheOnlyMemberDoesNotAcknowledgeComesAgainAndIsADeadLetterInTheEnd()
       throws IOException, InterruptedException {
-    String path = "/v1/topics/poison?group=crew&acknowledge&within=1s&attempts=2&pause=1ms";
+    // The pause outlasts the way to the client, by which its time ends later than the group's.
+    String path = "/v1/topics/poison?group=crew&acknowledge&within=1500ms&attempts=2&pause=1s";
     try (Stream only = new Stream(at(path))) {
       publish("poison", "bad");
       assertThat(only.next()).isEqualTo("1 bad");
