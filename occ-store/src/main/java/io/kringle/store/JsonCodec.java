@@ -1,5 +1,6 @@
 package io.kringle.store;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
@@ -8,6 +9,7 @@ import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import io.kringle.ring.Bytes;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.util.Optional;
 
@@ -42,7 +44,7 @@ public final class JsonCodec<T> {
 
   /** With a mapper as Jackson makes it. */
   public JsonCodec(Class<T> type) {
-    this(type, new ObjectMapper());
+    this(type, new ObjectMapper().registerModule(BuilderTracking.module()));
   }
 
   /**
@@ -100,11 +102,15 @@ public final class JsonCodec<T> {
    * have.
    */
   Bytes writeWithUnknown(Bytes original, Object value) {
-    UnknownProperties unknown = new UnknownProperties();
+    UnknownProperties unknown = new UnknownProperties(trees);
     try {
-      Object before = values.withHandler(unknown).readValue(original.array());
+      Object before = unknown.listenTo(values).readValue(original.array());
+      ByteArrayOutputStream whole = new ByteArrayOutputStream();
+      try (JsonGenerator generator = unknown.addingTo(mapper.createGenerator(whole))) {
+        writer.writeValue(generator, before);
+      }
       JsonNode after = parse(bytes(value));
-      unknown.copy(parse(original), parse(bytes(before)), after);
+      UnknownProperties.copy(parse(Bytes.of(whole.toByteArray())), parse(bytes(before)), after);
       return bytes(after);
     } catch (IOException e) {
       throw malformed(original, e);

@@ -1,112 +1,107 @@
 package io.kringle.store;
 
+import com.fasterxml.jackson.core.JsonGenerator;
 import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.JsonDeserializer;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import java.io.IOException;
 import java.util.ArrayDeque;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.function.BiConsumer;
 
 /**
  * Hears from Jackson which properties of one document its type does not have, and copies these into
  * another. Nothing else is copied: what the type hides, cleans or fills in is as the type writes
- * it.
+ * it. A property belongs to the object that it was read for and not to a place in the document,
+ * since a set writes its elements in another order than it read them.
  */
 final class UnknownProperties extends DeserializationProblemHandler {
-  /** How often each name was unknown. */
-  private final Map<String, Integer> heard = new HashMap<>();
+  /** By identity, as weak keys are. Only looked into, so its order shows nowhere. */
+  private final Map<Object, Map<String, JsonNode>> byOwner =
+      Caffeine.newBuilder()
+          .weakKeys()
+          .executor(Runnable::run)
+          .<Object, Map<String, JsonNode>>build()
+          .asMap();
+
+  private final ObjectReader trees;
+
+  UnknownProperties(ObjectReader trees) {
+    this.trees = trees;
+  }
+
+  /** The same reader, which tells this of each unknown property. */
+  ObjectReader listenTo(ObjectReader reader) {
+    return reader.withHandler(this).withAttribute(UnknownProperties.class, this);
+  }
 
   @Override
   public boolean handleUnknownProperty(
       DeserializationContext context,
       JsonParser parser,
       JsonDeserializer<?> deserializer,
-      Object bean,
+      Object owner,
       String name)
       throws IOException {
-    heard.merge(name, 1, Integer::sum);
-    parser.skipChildren();
+    JsonNode value = trees.readValue(parser);
+    byOwner.computeIfAbsent(owner, none -> new LinkedHashMap<>()).put(name, value);
     return true;
   }
 
-  /**
-   * Adds them to {@code after}; in a list, to the elements that have not changed. A name that is
-   * unknown in one place and hidden in another is left out.
-   *
-   * @param original the document that was read
-   * @param before how the type writes what it read
-   */
-  void copy(JsonNode original, JsonNode before, JsonNode after) {
-    Map<String, Integer> unwritten = new HashMap<>();
-    visitUnwritten(
-        original,
-        before,
-        before,
-        (into, field) -> unwritten.merge(field.getKey(), 1, Integer::sum));
-    visitUnwritten(
-        original,
-        before,
-        after,
-        (into, field) -> {
-          if (Objects.equals(heard.get(field.getKey()), unwritten.get(field.getKey()))) {
-            into.putIfAbsent(field.getKey(), field.getValue());
-          }
-        });
+  /** What was read for a builder belongs to what that has built. */
+  void built(Object builder, Object value) {
+    Optional.ofNullable(byOwner.remove(builder)).ifPresent(unknown -> byOwner.put(value, unknown));
   }
 
-  private static void visitUnwritten(
-      JsonNode original,
-      JsonNode before,
-      JsonNode after,
-      BiConsumer<ObjectNode, Map.Entry<String, JsonNode>> visitor) {
-    if (before.isObject() && after instanceof ObjectNode into) {
-      for (Map.Entry<String, JsonNode> field : original.properties()) {
-        if (before.has(field.getKey())) {
-          visitUnwritten(
-              field.getValue(), before.get(field.getKey()), after.path(field.getKey()), visitor);
-        } else {
-          visitor.accept(into, field);
+  /** The same generator, which begins each object that was read with its unknown properties. */
+  JsonGenerator addingTo(JsonGenerator plain) {
+    return new JsonGeneratorDelegate(plain, false) {
+      @Override
+      public void writeStartObject(Object owner) throws IOException {
+        super.writeStartObject(owner);
+        for (Map.Entry<String, JsonNode> field :
+            byOwner.getOrDefault(owner, Collections.emptyMap()).entrySet()) {
+          plain.writeObjectField(field.getKey(), field.getValue());
         }
       }
-    } else if (before.isArray() && after.isArray()) {
-      Map<JsonNode, Deque<JsonNode>> originals = new HashMap<>();
-      for (int i = 0; i < before.size(); i++) {
-        if (agree(original.path(i), before.get(i))) {
-          originals
-              .computeIfAbsent(before.get(i), none -> new ArrayDeque<>())
-              .add(original.path(i));
+    };
+  }
+
+  /**
+   * Adds them to {@code after}; in an array, to the elements that have not changed.
+   *
+   * @param whole what was read, as it is written with its unknown properties
+   * @param known the same without them
+   */
+  static void copy(JsonNode whole, JsonNode known, JsonNode after) {
+    if (known.isObject() && after instanceof ObjectNode into) {
+      for (Map.Entry<String, JsonNode> field : whole.properties()) {
+        if (known.has(field.getKey())) {
+          copy(field.getValue(), known.get(field.getKey()), after.path(field.getKey()));
+        } else {
+          into.putIfAbsent(field.getKey(), field.getValue());
         }
+      }
+    } else if (known.isArray() && after.isArray()) {
+      Map<JsonNode, Deque<Integer>> places = new HashMap<>();
+      for (int i = 0; i < known.size(); i++) {
+        places.computeIfAbsent(known.get(i), none -> new ArrayDeque<>()).add(i);
       }
       for (JsonNode element : after) {
-        Optional.ofNullable(originals.get(element))
+        Optional.ofNullable(places.get(element))
             .map(Deque::poll)
-            .ifPresent(was -> visitUnwritten(was, element.deepCopy(), element, visitor));
+            .ifPresent(i -> copy(whole.path(i), known.get(i), element));
       }
     }
-  }
-
-  /**
-   * Whether two may be the same element: a set writes its elements in another order than it read
-   * them.
-   */
-  private static boolean agree(JsonNode original, JsonNode written) {
-    if (original.isContainerNode()) {
-      return original.properties().stream()
-          .allMatch(
-              field ->
-                  !written.has(field.getKey())
-                      || agree(field.getValue(), written.get(field.getKey())));
-    }
-    return original.isNumber()
-        ? original.asDouble() == written.asDouble()
-        : original.equals(written);
   }
 }
