@@ -135,6 +135,7 @@ final class Admission {
     change(
         news -> {
           Waiter waiter = join(entrant);
+          waiter.load.becomeQueue();
           var unused =
               place.whenComplete(
                   (giveBack, cancelled) -> {
@@ -205,7 +206,7 @@ final class Admission {
   private long patience(Entrant entrant) {
     long bound =
         loads.values().stream()
-            .filter(load -> load.competesFor(entrant.needs()))
+            .filter(load -> load.competesFor(entrant.needs()) && load.isWorthWaitingFor())
             .mapToLong(ServiceLoad::patience)
             .max()
             .orElseThrow();

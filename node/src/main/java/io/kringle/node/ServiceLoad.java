@@ -24,6 +24,7 @@ final class ServiceLoad {
   private double mean = FIRST_GUESS;
 
   private boolean isMeasured;
+  private boolean isQueue;
   private List<Need> needs = List.of();
   private int running;
   private int waiting;
@@ -31,6 +32,11 @@ final class ServiceLoad {
   void joined(List<Need> newNeeds) {
     needs = newNeeds;
     waiting++;
+  }
+
+  /** What runs and waits are the tasks of a queue. */
+  void becomeQueue() {
+    isQueue = true;
   }
 
   void left() {
@@ -57,6 +63,11 @@ final class ServiceLoad {
         && needs.stream()
             .anyMatch(
                 need -> others.stream().map(Need::resource).anyMatch(need.resource()::equals));
+  }
+
+  /** Tasks may run for hours, and a request waits only for quick ones. */
+  boolean isWorthWaitingFor() {
+    return !isQueue || patience() <= FIRST_PATIENCE;
   }
 
   boolean isLineTooLong() {

@@ -191,6 +191,21 @@ class AdmissionTest {
     assertThat(timers).isEmpty();
   }
 
+  @ParameterizedTest
+  @CsvSource({"100, 200", "15000, 40"})
+  void aRequestWaitsOnlyForQuickTasks(long taskMillis, long patience) {
+    List<Need> all = List.of(Need.cpu(2));
+    Runnable first = admission.await("queue", all, 1).join();
+    pass(taskMillis);
+    first.run();
+    assertThat(admission.await("queue", all, 1)).isDone();
+    enter(0, 1, Need.cpu(1));
+    pass(patience - 1);
+    assertThat(refusals).isEmpty();
+    pass(1);
+    assertThat(refusals).containsOnlyKeys(0);
+  }
+
   @Test
   void aWaiterWhoseTimerIsLateDoesNotBegin() {
     withinMillis = TAKES.toMillis();
