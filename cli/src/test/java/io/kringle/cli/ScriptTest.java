@@ -387,6 +387,8 @@ class ScriptTest {
     try (Stream<Path> files = Files.list(other.resolveSibling("cli/target"))) {
       Path made = files.filter(file -> file.toString().endsWith(".jsa")).findAny().orElseThrow();
       Files.writeString(made, archive);
+      // With its checksum, or the script would keep it from Java.
+      bash("cksum <'" + made + "' >'" + made + ".sum'");
     }
 
     Run run = bash("'" + other + "' --version");
