@@ -14,6 +14,9 @@ import java.util.Set;
 
 /** One operation of a batch: {@code get}, {@code put} or {@code delete} names its key. */
 sealed interface BatchOperation {
+  /** Of one batch, reads and writes together. */
+  int MOST = 4_096;
+
   /** Reads a record. */
   record Read(String key) implements BatchOperation {}
 
@@ -31,13 +34,17 @@ sealed interface BatchOperation {
   /**
    * Reads the body of a batch.
    *
-   * @throws Problem.Refusal 400 if an operation is malformed, or a key has two: they would be
-   *     carried out in any order
+   * @throws Problem.Refusal 400 if there are too many operations, one is malformed, or a key has
+   *     two: they would be carried out in any order
    */
   static List<BatchOperation> parse(JsonNode body) {
     JsonNode listed = body.path("operations");
     if (!listed.isArray() || body.size() != 1) {
       throw new Problem.Refusal(400, "the body has one field, the list 'operations'");
+    }
+    if (listed.size() > MOST) {
+      throw new Problem.Refusal(
+          400, "a batch has up to " + MOST + " operations, this has " + listed.size());
     }
     List<BatchOperation> operations = new ArrayList<>();
     Set<String> keys = new HashSet<>();

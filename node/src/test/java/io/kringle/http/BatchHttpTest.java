@@ -35,6 +35,21 @@ final class BatchHttpTest extends GatewayTest {
   }
 
   @Test
+  void aBatchOfTooManyOperationsIsRefusedAsAWhole() {
+    String reads =
+        IntStream.range(0, 4_096)
+            .mapToObj(i -> "{\"get\":\"many-" + i + "\"}")
+            .collect(joining(","));
+
+    HttpResponse<String> answer = batch(reads + ",{\"put\":\"one-more\",\"value\":\"x\"}");
+
+    assertThat(answer.statusCode()).isEqualTo(400);
+    assertThat(answer.body()).contains("up to 4096 operations, this has 4097");
+    assertThat(results("{\"get\":\"one-more\"}").path(0).path("status").asInt()).isEqualTo(404);
+    assertThat(results(reads)).hasSize(4_096);
+  }
+
+  @Test
   void eachOperationHasTheStatusOfACallOfItsOwn() {
     put("/v1/kv/batch-old", "old");
     put("/v1/kv/batch-gone", "x");
