@@ -159,6 +159,8 @@ class TaskCommandTest {
   @Test
   void theWorkerOfTheDocumentsWorks() throws IOException {
     python(url());
+    String large = add("mail", "x".repeat(70_000), TaskOptions.DEFAULT.attempts(1));
+    await("mail", large, TaskState.DONE);
     String good = add("mail", "to ann", TaskOptions.DEFAULT);
     String bytes =
         Patience.join(queue("mail").enqueue(new byte[] {-1, -2}, TaskOptions.DEFAULT.attempts(1)))
