@@ -87,6 +87,7 @@ class StoreRunTest {
     "714593, several late replicas of one node asked the same few nodes for ever",
     "1550, a voter waited for a lost one and did not know that a learner had become a third",
     "2700, two nodes that had left for good became voters again before they ended",
+    "13002302, a learner that was as late kept a late voter from believing the last sound one",
     "740708, an old copy waited for a voter that its arc had replaced since",
     "714723, a node with an old copy of its disk was in doubt no more when it started again"
   })

@@ -29,7 +29,8 @@ import java.util.function.Consumer;
  *       node cannot answer itself; then the nearest node by the ring speaks that has one; or
  *   <li>by a majority of the voters that it names alone, this node among them if it has a replica,
  *       where each of those that are known and of the nodes near the arc has answered that it has
- *       none: they were replaced, or have lost their disks. Silence is no such answer.
+ *       none (they were replaced, or have lost their disks), or one that is as late as this node's.
+ *       Silence is no such answer.
  * </ul>
  *
  * Every node is asked by a message that is routed to its id. So only nodes of the ring answer, and
@@ -216,9 +217,7 @@ final class ConfigurationLookup {
       return backers.size() >= majority;
     }
     boolean own = terms.isKeptHere() && voters.stream().anyMatch(node::isSelf);
-    return !backers.isEmpty()
-        && backers.size() + (own ? 1 : 0) >= majority
-        && haveOthersNoReplica();
+    return !backers.isEmpty() && backers.size() + (own ? 1 : 0) >= majority && knowOthersNoBetter();
   }
 
   /** Whether a voter says the same, or more, or at least that it follows the node that does. */
@@ -235,11 +234,12 @@ final class ConfigurationLookup {
         .isPresent();
   }
 
-  private boolean haveOthersNoReplica() {
+  private boolean knowOthersNoBetter() {
     return outstanding.isEmpty()
         && byOwner().isEmpty()
         && known.stream().noneMatch(silent::contains)
         && authorities.stream().noneMatch(silent::contains)
-        && reports.values().stream().noneMatch(each -> terms.knows(each.by()));
+        && reports.values().stream()
+            .noneMatch(each -> terms.knows(each.by()) && !terms.isAsLate(each));
   }
 }

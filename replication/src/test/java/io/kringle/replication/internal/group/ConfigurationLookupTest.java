@@ -168,6 +168,33 @@ class ConfigurationLookupTest {
     assertThat(lookUp()).isEmpty();
   }
 
+  private Group late() {
+    return new Group(
+        node, new Transfers(fixture.world, node.config.transfer()), ARC, fixture.replica.meta());
+  }
+
+  /** A voter that came later speaks to this node; the third one is gone for good. */
+  private Optional<ConfigurationReport> lookUpLaterVoter(boolean isFellowLed) {
+    Configuration before = of(2, SELF, GONE, REMOVED);
+    Configuration now = of(9, SELF, peer(4), ADDED);
+    answers.put(ADDED.id(), new ClientMessage.Vouched(ADDED, ARC, 7, now, now, List.of(), true));
+    answers.put(
+        REMOVED.id(),
+        new ClientMessage.Vouched(REMOVED, ARC, 5, before, before, List.of(), !isFellowLed));
+    MemberMessage.Removed word = new MemberMessage.Removed(ARC, 9, 7, List.of(), Optional.empty());
+    return lookUp(new MessageTerms(late(), ADDED, word, true));
+  }
+
+  @Test
+  void aFellowThatIsAsLateDoesNotHideALaterVoter() {
+    assertThat(lookUpLaterVoter(false)).map(ConfigurationReport::by).contains(ADDED);
+  }
+
+  @Test
+  void aFellowWithALeaderCountsForMoreThanAStranger() {
+    assertThat(lookUpLaterVoter(true)).isEmpty();
+  }
+
   /** Other nodes have the arc by another number, and one says so to this node. */
   private Optional<ConfigurationReport> lookUpSuccessor(boolean isInQuestion, boolean isFellowLed) {
     long successor = ARC + 1;
@@ -180,16 +207,10 @@ class ConfigurationLookupTest {
     answers.put(
         REMOVED.id(),
         new ClientMessage.Vouched(REMOVED, ARC, 5, before, before, List.of(), !isFellowLed));
-    Group late =
-        new Group(
-            node,
-            new Transfers(fixture.world, node.config.transfer()),
-            ARC,
-            fixture.replica.meta());
     MemberMessage.Removed word =
         new MemberMessage.Removed(
             ARC, 9, 7, List.of(), Optional.of(PastMerge.into(ARC, successor, 7, now)));
-    return lookUp(new MessageTerms(late, peer(2), word, isInQuestion));
+    return lookUp(new MessageTerms(late(), peer(2), word, isInQuestion));
   }
 
   /** The nearest node to the arc has missed what became of it as well, and would speak for it. */
