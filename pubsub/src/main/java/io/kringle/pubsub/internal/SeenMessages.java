@@ -4,8 +4,10 @@ import io.kringle.pubsub.messages.MessageId;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
@@ -16,6 +18,10 @@ import java.util.function.Consumer;
  * no more is taken in ({@link #hasRoom}). So a caller that asks for room first, and turns a message
  * away when there is none, never takes a repetition for a new message.
  *
+ * <p>No time is long enough for a node that was paused, with a copy in its socket. So after its
+ * time an id stays without its value ({@link #isPast}), until as many others have followed it as
+ * can be remembered.
+ *
  * @param <V> what is remembered of a message
  */
 public final class SeenMessages<V> {
@@ -25,6 +31,9 @@ public final class SeenMessages<V> {
 
   /** The entries, the first to be forgotten first. */
   private final TreeSet<Entry<V>> byEnd = new TreeSet<>(Entry.ORDER);
+
+  /** Ids whose time is over, the oldest first; {@code capacity} at the most. */
+  private final Set<MessageId> past = new LinkedHashSet<>();
 
   private final long origin;
   private long serial;
@@ -64,10 +73,20 @@ public final class SeenMessages<V> {
     return Optional.ofNullable(entries.get(id)).map(Entry::value);
   }
 
+  /** Whether {@code id} was met, though what became of it is forgotten. */
+  public boolean isPast(MessageId id, long now) {
+    forgetOld(now);
+    return past.contains(id);
+  }
+
   private void forgetOld(long now) {
     while (!byEnd.isEmpty() && byEnd.first().end() < now - origin) {
       Entry<V> gone = byEnd.pollFirst();
       entries.remove(gone.id());
+      past.add(gone.id());
+      if (past.size() > capacity) {
+        past.remove(past.iterator().next());
+      }
       forgotten.accept(gone.value());
     }
   }

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
  * The messages to all of the ring, at one node.
  *
  * <p>Invariant: a message is told to the listener once. Its id is remembered for as long as it may
- * come again; when 65 536 are, the next is not told at all, but still passed on.
+ * come again; when 65 536 are, the next is not told at all, but still passed on. A copy that is
+ * later still is recognised until 65 536 further messages have come.
  *
  * <p>Bounded as well: payloads that wait for the answers of others take 64 MiB at most; a broadcast
  * beyond that is refused, and makes the count of the node that passed it on a lower bound.
@@ -211,7 +212,7 @@ public final class Broadcasts implements Broadcasting {
   /** Whether it is heard for the first time. */
   private boolean hear(MessageId id, Duration within, Heard message) {
     long now = world.now();
-    if (known.find(id, now).isPresent()) {
+    if (known.find(id, now).isPresent() || known.isPast(id, now)) {
       repeated++;
       return false;
     } else if (!known.hasRoom(now)) {

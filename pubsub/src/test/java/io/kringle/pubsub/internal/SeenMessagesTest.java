@@ -49,6 +49,20 @@ class SeenMessagesTest {
   }
 
   @Test
+  void anIdOutlastsItsTimeUntilAsManyHaveFollowedAsThereIsRoomFor() {
+    long day = Duration.ofDays(1).toNanos();
+    add(1, KEEP, 0);
+    assertThat(remembered.isPast(id(1), LONG_AGO)).isFalse();
+    add(2, KEEP, day);
+    add(3, KEEP, day);
+    add(4, KEEP, 2 * day);
+    assertThat(remembered.isPast(id(1), LONG_AGO + 2 * day)).isTrue();
+
+    assertThat(remembered.isPast(id(1), LONG_AGO + 3 * day)).isFalse();
+    assertThat(remembered.isPast(id(2), LONG_AGO + 3 * day)).isTrue();
+  }
+
+  @Test
   void nothingIsRememberedTwice() {
     add(1, KEEP, 0);
     assertThatThrownBy(() -> add(1, KEEP, 1)).isInstanceOf(IllegalStateException.class);

@@ -166,6 +166,21 @@ class AcceptorsTest {
   }
 
   @Test
+  void aCopyOfAnOfferThatIsMinutesLateHasNoEffect() {
+    Cluster cluster = Cluster.fixed(7, 6);
+    Node node = cluster.nodes.get(1);
+    List<Listener> listeners = List.of(node.subscribe(TOPIC));
+    cluster.awaitConfirmed(listeners);
+    TreeMessage.Offer offer = offer(cluster, node, 1, 0);
+    ask(cluster.nodes.get(5), node, offer);
+    cluster.run(120);
+    Outcome<Message> late = ask(cluster.nodes.get(5), node, offer);
+    cluster.run(1);
+    assertThat(kind(late)).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    assertThat(offers(listeners)).isEqualTo(1);
+  }
+
+  @Test
   void anOfferToAnEarlierLifeHasNoEffect() {
     Cluster cluster = Cluster.fixed(7, 6);
     Node node = cluster.nodes.get(1);

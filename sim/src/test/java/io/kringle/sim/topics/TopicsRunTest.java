@@ -81,6 +81,7 @@ class TopicsRunTest {
     "4000181, a message that each member had once left unacknowledged reached no handler again",
     "5005086, a new leader offered its arc for ever as it was before a split that the receiver"
         + " knew",
+    "12008051, a node that was paused for half a minute heard a flood again",
   })
   void aSeedThatHasFoundABugUnderAllFaultsDoesSoNoMore(long seed, String bug) {
     assertThat(run(seed, plan(seed, seed, ALL)).wrong()).as(bug).isEmpty();

@@ -45,7 +45,8 @@ import org.slf4j.LoggerFactory;
  *       TopicsConfig.Anycasts#rememberedFor} longer. When {@link TopicsConfig.Anycasts#remembered}
  *       messages are, the next is refused as if all were busy, and its subscribers hear nothing of
  *       it.
- *   <li>An offer to an earlier life of this node has no effect, since it may have had one then.
+ *   <li>An offer to an earlier life of this node has no effect, since it may have had one then. Nor
+ *       has one of a message that is past its time ({@link SeenMessages#isPast}).
  * </ul>
  */
 final class Offers {
@@ -77,6 +78,8 @@ final class Offers {
       answer.accept(unknown("this node has started anew since"));
     } else if (known.isPresent()) {
       known.get().offer(offer, answer);
+    } else if (messages.isPast(offer.id(), now)) {
+      answer.accept(unknown("this node was offered the message long ago"));
     } else if (messages.hasRoom(now)) {
       Offered offered = new Offered(order(candidates));
       Duration repeated = Duration.ofMillis(Math.max(0, offer.withinMillis()));
