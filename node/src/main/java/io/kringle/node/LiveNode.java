@@ -29,10 +29,15 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The {@link Kringle} of a node in this process or in a simulation. */
 public final class LiveNode implements Kringle {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveNode.class);
+
   private static final Duration LOOK_AROUND = Duration.ofSeconds(5);
 
   private static final AskOptions HOPS =
@@ -332,17 +337,36 @@ public final class LiveNode implements Kringle {
 
   /** HTTP ends after the work: clients that run tasks or serve requests answer by it. */
   private CompletionStage<Void> finishWork() {
-    return platform
-        .quiesce(dispatcher.stop().runAfterBoth(tasks.stop(), () -> {}))
+    return regardless("waiting for handlers", this::quiesce)
         .thenCompose(quiet -> stopHttp())
-        .thenRun(topics::leave);
+        .thenCompose(closed -> regardless("ending subscriptions", this::leaveTopics));
+  }
+
+  private CompletionStage<Void> quiesce() {
+    return platform.quiesce(dispatcher.stop().runAfterBoth(tasks.stop(), () -> {}));
+  }
+
+  private CompletionStage<Void> leaveTopics() {
+    return CompletableFuture.runAsync(topics::leave, Runnable::run);
   }
 
   private CompletionStage<Void> stopHttp() {
     HttpServerProvider.@Nullable Server server = http;
     return server == null
         ? CompletableFuture.completedFuture(null)
-        : server.stop().exceptionally(failure -> null);
+        : regardless("stopping HTTP", server::stop);
+  }
+
+  /** Runs a step of the shutdown. The stage never fails: {@link #close} waits for the last step. */
+  private static CompletionStage<Void> regardless(
+      String what, Supplier<CompletionStage<Void>> step) {
+    return CompletableFuture.completedFuture(step)
+        .thenCompose(Supplier::get)
+        .exceptionally(
+            failure -> {
+              LOG.warn("{} failed, and the node goes on stopping", what, failure);
+              return null;
+            });
   }
 
   private void release(@Nullable Throwable failure) {

@@ -78,19 +78,18 @@ final class RestartingSupervisor implements Supervisor {
 
   @Override
   public CompletionStage<Void> stop() {
-    if (!thread.isShutdown()) {
-      thread.execute(this::stopInOrder);
-      thread.shutdown();
-    }
-    return ended;
+    return endBy(this::stopInOrder);
   }
 
   @Override
   public CompletionStage<Void> endLeft() {
-    if (!thread.isShutdown()) {
-      thread.execute(this::closeForGood);
-      thread.shutdown();
-    }
+    return endBy(this::closeForGood);
+  }
+
+  /** Runs the last task of the supervisor; a later one is dropped. */
+  private synchronized CompletionStage<Void> endBy(Runnable last) {
+    onOwnThread(last);
+    thread.shutdown();
     return ended;
   }
 
@@ -159,14 +158,14 @@ final class RestartingSupervisor implements Supervisor {
   }
 
   /** A task that fails, as on a full disk, leaves the node without an instance: the node ends. */
-  private void onOwnThread(Runnable task) {
+  private synchronized void onOwnThread(Runnable task) {
     if (!thread.isShutdown()) {
       var unused =
           CompletableFuture.runAsync(task, thread)
               .whenComplete(
                   (done, failure) -> {
                     if (failure instanceof CompletionException failed) {
-                      giveUp(explain(failed, "starting again took too long"));
+                      giveUp(explain(failed, "closing or starting the node took too long"));
                     }
                   });
     }
@@ -300,12 +299,8 @@ final class RestartingSupervisor implements Supervisor {
     calls.close();
     NodeInstance present = instance();
     present.close();
-    try {
-      present.leftForGood();
-      ended.complete(null);
-    } catch (KringleException unwritten) {
-      ended.completeExceptionally(unwritten);
-    }
+    present.leftForGood();
+    ended.complete(null);
   }
 
   private static <T> T await(CompletableFuture<T> future, Duration patience, String otherwise) {

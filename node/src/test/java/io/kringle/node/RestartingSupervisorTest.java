@@ -31,6 +31,7 @@ final class RestartingSupervisorTest {
           System::nanoTime,
           new OperationTimes(new SimpleMeterRegistry()));
   private CompletableFuture<Void> ringGivenUp = new CompletableFuture<>();
+  private Runnable closing = () -> {};
 
   /** Takes every step at once. */
   private final class Instance implements NodeInstance {
@@ -90,7 +91,7 @@ final class RestartingSupervisorTest {
 
     @Override
     public void close() {
-      // Nothing is open.
+      closing.run();
     }
   }
 
@@ -148,6 +149,21 @@ final class RestartingSupervisorTest {
     assertThatThrownBy(() -> Patience.join(asked)).hasCauseInstanceOf(KringleException.class);
     assertThatThrownBy(() -> Patience.join(calls.read(stack -> "read")))
         .hasMessageContaining("closed");
+  }
+
+  @Test
+  void aNodeThatHasLeftEndsThoughItCannotCloseItsFiles() {
+    RestartingSupervisor supervisor =
+        supervisor(() -> new Instance(CompletableFuture.completedFuture(RING), () -> {}), () -> {});
+    Patience.join(supervisor.start());
+    closing =
+        () -> {
+          throw new IllegalStateException("the disk is gone");
+        };
+
+    assertThatThrownBy(() -> Patience.join(supervisor.endLeft()))
+        .hasCauseInstanceOf(KringleException.class)
+        .hasMessageContaining("the disk is gone");
   }
 
   @Test

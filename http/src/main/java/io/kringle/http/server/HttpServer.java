@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * An HTTP/1.1 server (RFC 9112) on threads of its own: one for two processors, and four at the
@@ -46,6 +47,7 @@ public final class HttpServer {
   private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Channel> listening = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+  private final AtomicBoolean isAskedToStop = new AtomicBoolean();
   private volatile boolean isStopping;
 
   private HttpServer(RequestHandler handler, ConnectionLimits limits, Optional<Tls> tls) {
@@ -152,24 +154,24 @@ public final class HttpServer {
    * @return completes when all are closed
    */
   public CompletionStage<Void> stop(Duration patience) {
-    if (!isStopping) {
-      isStopping = true;
-      threads
-          .next()
-          .schedule(
-              () -> connections.forEach(HttpConnection::close),
-              patience.toMillis(),
-              TimeUnit.MILLISECONDS);
-      listening
-          .join()
-          .close()
-          .addListener(
-              closed -> {
-                connections.forEach(HttpConnection::end);
-                endWhenAllAreGone();
-              });
+    if (isAskedToStop.compareAndSet(false, true)) {
+      Channel port = listening.join();
+      port.eventLoop().execute(() -> port.close().addListener(closed -> drain(patience)));
     }
     return stopped;
+  }
+
+  /** Once {@code isStopping} is set the threads may end at any moment, and take no more tasks. */
+  private void drain(Duration patience) {
+    threads
+        .next()
+        .schedule(
+            () -> connections.forEach(HttpConnection::close),
+            patience.toMillis(),
+            TimeUnit.MILLISECONDS);
+    isStopping = true;
+    connections.forEach(HttpConnection::end);
+    endWhenAllAreGone();
   }
 
   private void endWhenAllAreGone() {

@@ -1,0 +1,66 @@
+package io.kringle.node;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.Kringle;
+import io.kringle.spi.HttpServerProvider;
+import io.kringle.testkit.Patience;
+import java.lang.reflect.Proxy;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/** A node ends though a step of its shutdown fails: {@code close} has no time limit of its own. */
+final class FailingStopTest {
+  private static final class ThrowingServer implements HttpServerProvider.Server {
+    @Override
+    public String endpoint() {
+      return "127.0.0.1:1";
+    }
+
+    @Override
+    public CompletionStage<Void> stop() {
+      throw new RejectedExecutionException("thrown for a test");
+    }
+  }
+
+  /** A real node, but for one method of its platform. */
+  private static Kringle startWith(String replaced, Supplier<CompletionStage<?>> result) {
+    NodeConfig config = new NodeBuilder().read().config();
+    Platform real = new ProcessPlatform(config, Optional.empty());
+    Platform platform =
+        (Platform)
+            Proxy.newProxyInstance(
+                Platform.class.getClassLoader(),
+                new Class<?>[] {Platform.class},
+                (proxy, method, arguments) ->
+                    method.getName().equals(replaced)
+                        ? result.get()
+                        : method.invoke(real, arguments));
+    return Patience.join(new LiveNode(config, platform).begin());
+  }
+
+  private static void assertStops(Kringle node) {
+    Patience.join(node.stop());
+    assertThatThrownBy(() -> Patience.join(node.store().get("key"))).hasMessageContaining("closed");
+  }
+
+  @Test
+  void aNodeStopsThoughItsHttpServerThrows() {
+    assertStops(
+        startWith(
+            "serveHttp",
+            () -> CompletableFuture.completedFuture(Optional.of(new ThrowingServer()))));
+  }
+
+  @Test
+  void aNodeStopsThoughWaitingForItsHandlersFails() {
+    assertStops(
+        startWith(
+            "quiesce",
+            () -> CompletableFuture.failedFuture(new IllegalStateException("thrown for a test"))));
+  }
+}
