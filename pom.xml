@@ -467,9 +467,11 @@
             <kringle.test.shared-classes>${project.build.directory}</kringle.test.shared-classes>
           </systemPropertyVariables>
           <properties>
+            <!-- On a thread of its own, a test that hangs is named with its stack even if it ignores interrupts. -->
             <configurationParameters>
               junit.jupiter.execution.timeout.default = 10 m
               junit.jupiter.execution.timeout.mode = disabled_on_debug
+              junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
               jqwik.reporting.onlyFailures = true
               jqwik.database = target/jqwik-database
             </configurationParameters>

@@ -122,7 +122,7 @@ class ServeCommandTest {
   void aCommandThatTakesTooLongEndsWithWhatItHasStarted() throws IOException {
     Path began = directory.resolve("began");
     Path log = serve("slow", "--", "sh", "-c", "sleep 1000 & echo $! > " + began + "; wait");
-    assertThat(refusal("slow", Call.within("500ms"))).isNotEmpty();
+    assertThat(refusal("slow", Call.within("3s"))).isNotEmpty();
     Patience.await().until(() -> Files.readString(log).contains("a command was ended"));
     long sleeper = Long.parseLong(Files.readString(began).strip());
     Patience.await()

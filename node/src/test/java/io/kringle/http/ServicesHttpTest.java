@@ -138,7 +138,7 @@ final class ServicesHttpTest {
   @Test
   void aClientIsToldThatTheCallerHasGivenUp() throws IOException {
     try (StreamWorker worker = worker("/v1/services/slow")) {
-      var asked = post("/v1/services/slow/k?timeout=300ms", "hello");
+      var asked = post("/v1/services/slow/k?timeout=2s", "hello");
       JsonNode request = worker.next();
       JsonNode over = worker.next();
       assertThat(over.path("event").asText()).isEqualTo("over");

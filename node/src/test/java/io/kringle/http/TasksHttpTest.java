@@ -34,13 +34,13 @@ final class TasksHttpTest extends GatewayTest {
   @Test
   void aWorkerIsToldThatItsAttemptIsOverAndItsAnswerComesTooLate() throws IOException {
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/over/work")) {
-      String late = add("over/tasks?run-within=300ms&attempts=1");
+      String late = add("over/tasks?run-within=1500ms&attempts=1");
       JsonNode attempt = worker.next();
       JsonNode over = worker.next();
       assertThat(over.path("event").asText()).isEqualTo("over");
       assertThat(over.path("number")).isEqualTo(attempt.path("number"));
       assertThat(worker.answer(attempt, "", "done")).isEqualTo(404);
-      assertThat(await(late, "dead").path("why").asText()).contains("longer than 300 ms");
+      assertThat(await(late, "dead").path("why").asText()).contains("longer than 1500 ms");
 
       String cancelled = add("over/tasks");
       JsonNode second = worker.next();

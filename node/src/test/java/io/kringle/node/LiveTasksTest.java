@@ -130,9 +130,10 @@ final class LiveTasksTest {
             }));
     EnqueuedTask late =
         join(
-            queue.enqueue(new Mail("late", 1), TaskOptions.DEFAULT.attempts(1).runWithin("200ms")));
+            queue.enqueue(
+                new Mail("late", 1), TaskOptions.DEFAULT.attempts(1).runWithin("1500ms")));
     assertThat(Patience.next(interrupted)).isEqualTo("late");
-    assertThat(await(queue, late.id(), TaskState.DEAD).why()).contains("longer than 200 ms");
+    assertThat(await(queue, late.id(), TaskState.DEAD).why()).contains("longer than 1500 ms");
 
     EnqueuedTask cancelled = join(queue.enqueue(new Mail("cancelled", 1)));
     await(queue, cancelled.id(), TaskState.RUNNING);
