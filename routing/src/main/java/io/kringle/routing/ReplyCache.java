@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The messages that were handed to a handler here, so that none is handed over twice, and the
  * answers to the latest. A request is remembered as long as it is with its handler, however long
- * that takes, and from its answer on for a time. Of those that are over the oldest goes first; an
- * answer may go before its id.
+ * that takes, and then until newer ones need its place. Only answers go by time: a node may be
+ * paused for any time with a copy of a request in its socket.
  *
  * <p>All of it outlives many collections of a busy node's young garbage, which copy it each time:
  * so there is one object for each message here, and no copy of its name.
@@ -157,8 +157,8 @@ final class ReplyCache {
 
   private void dropExpired() {
     long keep = limits.keep().toNanos();
-    while (!entries.isEmpty() && world.now() - entries.values().iterator().next().since > keep) {
-      dropEldest();
+    while (!answered.isEmpty() && world.now() - answered.element().since > keep) {
+      dropAnswer(answered.remove());
     }
   }
 

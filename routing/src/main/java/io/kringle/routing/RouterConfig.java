@@ -44,14 +44,14 @@ public record RouterConfig(
   }
 
   /**
-   * How long, and how many of, the requests that were handled here are remembered, so that they are
-   * not handled twice.
+   * How many of the requests that were handled here are remembered, so that they are not handled
+   * twice, and how long their answers are kept.
    *
    * @param ids names that are remembered; the oldest goes first
    * @param count answers that are kept to be given again; the oldest goes first, its id stays
    * @param bytes of all kept answers together
    * @param maxReplyBytes a larger answer is not kept, only the id
-   * @param keep after which an id is forgotten together with its answer
+   * @param keep after which an answer is dropped; its id stays
    */
   public record Replies(int ids, int count, long bytes, int maxReplyBytes, Duration keep) {
 

@@ -120,19 +120,20 @@ class ReplyCacheTest {
     }
     ring.run(MINUTE.plusNanos(1));
     for (int i = 0; i < 100; i++) {
-      assertThat(cache.state(name(i))).as("request " + i).isEqualTo(State.NEW);
+      assertThat(cache.state(name(i))).as("request " + i).isIn(State.NEW, State.FORGOTTEN);
     }
+    assertThat(cache.state(name(0))).isEqualTo(State.NEW);
     cache.checkInvariants();
   }
 
   @Test
-  void anIdIsForgottenAfterItsTime() {
+  void anAnswerGoesAfterItsTimeAndLeavesItsId() {
     ReplyCache cache = cache(10, 10, 1_000, 100);
     answer(cache, 1, 10);
     ring.run(MINUTE);
     assertThat(cache.state(name(1))).isEqualTo(State.ANSWERED);
     ring.run(Duration.ofNanos(1));
-    assertThat(cache.state(name(1))).isEqualTo(State.NEW);
+    assertThat(cache.state(name(1))).isEqualTo(State.FORGOTTEN);
     cache.checkInvariants();
   }
 
@@ -146,17 +147,15 @@ class ReplyCacheTest {
     ring.run(MINUTE);
     assertThat(cache.state(name(1))).as("from its answer on").isEqualTo(State.ANSWERED);
     ring.run(Duration.ofNanos(1));
-    assertThat(cache.state(name(1))).isEqualTo(State.NEW);
+    assertThat(cache.state(name(1))).isEqualTo(State.FORGOTTEN);
   }
 
   @Test
-  void aMessageWithoutReplyIsRememberedForItsTime() {
+  void aMessageWithoutReplyIsRememberedHoweverLateItsCopyIs() {
     ReplyCache cache = cache(10, 10, 1_000, 100);
     cache.passed(name(1));
-    ring.run(MINUTE);
+    ring.run(MINUTE.multipliedBy(10));
     assertThat(cache.state(name(1))).isEqualTo(State.FORGOTTEN);
-    ring.run(Duration.ofNanos(1));
-    assertThat(cache.state(name(1))).isEqualTo(State.NEW);
   }
 
   @Test
@@ -218,6 +217,21 @@ class ReplyCacheTest {
     three.simulation.network().heal();
     three.run(Duration.ofSeconds(2));
     assertThat(answers.failure()).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    assertThat(owner.words).hasSize(1);
+  }
+
+  @Test
+  void aCopyThatWaitedForAPausedOwnerIsNotHandledAgain() {
+    TestRing three = TestRing.of(3);
+    TestRing.Node asker = three.nodes.get(0);
+    TestRing.Node owner = three.nodes.get(1).echo();
+    three.simulation.network().cut(owner.peer.id(), asker.peer.id());
+    asker.ask(owner.peer.id(), "once");
+    three.simulation.runUntil(() -> !owner.words.isEmpty(), MINUTE);
+
+    three.simulation.pause(owner.peer.id(), MINUTE.multipliedBy(2));
+    three.run(MINUTE.multipliedBy(3));
+
     assertThat(owner.words).hasSize(1);
   }
 
