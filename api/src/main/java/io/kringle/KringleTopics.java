@@ -84,7 +84,8 @@ public interface KringleTopics {
       String topic, String group, TopicHandler handler, GroupOptions options);
 
   /**
-   * Publishes a message to all subscribers.
+   * Publishes a message to all subscribers. Messages of this node on one topic are numbered in the
+   * order of the calls, except those of more than 900 KiB and those whose outcome is unknown.
    *
    * @param payload up to {@link #MAX_MESSAGE_BYTES}
    * @return completes when a majority of the topic's replicas has the message. Fails with {@code

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 public interface Ledgers {
 
   /**
-   * Appends an item once, even if it has to be tried several times.
+   * Appends an item once, even if it has to be tried several times. Items of this node with the
+   * same timeout are numbered in the order of the calls, but for those whose outcome is unknown.
    *
    * @param done its number, when a majority of the replicas has it; or {@code UNAVAILABLE} if it
    *     certainly was not and will not be appended, {@code OUTCOME_UNKNOWN} if it may be, {@code

@@ -175,6 +175,41 @@ final class LedgerBatchTest {
   }
 
   @Test
+  void aRequestThatIsLostIsNotOvertaken() {
+    Cluster.Node client = follower();
+    appendAll(client, "the leader is known");
+    cluster.simulation.network().cut(client.peer.id(), leader().peer.id());
+    List<Cluster.Answer<Appended>> answers = begin(client, List.of("lost"));
+    cluster.run(Duration.ofMillis(30));
+    cluster.simulation.network().heal();
+    answers.addAll(begin(client, List.of("later")));
+
+    assertThat(numbers(answers)).containsExactly(3L, 4L);
+  }
+
+  @Test
+  void aSteadyStreamKeepsUpWithALeaderThatIsFarAway() {
+    long oneWay = Duration.ofMillis(100).toNanos();
+    Cluster far = new Cluster(4, ReplicationConfig.DEFAULT, (from, to) -> oneWay);
+    far.grow(3);
+    assertThat(far.settles(Duration.ofMinutes(2))).as(far::describe).isTrue();
+    Cluster.Node client =
+        far.live().stream()
+            .filter(node -> !node.replication.ledgers().leads(LEDGER))
+            .findFirst()
+            .orElseThrow();
+    List<Cluster.Answer<Appended>> answers = new ArrayList<>();
+    for (String text : texts("a", 2_000)) {
+      answers.addAll(begin(client, List.of(text)));
+      far.run(Duration.ofMillis(10));
+    }
+    far.run(Duration.ofSeconds(1));
+
+    assertThat(answers).allMatch(Cluster.Answer::isThere);
+    assertThat(numbers(answers)).isSorted();
+  }
+
+  @Test
   void eachNodeKeepsItsOrderWhenSeveralAppendMuch() {
     List<List<Cluster.Answer<Appended>>> answers = new ArrayList<>();
     for (Cluster.Node node : cluster.live()) {

@@ -16,30 +16,34 @@ import java.util.function.Consumer;
 
 /**
  * Items of this node for one ledger, in order. They leave at the end of the turn in which they
- * came; but while {@value #WINDOW} are under way, the others wait for an answer, and gather. So one
- * node alone never has more under way than the leader remembers, the last 1 024, and its items keep
- * their order as long as the leader stays.
+ * came; but while a request is under way, the next ones wait for its end, and gather. Any request
+ * may be lost, refused or sent to the wrong node, and a second one would overtake it then.
  *
  * <p>Items that left together are one {@link ClientOperation}, which is tried again as a whole: the
  * leader leaves out what it has appended before.
  */
 final class AppendLane {
-  /** So many items under way leave no room for more; the last ones that left may exceed it. */
-  private static final int WINDOW = 256;
-
-  /** So many items travel together, and so many bytes of payload beyond the first. */
+  /**
+   * So many items travel together, and so many bytes of payload beyond the first. The leader
+   * remembers the last 1 024 items.
+   */
   private static final int MOST = 512;
 
   private static final int MOST_BYTES = 256 * 1024;
 
-  /** Those that travel together are given up together: when it is time for the first one. */
-  private static final long TOGETHER = Duration.ofMillis(50).toNanos();
+  /**
+   * Items that travel together are given up together, when it is time for the first one. The others
+   * lose at most one of so many parts of their timeout. A lane falls behind if a request takes
+   * longer than such a part.
+   */
+  private static final int PARTS = 4;
 
   private final Client client;
   private final Id ledger;
+  private final long togetherNanos;
   private final Runnable emptied;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
-  private int underWay;
+  private boolean isUnderWay;
   private boolean isTouched;
 
   /** An item that waits to be sent. */
@@ -49,11 +53,13 @@ final class AppendLane {
   /**
    * An empty one.
    *
+   * @param timeout of each of its items
    * @param emptied runs when nothing waits any more and nothing is under way; it is not used again
    */
-  AppendLane(Client client, Id ledger, Runnable emptied) {
+  AppendLane(Client client, Id ledger, Duration timeout, Runnable emptied) {
     this.client = client;
     this.ledger = ledger;
+    this.togetherNanos = timeout.dividedBy(PARTS).toNanos();
     this.emptied = emptied;
   }
 
@@ -77,7 +83,7 @@ final class AppendLane {
   }
 
   private void send() {
-    while (!waiting.isEmpty() && underWay < WINDOW) {
+    if (!waiting.isEmpty() && !isUnderWay) {
       send(next());
     }
   }
@@ -85,7 +91,7 @@ final class AppendLane {
   /** The items that travel together next, at least one. */
   private List<Waiting> next() {
     List<Waiting> items = new ArrayList<>();
-    long until = waiting.element().deadline() + TOGETHER;
+    long until = waiting.element().deadline() + togetherNanos;
     long bytes = 0;
     Waiting next = waiting.peek();
     while (next != null
@@ -100,7 +106,7 @@ final class AppendLane {
   }
 
   private void send(List<Waiting> items) {
-    underWay += items.size();
+    isUnderWay = true;
     client.carryOut(
         ledger, request(items), items.get(0).deadline(), result -> answered(items, result));
   }
@@ -116,7 +122,7 @@ final class AppendLane {
   }
 
   private void answered(List<Waiting> items, Result<ClientMessage.Reply> result) {
-    underWay -= items.size();
+    isUnderWay = false;
     if (result instanceof Result.Ok<ClientMessage.Reply> ok
         && ok.value() instanceof RecordMessage.DecidedAll all
         && all.each().size() == items.size()) {
@@ -131,7 +137,7 @@ final class AppendLane {
   }
 
   private void checkEmpty() {
-    if (!isTouched && waiting.isEmpty() && underWay == 0) {
+    if (!isTouched && waiting.isEmpty() && !isUnderWay) {
       emptied.run();
     }
   }

@@ -51,7 +51,8 @@ final class AppendQueue {
     size++;
     Key key = new Key(ledger, timeout);
     AppendLane lane =
-        lanes.computeIfAbsent(key, none -> new AppendLane(client, ledger, () -> lanes.remove(key)));
+        lanes.computeIfAbsent(
+            key, none -> new AppendLane(client, ledger, timeout, () -> lanes.remove(key)));
     boolean isFirst =
         lane.add(op, payload, client.node.deadline(timeout), result -> end(done, result));
     if (isFirst) {
