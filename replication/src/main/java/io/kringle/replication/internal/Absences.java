@@ -15,6 +15,10 @@ import java.util.TreeMap;
  * The word of one that still stands among the leaves after as long as a hand-over may take is void:
  * it has come back, maybe so quickly that the ring never missed it.
  *
+ * <p>A node that starts speaks to its groups before it has joined the ring. From its first message
+ * until it is a leaf it is <em>returning</em>: there for its groups, and still expected by whatever
+ * goes by the leaves.
+ *
  * <p>Invariant: at most {@value #MOST} words; beyond that the one that ends first is forgotten, and
  * that member is replaced as a dead one is.
  */
@@ -23,11 +27,11 @@ public final class Absences {
 
   private final Map<Id, Word> words = new TreeMap<>();
 
-  private record Word(long incarnation, long givenAt, long until) {}
+  private record Word(long incarnation, long givenAt, long until, boolean returning) {}
 
   /** A member says now that it is away for so long. */
   public void add(Peer peer, Duration lasts, long now) {
-    words.put(peer.id(), new Word(peer.incarnation(), now, now + lasts.toNanos()));
+    words.put(peer.id(), new Word(peer.incarnation(), now, now + lasts.toNanos(), false));
     if (words.size() > MOST) {
       words.entrySet().stream()
           .min(Comparator.comparingLong(each -> each.getValue().until()))
@@ -36,7 +40,18 @@ public final class Absences {
     }
   }
 
-  /** The member is back. */
+  /** The member was heard of: it is back, or returning if the leaves still lack it. */
+  public void heardOf(Peer peer, LeafSet leaves) {
+    Optional<Word> word = word(peer);
+    if (word.isPresent() && leaves.wants(peer)) {
+      Word given = word.get();
+      words.put(peer.id(), new Word(given.incarnation(), given.givenAt(), given.until(), true));
+    } else {
+      remove(peer);
+    }
+  }
+
+  /** The member is back, and the ring knows. */
   public void remove(Peer peer) {
     words.remove(peer.id());
   }
@@ -52,10 +67,15 @@ public final class Absences {
 
   /** Whether the member has given its word, and was not heard of since; its time may be over. */
   public boolean contains(Peer peer) {
+    return !words.isEmpty() && word(peer).filter(word -> !word.returning()).isPresent();
+  }
+
+  /** Whether the member has given its word, and is away or returning; its time may be over. */
+  public boolean hasWordOf(Peer peer) {
     return !words.isEmpty() && word(peer).isPresent();
   }
 
-  /** How much longer the member is expected to be away; empty if it gave no word, or is late. */
+  /** How much longer the place of the member is kept; empty if it gave no word, or is late. */
   public Optional<Duration> left(Peer peer, long now) {
     return word(peer)
         .map(word -> Duration.ofNanos(word.until() - now))

@@ -191,9 +191,11 @@ public final class ReplicationContext {
     return absences.contains(member) && !ring.leafSet().contains(member.id());
   }
 
-  /** Whether the member is away for a while, and not for longer than it has said. */
+  /** Whether the ring misses a member that went away for a while, and whose time is not over. */
   public boolean isAwaited(Peer member) {
-    return isAway(member) && absences.left(member, world.now()).isPresent();
+    return absences.hasWordOf(member)
+        && !ring.leafSet().contains(member.id())
+        && absences.left(member, world.now()).isPresent();
   }
 
   /** Whether the member is about to go, or has gone; nothing is handed over to it. */

@@ -531,7 +531,7 @@ public final class Replication {
     public void arrived(Peer peer) {
       node.leavingPeers.remove(peer);
       node.deadSince.remove(peer.id());
-      if (node.absences.contains(peer)) {
+      if (node.absences.hasWordOf(peer)) {
         node.absences.remove(peer);
         groups.all().forEach(group -> group.leadership().ifPresent(lead -> lead.returned(peer)));
       }

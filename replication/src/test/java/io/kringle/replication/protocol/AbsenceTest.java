@@ -3,9 +3,13 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.messages.MemberMessage;
+import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Comparator;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A member that goes away for a while keeps its place, and is brought up to date by the log. */
 final class AbsenceTest {
@@ -90,6 +94,87 @@ final class AbsenceTest {
     assertThat(away.groups())
         .isNotEmpty()
         .allMatch(group -> group.replica.applied() == group.replica.log.last());
+  }
+
+  /** A node that starts speaks to its groups first, and on a busy machine joins much later. */
+  @ParameterizedTest
+  @CsvSource({"2, 1", "20, 1", "20, 15"})
+  void itsPlaceAndItsLogAreKeptFromItsFirstMessageUntilItHasJoined(int awayFor, int joinsAfter) {
+    Cluster cluster = cluster(6, 4, config(16, 1 << 20));
+    for (Cluster.Node away : cluster.all()) {
+      Cluster.Node other = cluster.node((away.number + 1) % 4);
+      long before = snapshots(cluster) - away.replication.stats().snapshots();
+      goAway(cluster, away);
+      write(cluster, other, 100, "b");
+      cluster.run(Duration.ofSeconds(awayFor));
+      away.joinsAfter = Duration.ofSeconds(joinsAfter);
+      away.restart();
+      cluster.run(away.joinsAfter.plusSeconds(10));
+
+      assertThat(cluster.isSettled()).as(cluster::describe).isTrue();
+      assertThat(snapshots(cluster)).as("node %d", away.number).isEqualTo(before);
+    }
+  }
+
+  @Test
+  void aMemberThatSpeaksAndNeverJoinsIsReplacedWhenItsTimeIsOver() {
+    Cluster cluster = cluster(7, 4, config(1_000, 1 << 20));
+    Cluster.Node away = leaderOfMost(cluster);
+    goAway(cluster, away);
+    cluster.run(Duration.ofSeconds(20));
+    away.joinsAfter = Duration.ofHours(1);
+    away.restart();
+    cluster.run(Duration.ofSeconds(5));
+    away.kill();
+    cluster.run(Duration.ofSeconds(30));
+    assertThat(cluster.leaders())
+        .anyMatch(group -> group.replica.configuration().includes(away.peer));
+
+    cluster.run(Duration.ofSeconds(30));
+    assertThat(cluster.isSettled()).as(cluster::describe).isTrue();
+  }
+
+  /** The members of the other arcs have heard its word eight seconds before it goes. */
+  @Test
+  void aStopThatOneArcHoldsUpUntilItsLimitIsNoFarewellToTheOthers() {
+    Cluster cluster = cluster(8, 5, config(1_000, 1 << 20));
+    for (Cluster.Node away : cluster.all()) {
+      long before = snapshots(cluster) - away.replication.stats().snapshots();
+      long held =
+          away.groups().stream()
+              .filter(group -> !group.replica.isLeader())
+              .findFirst()
+              .orElseThrow()
+              .replica
+              .arc;
+      cluster.lost =
+          message ->
+              message instanceof MemberMessage.AwayNoted noted
+                  && noted.arc() == held
+                  && holdsBack(cluster, away, noted);
+      away.standAside();
+      cluster.run(Duration.ofSeconds(30));
+      assertThat(away.up).isFalse();
+      assertThat(snapshots(cluster)).as("node %d", away.number).isEqualTo(before);
+      away.restart();
+      assertThat(cluster.settles(Duration.ofMinutes(1))).isTrue();
+    }
+  }
+
+  /** Has the node hear that it is still needed, in place of what its leader said. */
+  private static boolean holdsBack(
+      Cluster cluster, Cluster.Node away, MemberMessage.AwayNoted noted) {
+    Peer leader =
+        cluster.leaders().stream()
+            .filter(group -> group.replica.arc == noted.arc())
+            .findFirst()
+            .orElseThrow()
+            .replica
+            .node
+            .self();
+    away.replication.received(
+        leader, new MemberMessage.AwayNoted(noted.arc(), noted.generation(), noted.epoch(), false));
+    return true;
   }
 
   @Test

@@ -126,6 +126,9 @@ public final class Cluster {
     /** How long it is reached by others already, before it recovers what its storage holds. */
     Duration recoversAfter = Duration.ZERO;
 
+    /** How long it speaks to its groups already, before the ring knows that it has started. */
+    Duration joinsAfter = Duration.ZERO;
+
     /** How often it was told that its disk is an old copy. */
     int timesOutdated;
 
@@ -149,7 +152,11 @@ public final class Cluster {
       if (first) {
         replication.bootstrap();
       }
-      ringChanges();
+      if (joinsAfter.isZero()) {
+        ringChanges();
+      } else {
+        world.after(joinsAfter, Cluster.this::ringChanges);
+      }
     }
 
     private Inbound assemble(World bare) {
@@ -246,16 +253,18 @@ public final class Cluster {
     }
 
     void leave() {
-      replication.handOver(
-          () -> {
-            left.add(peer.id());
-            world.after(Duration.ofMillis(1), this::kill);
-          });
+      replication.handOver(this::takeLeave);
     }
 
     /** Stops in order, to come back. */
     void standAside() {
-      replication.standAside(() -> world.after(Duration.ofMillis(1), this::kill));
+      replication.standAside(this::takeLeave);
+    }
+
+    /** The ring does not take a node for dead that has taken leave of it. */
+    private void takeLeave() {
+      left.add(peer.id());
+      world.after(Duration.ofMillis(1), this::kill);
     }
 
     Answer<WriteOutcome> write(Write write, Duration timeout) {

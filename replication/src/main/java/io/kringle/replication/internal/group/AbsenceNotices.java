@@ -39,7 +39,7 @@ public final class AbsenceNotices {
     } else if (Configuration.same(from, member)) {
       heardOwn(from, lasts);
     } else if (!lasts.isZero()
-        && !node.absences.contains(member)
+        && !node.absences.hasWordOf(member)
         && !node.ring.leafSet().contains(member.id())) {
       node.absences.add(member, lasts, node.world.now());
     }
@@ -54,7 +54,7 @@ public final class AbsenceNotices {
 
   private void heardOwn(Peer member, Duration lasts) {
     if (lasts.isZero()) {
-      node.absences.remove(member);
+      node.absences.heardOf(member, node.ring.leafSet());
       group.leadership().ifPresent(lead -> lead.returned(member));
       return;
     }
@@ -77,7 +77,7 @@ public final class AbsenceNotices {
   void heardFrom(Peer member) {
     long since = node.world.now() - node.config.stop().within().toNanos();
     if (!node.absences.isEmpty() && node.absences.isOlder(member, since)) {
-      node.absences.remove(member);
+      node.absences.heardOf(member, node.ring.leafSet());
     }
   }
 

@@ -84,10 +84,14 @@ public final class PlannedAbsence {
 
   private void end(List<Group> left) {
     underWay = false;
-    List<Group> torn = groups.values().stream().filter(this::isTorn).toList();
-    torn.forEach(group -> group.absenceNotices.tellOthers(node.config.stop().keepPlace()));
+    // Also to the groups that were ready at once: after a slow stop they take that word for void.
+    groups
+        .values()
+        .forEach(group -> group.absenceNotices.tellOthers(node.config.stop().keepPlace()));
     List<Group> shared =
-        torn.stream().filter(group -> group.replica.configuration().voters().size() > 1).toList();
+        groups.values().stream()
+            .filter(group -> isTorn(group) && group.replica.configuration().voters().size() > 1)
+            .toList();
     if (!shared.isEmpty()) {
       LOG.warn(
           "{} of the arcs kept here have no majority until this node or another member is back: {}",
