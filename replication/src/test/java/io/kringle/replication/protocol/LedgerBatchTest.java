@@ -17,6 +17,8 @@ import java.util.Optional;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Items that one node appends in one turn: one entry of the log, and one record. */
 final class LedgerBatchTest {
@@ -185,6 +187,25 @@ final class LedgerBatchTest {
     answers.addAll(begin(client, List.of("later")));
 
     assertThat(numbers(answers)).containsExactly(3L, 4L);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSteadyStreamKeepsItsOrderWhenTheLeaderChanges(boolean isKilled) {
+    Cluster.Node client = follower();
+    Cluster.Node leader = leader();
+    List<Cluster.Answer<Appended>> answers = new ArrayList<>();
+    for (String text : texts("a", 400)) {
+      answers.addAll(begin(client, List.of(text)));
+      if (answers.size() == 50) {
+        cluster.schedule(Duration.ZERO, isKilled ? leader::kill : leader::standAside);
+      }
+      cluster.run(Duration.ofMillis(5));
+    }
+
+    assertThat(numbers(answers))
+        .containsExactlyElementsOf(LongStream.rangeClosed(2, 401).boxed().toList());
+    assertThat(leader()).isNotSameAs(leader);
   }
 
   @Test
