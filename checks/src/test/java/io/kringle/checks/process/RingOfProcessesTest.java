@@ -10,13 +10,12 @@ import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -36,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RingOfProcessesTest {
   private static final List<String> NAMES = List.of("a", "b", "c");
   private static final int KEYS = 300;
+  private static final int AT_A_TIME = 12;
   private static final int WRITES_OF_A_MINORITY = 30;
   private static final int TORN_BYTES = 7;
 
@@ -53,22 +53,34 @@ class RingOfProcessesTest {
   static void aRingWithRecords() {
     ring = new ProcessRing(directory);
     ring.found(NAMES);
-    List<CompletableFuture<Void>> puts = new ArrayList<>();
-    for (int i = 0; i < KEYS; i++) {
-      String key = "/v1/kv/key-" + i;
-      String value = "value " + i;
-      puts.add(
-          ring.web(NAMES.get(i % 3))
+    inTurns(
+        KEYS,
+        i -> {
+          String key = "/v1/kv/key-" + i;
+          String value = "value " + i;
+          return ring.web(NAMES.get(i % 3))
               .putAsync(key, value)
-              .thenAccept(response -> acknowledge(key, value, response)));
-    }
-    puts.forEach(CompletableFuture::join);
+              .thenAccept(response -> acknowledge(key, value, response));
+        });
     assertThat(acknowledged).hasSize(KEYS);
   }
 
   @AfterAll
   static void killAll() {
     ring.close();
+  }
+
+  /**
+   * Makes requests, a few at a time. Hundreds at once wait for each other at a node that has just
+   * started, on a busy machine for longer than their timeout.
+   */
+  private static void inTurns(int count, IntFunction<CompletableFuture<Void>> request) {
+    for (int from = 0; from < count; from += AT_A_TIME) {
+      IntStream.range(from, Math.min(count, from + AT_A_TIME))
+          .mapToObj(request)
+          .toList()
+          .forEach(CompletableFuture::join);
+    }
   }
 
   private static void acknowledge(String key, String value, HttpResponse<String> response) {
@@ -80,16 +92,13 @@ class RingOfProcessesTest {
   /** Reads every record, each through another node than the last; none may fail. */
   private static void assertEverythingIsThere() {
     List<String> through = ring.live();
-    Map<String, CompletableFuture<String>> reads = new LinkedHashMap<>();
-    for (String key : acknowledged.keySet()) {
-      Web node = ring.web(through.get(reads.size() % through.size()));
-      reads.put(
-          key,
-          Web.sendAsync(node.at(key).GET())
-              .thenApply(response -> Web.tag(response) + " " + response.body()));
-    }
-    Map<String, String> found = new LinkedHashMap<>();
-    reads.forEach((key, read) -> found.put(key, read.join()));
+    List<String> keys = List.copyOf(acknowledged.keySet());
+    Map<String, String> found = new ConcurrentHashMap<>();
+    inTurns(
+        keys.size(),
+        i ->
+            Web.sendAsync(ring.web(through.get(i % through.size())).at(keys.get(i)).GET())
+                .thenAccept(read -> found.put(keys.get(i), Web.tag(read) + " " + read.body())));
     assertThat(found).containsExactlyInAnyOrderEntriesOf(acknowledged);
   }
 
