@@ -99,7 +99,7 @@ final class AbsenceTest {
   /** A node that starts speaks to its groups first, and on a busy machine joins much later. */
   @ParameterizedTest
   @CsvSource({"2, 1", "20, 1", "20, 15"})
-  void itsPlaceAndItsLogAreKeptFromItsFirstMessageUntilItHasJoined(int awayFor, int joinsAfter) {
+  void itsPlaceIsKeptFromItsFirstMessageUntilItHasJoined(int awayFor, int joinsAfter) {
     Cluster cluster = cluster(6, 4, config(16, 1 << 20));
     for (Cluster.Node away : cluster.all()) {
       Cluster.Node other = cluster.node((away.number + 1) % 4);
@@ -109,6 +109,7 @@ final class AbsenceTest {
       cluster.run(Duration.ofSeconds(awayFor));
       away.joinsAfter = Duration.ofSeconds(joinsAfter);
       away.restart();
+      write(cluster, other, 100, "c");
       cluster.run(away.joinsAfter.plusSeconds(10));
 
       assertThat(cluster.isSettled()).as(cluster::describe).isTrue();
