@@ -77,10 +77,48 @@ public interface Shelves {
    */
   Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done);
 
-  /** Has this code answer for the shelves that this node leads, from now on; there is one. */
-  void handleBy(Handler handler);
+  /**
+   * Registers the handler for the shelves of one kind that this node leads. The handler never sees
+   * a shelf of another kind. A node leaves the shelves of an unregistered kind as they are, and
+   * rejects requests for them.
+   *
+   * @throws IllegalStateException if the kind already has a handler
+   */
+  void register(Kind kind, Handler handler);
 
-  /** Answers for the shelves that this node leads. */
+  /**
+   * A namespace of shelves, such as task queues or remembered replies. The kind is the last byte of
+   * a shelf's id, so shelves of different kinds never share an id, whatever their names. The id is
+   * part of every request, log entry and stored item, so all of these identify their kind.
+   *
+   * @param number 0 to 255; persisted, so a kind keeps its number for good
+   */
+  record Kind(int number) {
+    private static final int MASK = 0xff;
+
+    /** Checks the range. */
+    public Kind {
+      if (number < 0 || number > MASK) {
+        throw new IllegalArgumentException("a kind of shelf must be 0 to 255, not " + number);
+      }
+    }
+
+    /** Returns the kind of a shelf. */
+    public static Kind of(Id shelf) {
+      return new Kind(shelf.low() & MASK);
+    }
+
+    /**
+     * Returns the id of the shelf of this kind with the given name. It differs from {@link
+     * Id#ofKey} of the name in the last byte only, so in practice both have the same owner.
+     */
+    public Id shelf(String name) {
+      Id hash = Id.ofKey(name);
+      return Id.fromWords(hash.high(), hash.middle(), (hash.low() & ~MASK) | number);
+    }
+  }
+
+  /** Answers for the shelves of one kind that this node leads. */
   interface Handler {
     /**
      * A node asks about a shelf that is led here. If the term ends before the answer, the node asks

@@ -57,8 +57,9 @@ public class ForwardingShelves implements Shelves {
   }
 
   @Override
-  public void handleBy(Handler handler) {
-    shelves.handleBy(
+  public void register(Kind kind, Handler handler) {
+    shelves.register(
+        kind,
         new Handler() {
           @Override
           public void asked(Id shelf, Message question, Consumer<Message> answer) {

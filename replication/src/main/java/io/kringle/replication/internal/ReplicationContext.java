@@ -4,7 +4,6 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Room;
-import io.kringle.replication.Shelves;
 import io.kringle.replication.messages.ArcMeta;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
@@ -43,7 +42,7 @@ public final class ReplicationContext {
   private Ledgers.Desk desk = new NoAudience();
 
   /** Answers for the shelves that this node leads. */
-  private Shelves.Handler shelfHandler = new NoShelfHandler();
+  public final ShelfHandlers shelfHandlers = new ShelfHandlers();
 
   public final ReplicationCounters counters = new ReplicationCounters();
   public final RemovedReplicas removedReplicas;
@@ -143,19 +142,10 @@ public final class ReplicationContext {
     desk = newDesk;
   }
 
-  /** Answers for the shelves that are led here. */
-  public Shelves.Handler shelfHandler() {
-    return shelfHandler;
-  }
-
-  public void handleShelvesBy(Shelves.Handler newHandler) {
-    shelfHandler = newHandler;
-  }
-
   /** This node leads an arc from now on, or does no more. */
   public void leadershipChanged() {
     desk.changed();
-    shelfHandler.changed();
+    shelfHandlers.leadershipChanged();
   }
 
   /** Of this node's disk, as of the last tick. */

@@ -30,7 +30,7 @@ final class CheckerTest {
   private static final int KEYS = 6;
   private static final int MAX_NODES = 7;
   private static final Id LEDGER = Id.ofKey("ledger");
-  private static final Id SHELF = Id.ofKey("shelf");
+  private static final Id SHELF = CountingHandler.KIND.shelf("shelf");
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /** Seeds that found a fault once: 80, who came back before it was missed counted as leaving. */
@@ -93,7 +93,9 @@ final class CheckerTest {
               LimitedTransfer.of(ReplicationConfig.DEFAULT, 2_000, 100)
                   .withLog(log, 1 << 20)
                   .withReplaceAfter(Duration.ofSeconds(1 + random.nextInt(5))));
-      cluster.assembled = node -> node.shelves().handleBy(new CountingHandler(node.shelves()));
+      cluster.assembled =
+          node ->
+              node.shelves().register(CountingHandler.KIND, new CountingHandler(node.shelves()));
       for (int i = 0; i < KEYS; i++) {
         histories.add(new History("key " + i));
       }

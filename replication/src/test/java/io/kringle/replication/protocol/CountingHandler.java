@@ -20,6 +20,8 @@ import java.util.function.Consumer;
  * decides by changes that are under way, as a handler may.
  */
 final class CountingHandler implements Shelves.Handler {
+  static final Shelves.Kind KIND = new Shelves.Kind(7);
+
   private static final String COUNT = "count";
   private final Shelves shelves;
   private final Map<Id, Counter> counters = new HashMap<>();

@@ -1,6 +1,7 @@
 package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
 import io.kringle.RecoveryConsent;
 import io.kringle.replication.ReplicationConfig;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Items that change together, and the handler at their leader. */
 final class ShelfTest {
-  private static final Id SHELF = Id.ofKey("shelf");
+  private static final Id SHELF = CountingHandler.KIND.shelf("shelf");
   private static final Duration LONG = Duration.ofSeconds(60);
 
   private final Cluster cluster = new Cluster(5);
@@ -178,7 +179,8 @@ final class ShelfTest {
   /** Each question is numbered once, although leaders die while many are under way. */
   @Test
   void theHandlerAtTheLeaderDecidesEachQuestionOnce() {
-    cluster.assembled = node -> node.shelves().handleBy(new CountingHandler(node.shelves()));
+    cluster.assembled =
+        node -> node.shelves().register(CountingHandler.KIND, new CountingHandler(node.shelves()));
     grow(5);
     List<Cluster.Answer<Message>> answers = new ArrayList<>();
     for (int question = 0; question < 400; question++) {
@@ -209,7 +211,8 @@ final class ShelfTest {
   /** Seed 754 of the services: a task was run again that had its outcome elsewhere. */
   @Test
   void aHandlerDoesNotAnswerWhileAnotherLeads() {
-    cluster.assembled = node -> node.shelves().handleBy(new CountingHandler(node.shelves()));
+    cluster.assembled =
+        node -> node.shelves().register(CountingHandler.KIND, new CountingHandler(node.shelves()));
     grow(3);
     Cluster.Answer<Message> first = ask(leader(), 7);
     assertThat(cluster.run(first::isThere, LONG)).isTrue();
@@ -241,7 +244,7 @@ final class ShelfTest {
     distant.assembled =
         node -> {
           CountingHandler handler = new CountingHandler(node.shelves());
-          node.shelves().handleBy(handler);
+          node.shelves().register(CountingHandler.KIND, handler);
           handlers.add(handler);
         };
     distant.grow(3);
@@ -270,7 +273,7 @@ final class ShelfTest {
     leader().kill();
     cluster.run(Duration.ofSeconds(20));
     CountingHandler handler = new CountingHandler(shelves(leader()));
-    shelves(leader()).handleBy(handler);
+    shelves(leader()).register(CountingHandler.KIND, handler);
     cluster.run(Duration.ofMinutes(11));
     assertThat(handler.found).containsExactly(SHELF);
   }
@@ -309,5 +312,26 @@ final class ShelfTest {
     cluster.run(Duration.ofSeconds(3));
     assertThat(change(last, List.of(item("c", "3")))).isEmpty();
     assertThat(all(last)).containsExactly(item("b", "2"), item("c", "3"));
+  }
+
+  @Test
+  void aHandlerSeesOnlyShelvesOfItsKind() {
+    grow(1);
+    Shelves shelves = shelves(leader());
+    Shelves.Kind otherKind = new Shelves.Kind(8);
+    Id other = otherKind.shelf("shelf");
+    CountingHandler first = new CountingHandler(shelves);
+    CountingHandler second = new CountingHandler(shelves);
+    shelves.register(CountingHandler.KIND, first);
+    shelves.register(otherKind, second);
+    change(leader(), List.of(item("a", "1")));
+    shelves.change(other, new Change(List.of(item("a", "2")), List.of()), decided -> {});
+
+    cluster.run(Duration.ofMinutes(11));
+
+    assertThat(all(leader())).containsExactly(item("a", "1"));
+    assertThat(first.found).containsExactly(SHELF);
+    assertThat(second.found).containsExactly(other);
+    assertThatIllegalStateException().isThrownBy(() -> shelves.register(otherKind, first));
   }
 }

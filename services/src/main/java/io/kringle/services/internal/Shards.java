@@ -20,7 +20,7 @@ public final class Shards {
 
   /** The shelf of a shard. */
   public static Id shelf(String queue, int shard) {
-    return Id.ofKey("queue/" + shard + "/" + queue);
+    return ShelfKinds.QUEUE.shelf("queue/" + shard + "/" + queue);
   }
 
   /** All shelves of a queue, by the numbers of their shards. */

@@ -14,7 +14,7 @@ import io.kringle.services.messages.ReplyMessage;
 import java.util.function.Consumer;
 
 /** The requests that one node handles once, and what it remembers of others as their leader. */
-final class RingReplies implements Replies {
+final class RingReplies implements Replies, Shelves.Handler {
   private final ServicesContext node;
   private final LedShelves<ReplyShelf> led;
 
@@ -33,18 +33,20 @@ final class RingReplies implements Replies {
     new OnceRequest(node, key, name, memory, handler, done).begin();
   }
 
-  /** A node asks about requests of a key that is led here. */
-  void asked(Id shelf, Shelves.Term term, ReplyMessage question, Consumer<Message> answer) {
-    led.of(shelf, term).asked(question, answer);
+  @Override
+  public void asked(Id shelf, Message question, Consumer<Message> answer) {
+    if (question instanceof ReplyMessage request) {
+      node.shelves().term(shelf).ifPresent(term -> led.of(shelf, term).asked(request, answer));
+    }
   }
 
-  /** Some keys are led here from now on, or no more. */
-  void changed() {
+  @Override
+  public void changed() {
     led.changed();
   }
 
-  /** There may be old answers of this key. */
-  void found(Id shelf, Shelves.Term term) {
-    led.of(shelf, term).tidy();
+  @Override
+  public void found(Id shelf) {
+    node.shelves().term(shelf).ifPresent(term -> led.of(shelf, term).tidy());
   }
 }

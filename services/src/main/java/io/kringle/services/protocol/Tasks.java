@@ -22,13 +22,13 @@ import io.kringle.services.TasksStats;
 import io.kringle.services.internal.LedShelves;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.Shards;
+import io.kringle.services.internal.ShelfKinds;
 import io.kringle.services.internal.origin.Enqueuing;
 import io.kringle.services.internal.origin.Questions;
 import io.kringle.services.internal.shard.QueueShard;
 import io.kringle.services.internal.shard.ShardClocks;
 import io.kringle.services.internal.worker.AttemptCounts;
 import io.kringle.services.internal.worker.QueueWork;
-import io.kringle.services.messages.ReplyMessage;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -77,7 +77,8 @@ public final class Tasks implements TaskQueues {
     ShardClocks clocks = new ShardClocks(shelves);
     this.shards =
         new LedShelves<>(node, (shelf, term) -> new QueueShard(node, shelf, term, clocks));
-    shelves.handleBy(new Leader());
+    shelves.register(ShelfKinds.QUEUE, new Leader());
+    shelves.register(ShelfKinds.REPLIES, replies);
   }
 
   /** Answers for the shards that are led here. */
@@ -87,25 +88,17 @@ public final class Tasks implements TaskQueues {
       Optional<Shelves.Term> term = node.shelves().term(shelf);
       if (term.isPresent() && question instanceof TaskMessage ofTasks) {
         shards.of(shelf, term.get()).asked(ofTasks, answer);
-      } else if (term.isPresent() && question instanceof ReplyMessage ofReplies) {
-        replies.asked(shelf, term.get(), ofReplies, answer);
       }
     }
 
     @Override
     public void changed() {
-      replies.changed();
       shards.changed();
     }
 
     @Override
     public void found(Id shelf) {
-      Optional<Shelves.Term> term = node.shelves().term(shelf);
-      if (term.isPresent() && QueueShard.isOne(node, shelf)) {
-        shards.of(shelf, term.get());
-      } else if (term.isPresent()) {
-        replies.found(shelf, term.get());
-      }
+      node.shelves().term(shelf).ifPresent(term -> shards.of(shelf, term));
     }
   }
 

@@ -13,6 +13,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,7 +38,7 @@ final class FakeShelves implements Shelves {
   final World world;
   private final Codec codec;
   private final Shared shared;
-  private Handler handler;
+  private final Map<Kind, Handler> handlers = new LinkedHashMap<>();
 
   /** What all nodes have in common. */
   static final class Shared {
@@ -83,7 +84,7 @@ final class FakeShelves implements Shelves {
           () -> {
             if (shelf.epoch == epoch) {
               shelf.isSettled = true;
-              next.handler.changed();
+              next.handlers.values().forEach(Handler::changed);
             }
           });
     }
@@ -100,20 +101,22 @@ final class FakeShelves implements Shelves {
           Duration.ZERO,
           () -> {
             told.forEach(each -> each.done().accept(false));
-            before.handler.changed();
+            before.handlers.values().forEach(Handler::changed);
           });
     }
 
     /** The leaders come across their shelves, as they do now and again. */
     void findAll() {
-      shelves.forEach((id, shelf) -> shelf.leader.ifPresent(leader -> leader.handler.found(id)));
+      shelves.forEach(
+          (id, shelf) ->
+              shelf.leader.ifPresent(leader -> leader.handlers.get(Kind.of(id)).found(id)));
     }
 
     /** Each arc is merged with one whose clock is so much behind; the leaders stay. */
     void merge(Duration back) {
       behind = behind.plus(back);
       shelves.values().forEach(shelf -> shelf.epoch++);
-      live.forEach(node -> node.handler.changed());
+      live.forEach(node -> node.handlers.values().forEach(Handler::changed));
     }
 
     /** Some shelves get other leaders. */
@@ -239,16 +242,19 @@ final class FakeShelves implements Shelves {
 
     private void arrive(FakeShelves leader, int mine) {
       if (shared.shelf(id).isLedBy(leader)) {
-        leader.handler.asked(
-            id,
-            codec.decode(question.array()),
-            answer -> {
-              byte[] told = codec.encode(answer);
-              if (told.length > MOST_BYTES) {
-                throw new IllegalStateException("an answer has " + told.length + " bytes");
-              }
-              world.after(ONE_WAY, () -> answered(mine, codec.decode(told)));
-            });
+        leader
+            .handlers
+            .get(Kind.of(id))
+            .asked(
+                id,
+                codec.decode(question.array()),
+                answer -> {
+                  byte[] told = codec.encode(answer);
+                  if (told.length > MOST_BYTES) {
+                    throw new IllegalStateException("an answer has " + told.length + " bytes");
+                  }
+                  world.after(ONE_WAY, () -> answered(mine, codec.decode(told)));
+                });
       }
     }
 
@@ -329,7 +335,7 @@ final class FakeShelves implements Shelves {
   }
 
   @Override
-  public void handleBy(Handler newHandler) {
-    handler = newHandler;
+  public void register(Kind kind, Handler handler) {
+    handlers.put(kind, handler);
   }
 }

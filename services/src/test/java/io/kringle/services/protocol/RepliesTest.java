@@ -2,16 +2,20 @@ package io.kringle.services.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.TaskOptions;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.services.Replies;
+import io.kringle.services.internal.Shards;
+import io.kringle.services.messages.ReplyMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
 /** Requests are handled once, whichever nodes they come to. */
@@ -221,5 +225,28 @@ final class RepliesTest {
                   .as(request)
                   .hasSizeLessThanOrEqualTo(1));
     }
+  }
+
+  @Test
+  void aKeyNamedLikeAQueueDoesNotShareItsShelf() {
+    Cluster.Node node = cluster.nodes.get(0);
+    cluster.await(node.enqueue("task", TaskOptions.DEFAULT));
+    Replies.Memory brief = new Replies.Memory(MINUTE, false, MINUTE);
+    for (int shard = 0; shard < Shards.COUNT; shard++) {
+      String key = "queue/" + shard + "/" + Cluster.QUEUE;
+      Consumer<Consumer<Result<Bytes>>> handler = give -> give.accept(Result.ok(Bytes.utf8("x")));
+      cluster.await(
+          node.<Bytes>call(done -> node.tasks.replies().once(key, "a", brief, handler, done)));
+    }
+
+    cluster.run(MINUTE.multipliedBy(2));
+    cluster.shelves.findAll();
+    cluster.run(Duration.ofSeconds(1));
+
+    // The handler of queues would leave an expired reply on a shared shelf for good.
+    assertThat(cluster.shelves.everything())
+        .extracting(item -> Cluster.CODEC.decode(item.array()))
+        .isNotEmpty()
+        .noneMatch(ReplyMessage.class::isInstance);
   }
 }

@@ -56,6 +56,11 @@ final class ShelfService {
       done.accept(new ClientMessage.Busy());
       return;
     }
+    Optional<Shelves.Handler> handler = replica.node.shelfHandlers.of(ask.shelf());
+    if (handler.isEmpty()) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
     Codec codec = replica.node.codec;
     Message question;
     try {
@@ -66,9 +71,8 @@ final class ShelfService {
     }
     long number = questions++;
     open.put(number, done);
-    replica
-        .node
-        .shelfHandler()
+    handler
+        .get()
         .asked(
             ask.shelf(),
             question,

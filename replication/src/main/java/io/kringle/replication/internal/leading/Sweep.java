@@ -104,7 +104,7 @@ final class Sweep {
         shelves.add(item.id());
       }
     }
-    shelves.forEach(node.shelfHandler()::found);
+    shelves.forEach(shelf -> node.shelfHandlers.of(shelf).ifPresent(each -> each.found(shelf)));
     if (!gone.isEmpty()) {
       Set<String> onTheWay = onTheWay();
       gone.removeIf(tombstone -> onTheWay.contains(tombstone.key()));

@@ -107,7 +107,7 @@ public final class RingShelves implements Shelves {
   }
 
   @Override
-  public void handleBy(Handler handler) {
-    node.handleShelvesBy(handler);
+  public void register(Kind kind, Handler handler) {
+    node.shelfHandlers.register(kind, handler);
   }
 }

@@ -8,6 +8,7 @@ import io.kringle.ring.Result;
 import io.kringle.ring.Timer;
 import io.kringle.services.Replies;
 import io.kringle.services.internal.ServicesContext;
+import io.kringle.services.internal.ShelfKinds;
 import io.kringle.services.messages.ReplyMessage;
 import java.time.Duration;
 import java.util.function.Consumer;
@@ -44,7 +45,7 @@ public final class OnceRequest {
       Consumer<Consumer<Result<Bytes>>> handler,
       Consumer<Result<Bytes>> done) {
     this.node = node;
-    this.shelf = Id.ofKey(key);
+    this.shelf = ShelfKinds.REPLIES.shelf(key);
     this.begin =
         new ReplyMessage.Begin(
             Id.ofKey(name).toString(),

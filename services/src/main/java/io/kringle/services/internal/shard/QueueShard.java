@@ -55,11 +55,6 @@ public final class QueueShard implements LedShelves.Led {
     lookLater();
   }
 
-  /** Whether a shelf is a part of a queue, rather than something else. */
-  public static boolean isOne(ServicesContext node, Id shelf) {
-    return node.shelves().item(shelf, Places.TALLY).isPresent();
-  }
-
   @Override
   public Id shelf() {
     return shard.shelf;
