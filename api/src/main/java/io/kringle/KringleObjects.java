@@ -10,6 +10,10 @@ import java.util.function.Function;
  * {@link KringleStore}. In addition, reads fail with {@code INVALID} if a stored value does not fit
  * the type.
  *
+ * <p>An object reads back equal to the one written, also with components of {@code java.time},
+ * {@code Optional}, {@code BigDecimal} and {@code BigInteger}. A null object throws {@link
+ * NullPointerException}; use {@link #delete} to remove a value.
+ *
  * @param <T> the type of the objects
  */
 public interface KringleObjects<T> {

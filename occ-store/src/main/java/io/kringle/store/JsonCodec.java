@@ -1,16 +1,18 @@
 package io.kringle.store;
 
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.cfg.JsonNodeFeature;
 import io.kringle.ring.Bytes;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -35,16 +37,19 @@ import java.util.Optional;
  * @param <T> a record, or a class that Jackson can read and write
  */
 public final class JsonCodec<T> {
+  private static final byte[] NULL = "null".getBytes(StandardCharsets.US_ASCII);
+
   private final Class<T> type;
   private final ObjectReader values;
   private final ObjectReader exactValues;
-  private final ObjectReader trees;
   private final ObjectWriter writer;
   private final ObjectMapper mapper;
 
-  /** With a mapper as Jackson makes it. */
+  /**
+   * With a mapper that supports {@code java.time} and {@code Optional}, and keeps numbers exact.
+   */
   public JsonCodec(Class<T> type) {
-    this(type, new ObjectMapper().registerModule(BuilderTracking.module()));
+    this(type, DefaultMapper.INSTANCE);
   }
 
   /**
@@ -60,11 +65,6 @@ public final class JsonCodec<T> {
             .without(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
     this.exactValues = values.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES);
-    this.trees =
-        mapper
-            .readerFor(JsonNode.class)
-            .with(DeserializationFeature.USE_BIG_DECIMAL_FOR_FLOATS)
-            .without(JsonNodeFeature.STRIP_TRAILING_BIGDECIMAL_ZEROES);
     this.writer = mapper.writer();
   }
 
@@ -102,7 +102,7 @@ public final class JsonCodec<T> {
    * have.
    */
   Bytes writeWithUnknown(Bytes original, Object value) {
-    UnknownProperties unknown = new UnknownProperties(trees);
+    UnknownProperties unknown = new UnknownProperties();
     try {
       Object before = unknown.listenTo(values).readValue(original.array());
       ByteArrayOutputStream whole = new ByteArrayOutputStream();
@@ -120,7 +120,8 @@ public final class JsonCodec<T> {
   /**
    * Writes a value.
    *
-   * @throws IllegalArgumentException if Jackson cannot write it
+   * @throws NullPointerException if it is null
+   * @throws IllegalArgumentException if Jackson cannot write it, or writes it as {@code null}
    */
   public Bytes write(T value) {
     return bytes(value);
@@ -133,14 +134,15 @@ public final class JsonCodec<T> {
    * @throws IllegalArgumentException if Jackson cannot write the value
    */
   public Bytes merge(Bytes original, T value) {
-    JsonNode before = tree(read(original));
-    JsonNode after = tree(value);
+    JsonNode before = parse(bytes(read(original)));
+    JsonNode after = parse(bytes(value));
     return bytes(JsonMerge.merge(parse(original), before, after));
   }
 
   private JsonNode parse(Bytes json) {
-    try {
-      return trees.readValue(json.array());
+    try (JsonParser parser = mapper.createParser(json.array())) {
+      parser.nextToken();
+      return JsonTrees.read(parser);
     } catch (IOException e) {
       throw malformed(json, e);
     }
@@ -151,16 +153,28 @@ public final class JsonCodec<T> {
         json + " are no JSON that reads as " + type.getSimpleName() + ": " + firstLine(e), e);
   }
 
-  private JsonNode tree(T value) {
-    return mapper.valueToTree(value);
-  }
-
+  /** Refuses JSON that {@link #read} would refuse for any type. */
   private Bytes bytes(Object value) {
+    Objects.requireNonNull(value, "the value is null");
     try {
-      return Bytes.of(writer.writeValueAsBytes(value));
-    } catch (JsonProcessingException e) {
+      byte[] json = writer.writeValueAsBytes(value);
+      if (Arrays.equals(json, NULL)) {
+        throw new IOException("it is written as null");
+      }
+      if (json.length > DefaultMapper.MAX_TOKEN_LENGTH) {
+        checkReadLimits(json);
+      }
+      return Bytes.of(json);
+    } catch (IOException e) {
       throw new IllegalArgumentException(
           type.getSimpleName() + " cannot be written as JSON: " + firstLine(e), e);
+    }
+  }
+
+  private void checkReadLimits(byte[] json) throws IOException {
+    try (JsonParser parser = mapper.createParser(json)) {
+      parser.nextToken();
+      parser.skipChildren();
     }
   }
 

@@ -34,12 +34,6 @@ final class UnknownProperties extends DeserializationProblemHandler {
           .<Object, Map<String, JsonNode>>build()
           .asMap();
 
-  private final ObjectReader trees;
-
-  UnknownProperties(ObjectReader trees) {
-    this.trees = trees;
-  }
-
   /** The same reader, which tells this of each unknown property. */
   ObjectReader listenTo(ObjectReader reader) {
     return reader.withHandler(this).withAttribute(UnknownProperties.class, this);
@@ -53,7 +47,7 @@ final class UnknownProperties extends DeserializationProblemHandler {
       Object owner,
       String name)
       throws IOException {
-    JsonNode value = trees.readValue(parser);
+    JsonNode value = JsonTrees.read(parser);
     byOwner.computeIfAbsent(owner, none -> new LinkedHashMap<>()).put(name, value);
     return true;
   }

@@ -201,7 +201,8 @@ final class JsonCodecTest {
 
   @Test
   void anUnknownNumberTooLongForJacksonIsMalformedRatherThanABrokenInvariant() {
-    Bytes stored = json("{'name':'Ada','unknown':" + "9".repeat(2_000) + "}");
+    Bytes stored =
+        json("{'name':'Ada','unknown':" + "9".repeat(DefaultMapper.MAX_TOKEN_LENGTH + 1) + "}");
     assertThatThrownBy(() -> people.merge(stored, new Person("Augusta", 1, null, null)))
         .isInstanceOf(MalformedEntityException.class);
   }
