@@ -87,7 +87,8 @@ public interface KringleQueue<T> {
    *
    * @param handler returns a stage. The attempt has succeeded when that completes, with a result if
    *     there is one; it has failed if the stage fails. The stage is cancelled if it takes longer
-   *     than {@link TaskOptions#runWithin}, or if the task is cancelled
+   *     than {@link TaskOptions#runWithin}, or if the task is cancelled. A stage that does not
+   *     complete when cancelled counts towards {@code atOnce} until it does
    */
   Registration workLater(BiFunction<T, TaskRun, CompletionStage<Optional<?>>> handler, int atOnce);
 

@@ -1,7 +1,6 @@
 package io.kringle.cli;
 
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.time.Duration;
 import java.util.List;
@@ -13,9 +12,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that is run for a request: its standard input is the body, its standard output the
- * answer, and its standard error that of this process. It ends when the request is over.
- * Thread-safe.
+ * A command that is run for a request: its standard input is the body and its standard output the
+ * answer. It is done when its process exits; background processes that it leaves are not awaited.
+ * It is terminated when the request is over. Thread-safe.
  */
 final class CommandRun {
   /** Between the signal to end and the one that cannot be ignored. */
@@ -33,7 +32,7 @@ final class CommandRun {
   /**
    * A command that has not begun.
    *
-   * @param environment variables besides those of this process
+   * @param environment added to the {@link CommandEnvironment}
    */
   CommandRun(List<String> command, Map<String, String> environment, byte[] input) {
     this.command = command;
@@ -45,8 +44,20 @@ final class CommandRun {
   static final class FailedException extends Exception {
     private static final long serialVersionUID = 1L;
 
+    private final String errorTail;
+
     FailedException(String message) {
+      this(message, "");
+    }
+
+    FailedException(String message, String errorTail) {
       super(message);
+      this.errorTail = errorTail;
+    }
+
+    /** Returns the message, followed by the end of the command's standard error. */
+    String reason() {
+      return getMessage() + (errorTail.isEmpty() ? "" : ": " + errorTail);
     }
   }
 
@@ -61,15 +72,12 @@ final class CommandRun {
     Process begun = begin();
     try {
       feed(begun, input);
-      InputStream printed = begun.getInputStream();
-      byte[] output = printed.readNBytes(most + 1);
-      // A command that nothing reads from any more would not come to its end.
-      printed.transferTo(OutputStream.nullOutputStream());
-      int exit = begun.waitFor();
-      if (exit != 0) {
-        throw new FailedException("the command exited with " + exit);
+      CommandOutput output = CommandOutput.collect(begun, most);
+      if (begun.exitValue() != 0) {
+        throw new FailedException(
+            "the command exited with " + begun.exitValue(), output.errorTail());
       }
-      return Optional.of(output).filter(all -> all.length <= most);
+      return output.standardOutput();
     } catch (IOException broken) {
       throw new FailedException("the output of the command broke off: " + broken.getMessage());
     } finally {
@@ -81,9 +89,8 @@ final class CommandRun {
     if (isOver) {
       throw new FailedException("the request was over before the command began");
     }
-    ProcessBuilder builder =
-        new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT);
-    builder.environment().putAll(environment);
+    ProcessBuilder builder = new ProcessBuilder(command);
+    CommandEnvironment.prepare(builder.environment(), environment);
     try {
       Process begun = builder.start();
       process = begun;
@@ -136,7 +143,11 @@ final class CommandRun {
   }
 
   private static void kill(Process process) {
+    if (!process.isAlive()) {
+      return; // Its children have another parent now, and its id may be reused.
+    }
     process.descendants().forEach(ProcessHandle::destroyForcibly);
-    process.destroyForcibly();
+    // Process.destroyForcibly closes standard input, which blocks while a write to it is pending.
+    process.toHandle().destroyForcibly();
   }
 }

@@ -11,10 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
@@ -22,14 +25,25 @@ import java.util.function.Function;
  * Work that a node hands to this process over a stream: each piece is done by a command, and the
  * node is told what came of it. A command ends when the node says that its request is over, or when
  * the stream breaks off: the node has counted it as failed then.
+ *
+ * <p>Invariant: the node hands over work only when a slot is free, so that no timeout runs before
+ * its command starts. For that the stream is opened with {@code confirm}, and every piece of work
+ * is answered after its command has exited, even if it is over.
  */
 final class CommandWork {
+  private static final Executor AFTER_BACKOFF =
+      CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
+
   private final HttpNode http;
   private final Kind kind;
   private final String name;
   private final List<String> command;
   private final Function<JsonNode, Map<String, String>> environment;
   private final ExecutorService runs;
+  private final int atOnce;
+
+  /** Has a permit for each slot in which no command runs. */
+  private final Semaphore slots;
 
   /** By the paths of their answers, from when they are handed over until they have ended. */
   private final Map<String, CommandRun> open = new ConcurrentHashMap<>();
@@ -76,6 +90,8 @@ final class CommandWork {
     this.name = name;
     this.command = command;
     this.environment = environment;
+    this.atOnce = atOnce;
+    this.slots = new Semaphore(atOnce);
     this.runs =
         Executors.newFixedThreadPool(
             atOnce,
@@ -91,13 +107,18 @@ final class CommandWork {
    *
    * @param grace how long the commands that run then may go on
    */
-  int forever(String path, Duration grace) throws InterruptedException {
+  int forever(String path, Query query, Duration grace) throws InterruptedException {
+    query.add("at-once", Optional.of(atOnce));
+    query.add("confirm", Optional.of(true));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(grace), "kringle-finish"));
     try {
-      return new Listening(http, path, request -> request, this::take)
+      return new Listening(http, path + query, request -> request, this::take)
           .asLongAs(
               () -> {
                 endCommands();
+                // The next stream starts with all slots free.
+                slots.acquireUninterruptibly(atOnce);
+                slots.release(atOnce);
                 return !isStopping;
               });
     } finally {
@@ -166,53 +187,70 @@ final class CommandWork {
       handBack(answer);
       return;
     }
+    slots.acquireUninterruptibly();
     try {
-      Optional<byte[]> output = run.run(kind.mostOutput);
-      if (output.isEmpty()) {
-        tooMuch(answer);
-      } else if (!run.isOver()) {
-        send(answer, output.get());
-      }
+      run.run(kind.mostOutput)
+          .ifPresentOrElse(output -> send(answer, output), () -> tooMuch(answer));
     } catch (CommandRun.FailedException failed) {
-      if (run.isOver()) {
-        System.err.println(
-            "kringle: a command was ended: its time was up, it was cancelled, or the node is gone");
-      } else {
-        fail(answer, String.valueOf(failed.getMessage()));
-      }
+      // The command's standard error has been printed already.
+      System.err.println(
+          run.isOver()
+              ? "kringle: a command was ended: its time was up, it was cancelled, or the node is"
+                  + " gone"
+              : "kringle: " + failed.getMessage());
+      sendFailure(answer, failed.reason());
     } catch (InterruptedException ended) {
       Thread.currentThread().interrupt();
     } finally {
       open.remove(answer);
+      slots.release();
     }
   }
 
   private void tooMuch(String answer) {
     String why = "the command printed more than " + kind.mostOutput + " bytes";
     if (kind == Kind.SERVING) {
-      fail(answer, why);
+      System.err.println("kringle: " + why);
+      sendFailure(answer, why);
     } else {
       System.err.println("kringle: " + why + ": its task is done, without a result");
       send(answer, new byte[0]);
     }
   }
 
-  private void fail(String answer, String why) {
-    System.err.println("kringle: " + why);
+  private void sendFailure(String answer, String why) {
     send(answer + "?failed", why.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** If the node is gone, it has counted this as failed. */
+  /**
+   * Sends an answer, and retries for as long as its stream is open: the node keeps the slot
+   * occupied until then. Work of a stream that has ended counts as failed already.
+   */
   private void send(String path, byte[] body) {
+    if (streamEnded.getCount() == 0 || !path.startsWith(answers + "/")) {
+      return;
+    }
     HttpRequest request = http.request(path).POST(BodyPublishers.ofByteArray(body)).build();
     var unused =
         http.sendAsync(request)
-            .thenAccept(response -> HttpNode.expect(response, 204))
-            .exceptionally(
-                failure -> {
-                  Throwable why = failure.getCause() == null ? failure : failure.getCause();
-                  System.err.println("kringle: an answer was lost: " + why.getMessage());
-                  return null;
+            .whenComplete(
+                (response, failure) -> {
+                  if (response == null
+                      || response.statusCode() >= 500
+                      || response.statusCode() == 429) {
+                    AFTER_BACKOFF.execute(() -> send(path, body));
+                  } else if (response.statusCode() != 204 && response.statusCode() != 404) {
+                    rejected(path, HttpNode.problem(response));
+                  }
                 });
+  }
+
+  /** An answer that the node does not accept, such as one above its size limit, is a failure. */
+  private void rejected(String path, String problem) {
+    String why = "the node rejected the answer of the command: " + problem;
+    System.err.println("kringle: " + why);
+    if (!path.contains("?")) {
+      sendFailure(path, why);
+    }
   }
 }

@@ -15,11 +15,12 @@ import picocli.CommandLine.Parameters;
     description = {
       "Be a service of the node: run a command for each request, until interrupted. Its standard"
           + " input is the request, its standard output the answer; if it exits with another code"
-          + " than 0, the caller is told that it failed.",
+          + " than 0, the caller is told that it failed, with the end of its standard error.",
       "A command that takes longer than the caller waits gets a signal to end (SIGTERM), and is"
           + " killed if it has not ended five seconds later. With --remembered it has an hour"
           + " more.",
-      "The command finds the key in $$KRINGLE_KEY, and the id of the request in $$KRINGLE_REQUEST.",
+      "The command finds the key in $$KRINGLE_KEY, and the id of the request in $$KRINGLE_REQUEST."
+          + " It inherits the environment, except for $$KRINGLE_TOKEN.",
       "A request goes to the node that owns its key: serve at every node that is to answer."
     },
     mixinStandardHelpOptions = true)
@@ -73,7 +74,6 @@ final class ServeCommand implements Callable<Integer> {
     Wanted.name("service", service);
     Wanted.atLeast(1, "--at-once", atOnce);
     Query query = new Query();
-    query.add("at-once", Optional.of(atOnce));
     query.add("remembered", remembered);
     query.add("idempotent", Optional.of(isIdempotent).filter(is -> is));
     query.add("needs", needs);
@@ -89,6 +89,6 @@ final class ServeCommand implements Callable<Integer> {
                 Map.of(
                     "KRINGLE_KEY", request.path("key").asText(),
                     "KRINGLE_REQUEST", request.path("request").asText()))
-        .forever(HttpNode.service(service) + query, grace.time());
+        .forever(HttpNode.service(service), query, grace.time());
   }
 }

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 /** The token that commands show to a node. No message has it in it. */
 final class ShownToken {
-  private static final String VARIABLE = "KRINGLE_TOKEN";
+  static final String VARIABLE = "KRINGLE_TOKEN";
 
   private ShownToken() {}
 

@@ -15,11 +15,11 @@ import picocli.CommandLine.Parameters;
     description = {
       "Run a command for each task of a queue, until interrupted. Its standard input is the task."
           + " If it exits with 0 the task is done, and what it has printed is the result; if not,"
-          + " the task is tried again later.",
+          + " the task is tried again later, and task show has the end of its standard error.",
       "A command whose attempt is over, as its time is up or the task was cancelled, gets a signal"
           + " to end (SIGTERM), and is killed if it has not ended five seconds later.",
       "The command finds the id of the task in $$KRINGLE_TASK, and the number of the attempt in"
-          + " $$KRINGLE_ATTEMPT."
+          + " $$KRINGLE_ATTEMPT. It inherits the environment, except for $$KRINGLE_TOKEN."
     },
     mixinStandardHelpOptions = true)
 final class TaskWorkCommand implements Callable<Integer> {
@@ -53,7 +53,6 @@ final class TaskWorkCommand implements Callable<Integer> {
     Wanted.name("queue", queue);
     Wanted.atLeast(1, "--at-once", atOnce);
     Query query = new Query();
-    query.add("at-once", Optional.of(atOnce));
     query.add("needs", needs);
     Executables.require(command.get(0));
     return new CommandWork(
@@ -66,6 +65,6 @@ final class TaskWorkCommand implements Callable<Integer> {
                 Map.of(
                     "KRINGLE_TASK", task.path("task").asText(),
                     "KRINGLE_ATTEMPT", task.path("attempt").asText()))
-        .forever(HttpNode.queue(queue) + "/work" + query, grace.time());
+        .forever(HttpNode.queue(queue) + "/work", query, grace.time());
   }
 }

@@ -27,6 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -430,5 +431,27 @@ echo "$@"
     String pom = Files.readString(checkout().resolve("pom.xml"));
     String version = pom.replaceFirst("(?s).*?<version>([^<]+)</version>.*", "$1");
     assertThat(run.text()).contains(version);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"unset, ''", "set, LC_ALL=POSIX"})
+  void aCommandGetsTheCallersEnvironmentWithoutTheToken(String queue, String locale)
+      throws IOException, InterruptedException {
+    Run run =
+        bash(
+            """
+            export %2$s release=1.2 options=-v raw=$'\\xff' KRINGLE_TOKEN=secret
+            show='env | grep -a -v -E "^(_|SHLVL)=" | sort'
+            sh -c "$show" >%1$s.expected
+            $K task add %1$s x >/dev/null
+            $K task work %1$s -- sh -c "$show >%1$s.actual; kill \\$PPID"
+            diff -a %1$s.expected %1$s.actual | grep -a '^[<>]' | sed 's/_TASK=.*/_TASK=id/' | sort
+            """
+                .formatted(queue, locale));
+
+    assertThat(run.text().lines())
+        .as(run.err())
+        .containsExactlyInAnyOrder(
+            "< KRINGLE_TOKEN=secret", "> KRINGLE_ATTEMPT=1", "> KRINGLE_TASK=id");
   }
 }

@@ -114,7 +114,16 @@ class ServeCommandTest {
 
   @Test
   void aCommandThatFailsIsToldTheCaller() throws IOException {
-    serve("broken", "--", "sh", "-c", "exit 3");
+    serve("broken", "--", "sh", "-c", "echo no flour >&2; exit 3");
+    assertThat(refusal("broken", Call.within("1m")))
+        .contains("the command exited with 3: no flour");
+
+    Throwable nul =
+        Patience.join(
+            service("broken")
+                .call("a\0b", new byte[0], Call.within("1m"))
+                .handle((answer, failure) -> failure));
+    assertThat(nul).hasMessageContaining("$KRINGLE_KEY cannot contain a NUL character");
     assertThat(refusal("broken", Call.within("1m"))).contains("the command exited with 3");
   }
 

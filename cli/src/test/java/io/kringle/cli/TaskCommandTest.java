@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -114,7 +115,9 @@ class TaskCommandTest {
     Patience.await().until(() -> Files.exists(directory.resolve("stubborn")));
     assertThat(Patience.join(queue("ending").cancel(stubborn))).isTrue();
 
-    await("ending", add("ending", "good\n", TaskOptions.DEFAULT), TaskState.DONE);
+    // Its timeout is shorter than the time for which the stubborn command keeps the only slot.
+    TaskOptions brief = TaskOptions.DEFAULT.attempts(1).runWithin("4s");
+    await("ending", add("ending", "good\n", brief), TaskState.DONE);
     for (String name : List.of("late", "stubborn")) {
       List<String> shells = Files.readAllLines(directory.resolve(name));
       assertThat(shells).hasSize(1);
@@ -134,23 +137,28 @@ class TaskCommandTest {
 
   @Test
   void aCommandIsRunForEachTask() {
-    work("shell", "read body; [ \"$body\" != bad ] && echo \"$body by $KRINGLE_ATTEMPT\"");
+    work(
+        "shell",
+        "read body; [ \"$body\" != bad ] && echo \"$body by $KRINGLE_ATTEMPT\" || { echo \"$body"
+            + " task\" >&2; false; }");
     String good = add("shell", "good", TaskOptions.DEFAULT);
     String bad = add("shell", "bad", TaskOptions.DEFAULT.attempts(1));
 
     assertThat(await("shell", good, TaskState.DONE).result()).hasValue("good by 1\n");
-    assertThat(await("shell", bad, TaskState.DEAD).why()).isEqualTo("the command exited with 1");
+    assertThat(await("shell", bad, TaskState.DEAD).why())
+        .isEqualTo("the command exited with 1: bad task");
     assertThat(run("task", "show", "shell", bad)).isEqualTo(Exit.DONE);
     assertThat(run("task", "retry", "shell", bad)).isEqualTo(Exit.DONE);
     await("shell", bad, TaskState.DEAD);
   }
 
-  private Process python(String address) throws IOException {
+  private Process python(String address, String token) throws IOException {
     Matcher code = PYTHON.matcher(Files.readString(Checkout.root().resolve("docs/tasks.md")));
     assertThat(code.find()).isTrue();
     Path program = Files.writeString(directory.resolve("worker.py"), code.group(1));
     ProcessBuilder worker = new ProcessBuilder("python3", program.toString()).inheritIO();
     worker.environment().put("KRINGLE_NODE", address);
+    worker.environment().put("KRINGLE_TOKEN", token);
     Process started = worker.redirectError(directory.resolve("worker.err").toFile()).start();
     running.add(started);
     return started;
@@ -158,7 +166,7 @@ class TaskCommandTest {
 
   @Test
   void theWorkerOfTheDocumentsWorks() throws IOException {
-    python(url());
+    python(url(), "");
     String large = add("mail", "x".repeat(70_000), TaskOptions.DEFAULT.attempts(1));
     await("mail", large, TaskState.DONE);
     String good = add("mail", "to ann", TaskOptions.DEFAULT);
@@ -170,13 +178,20 @@ class TaskCommandTest {
     assertThat(await("mail", bytes, TaskState.DEAD).why()).isEqualTo("'value'");
   }
 
-  /** It takes the address as {@code ready} prints it. */
+  /** It takes the address as {@code ready} prints it, and sends its token. */
   @Test
   void theWorkerOfTheDocumentsEndsWithItsNode() throws IOException, InterruptedException {
-    Kringle brief = Kringle.builder().http("127.0.0.1:0").startAndWait();
+    Path data = directory.resolve("data");
+    Kringle brief =
+        Kringle.builder()
+            .http("127.0.0.1:0")
+            .environment(
+                Map.of("KRINGLE_DATA", data.toString(), "KRINGLE_HTTP_GATEWAY_ACCESS", "tokens"))
+            .startAndWait();
     Process worker;
     try (brief) {
-      worker = python(brief.httpEndpoint().orElseThrow());
+      String token = Files.readString(data.resolve("admin-token")).strip();
+      worker = python(brief.httpEndpoint().orElseThrow(), token);
       KringleQueue<byte[]> queue = brief.tasks().queue("mail", byte[].class);
       String late = Patience.join(queue.enqueue(new byte[] {'a'}, TaskOptions.DEFAULT)).id();
       Patience.await()

@@ -11,8 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
+import java.util.function.Predicate;
 
 /**
  * Work of this node that clients of its HTTP interface do: requests to a service, or the tasks of a
@@ -35,9 +37,21 @@ final class ClientWork {
     return 2 * atOnce;
   }
 
+  /** The answer to a request. A caller that gives up cancels it. */
+  static final class Answer extends CompletableFuture<byte[]> {
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    /** Guarded by the work. */
+    private boolean isHandedOut;
+
+    /** Completes when the request no longer occupies a slot of a client, or never will. */
+    CompletionStage<Void> released() {
+      return released;
+    }
+  }
+
   /** A request that is to be answered, how a client is told of it, and its answer. */
-  private record Asked(
-      long number, LongFunction<QueuedEvent> event, CompletableFuture<byte[]> answer) {
+  private record Asked(long number, LongFunction<QueuedEvent> event, Answer answer) {
     void fail(UnfinishedException why) {
       answer.completeExceptionally(why);
     }
@@ -49,14 +63,15 @@ final class ClientWork {
    * @param event tells the client, by the number of the request
    * @param toBegin how long it may wait for a client with room
    * @param toEnd how long from now on the answer may take
-   * @return is cancelled by a caller that gives up
    */
-  CompletableFuture<byte[]> ask(LongFunction<QueuedEvent> event, Duration toBegin, Duration toEnd) {
-    CompletableFuture<byte[]> answer = new CompletableFuture<>();
+  Answer ask(LongFunction<QueuedEvent> event, Duration toBegin, Duration toEnd) {
+    Answer answer = new Answer();
+    var unused = answer.whenComplete((result, failure) -> releaseUnlessHandedOut(answer));
     Asked asked;
     synchronized (this) {
       if (offers.isEmpty()) {
-        return CompletableFuture.failedFuture(noClient());
+        answer.completeExceptionally(noClient());
+        return answer;
       }
       last++;
       asked = new Asked(last, event, answer);
@@ -69,6 +84,15 @@ final class ClientWork {
         toEnd,
         () -> asked.fail(UnfinishedException.lost("its client did not answer in time")));
     return answer;
+  }
+
+  private void releaseUnlessHandedOut(Answer answer) {
+    synchronized (this) {
+      if (answer.isHandedOut) {
+        return;
+      }
+    }
+    answer.released.complete(null);
   }
 
   private static void unlessAnswered(Asked asked, Duration time, Runnable late) {
@@ -141,6 +165,7 @@ final class ClientWork {
     }
     Asked asked = waiting.remove();
     Offer to = free.get();
+    asked.answer().isHandedOut = true;
     to.unanswered.put(asked.number(), asked.answer());
     return Optional.of(() -> to.hand(asked));
   }
@@ -149,16 +174,19 @@ final class ClientWork {
   final class Offer {
     private final EventQueue events;
     private final int atOnce;
+    private final boolean confirms;
 
     /** Guarded by the work. */
-    private final Map<Long, CompletableFuture<byte[]>> unanswered = new LinkedHashMap<>();
+    private final Map<Long, Answer> unanswered = new LinkedHashMap<>();
 
     /**
      * A client that answers up to {@code atOnce} requests at a time.
      *
      * @param events takes {@link #mostEvents} at least
+     * @param confirms whether a request that is over occupies its slot until the client answers it
      */
-    Offer(EventQueue events, int atOnce) {
+    Offer(EventQueue events, int atOnce, boolean confirms) {
+      this.confirms = confirms;
       this.events = events;
       this.atOnce = atOnce;
     }
@@ -176,13 +204,21 @@ final class ClientWork {
 
     /** A request has ended, and unless that was by this client, it need not go on. */
     private void over(long request, QueuedEvent event) {
-      if (remove(request).isPresent()) {
-        if (!events.remove(event)) {
+      if (isUnanswered(request)) {
+        boolean isDelivered = !events.remove(event);
+        if (isDelivered) {
           events.offer(EventText.over(request));
         }
-        handOut();
+        if (!isDelivered || !confirms) {
+          settle(request, over -> false);
+        }
       }
-      endIfDone();
+    }
+
+    private boolean isUnanswered(long request) {
+      synchronized (ClientWork.this) {
+        return unanswered.containsKey(request);
+      }
     }
 
     private void endIfDone() {
@@ -196,21 +232,25 @@ final class ClientWork {
 
     /** Takes an answer; false if that request is not, or no more, to be answered here. */
     boolean answer(long request, byte[] answer) {
-      return take(request).filter(asked -> asked.complete(answer)).isPresent();
+      return settle(request, asked -> asked.complete(answer));
     }
 
     /** Takes the reason why a request was not handled; as above. */
     boolean refuse(long request, RuntimeException reason) {
-      return take(request).filter(asked -> asked.completeExceptionally(reason)).isPresent();
+      return settle(request, asked -> asked.completeExceptionally(reason));
     }
 
-    private Optional<CompletableFuture<byte[]>> take(long request) {
-      Optional<CompletableFuture<byte[]>> taken = remove(request);
+    /** Frees the slot of a request; returns whether {@code complete} has decided its outcome. */
+    private boolean settle(long request, Predicate<Answer> complete) {
+      Optional<Answer> taken = remove(request);
       handOut();
-      return taken;
+      boolean isCompleted = taken.filter(complete).isPresent();
+      taken.ifPresent(answer -> answer.released.complete(null));
+      endIfDone();
+      return isCompleted;
     }
 
-    private Optional<CompletableFuture<byte[]>> remove(long request) {
+    private Optional<Answer> remove(long request) {
       synchronized (ClientWork.this) {
         return Optional.ofNullable(unanswered.remove(request));
       }
@@ -218,7 +258,7 @@ final class ClientWork {
 
     /** The client has gone, and may have handled whatever it had to answer. */
     void lose() {
-      Map<Long, CompletableFuture<byte[]>> all;
+      Map<Long, Answer> all;
       synchronized (ClientWork.this) {
         all = new LinkedHashMap<>(unanswered);
         unanswered.clear();
@@ -226,6 +266,7 @@ final class ClientWork {
       UnfinishedException lost =
           UnfinishedException.lost("the client that handled the request has gone");
       all.values().forEach(each -> each.completeExceptionally(lost));
+      all.values().forEach(each -> each.released.complete(null));
     }
 
     /** Ends the stream. */

@@ -120,7 +120,7 @@ final class RouteTable {
           stream("/v1/services/{service}")
               .does("[serves](#serving): the client answers requests to this node")
               .needs(Scope.TOPIC, Role.WORK)
-              .parameters("at-once", "remembered", "idempotent", "needs", "anywhere")
+              .parameters("at-once", "confirm", "remembered", "idempotent", "needs", "anywhere")
               .answers(200, 409)
               .by(Resources::work, WorkStreams::serve),
           get("/v1/queues")
@@ -249,7 +249,7 @@ final class RouteTable {
           stream("/v1/queues/{queue}/work")
               .does("[works](#working-on-tasks) on the tasks of a queue")
               .needs(Scope.TOPIC, Role.WORK)
-              .parameters("at-once", "needs")
+              .parameters("at-once", "confirm", "needs")
               .answers(200, 409)
               .by(Resources::work, WorkStreams::work),
           post("/v1/work/{stream}/{number}")

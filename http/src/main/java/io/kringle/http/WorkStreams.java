@@ -67,10 +67,11 @@ final class WorkStreams {
   /** A client becomes a service; several may serve together. */
   CompletionStage<Response> serve(Request request, String service) {
     ServingTerms terms = ServingTerms.of(request.query());
+    boolean confirms = request.query().flag("confirm");
     return open(
         request,
         (events, atOnce) -> {
-          ClientWork.Offer offer = serve(service, terms, events, atOnce);
+          ClientWork.Offer offer = serve(service, terms, events, atOnce, confirms);
           return new Begun(offer, answers, () -> leave(service, offer));
         });
   }
@@ -78,11 +79,12 @@ final class WorkStreams {
   /** A client runs tasks of a queue. */
   CompletionStage<Response> work(Request request, String queue) {
     Need[] needs = ServingTerms.needs(request.query());
+    boolean confirms = request.query().flag("confirm");
     return open(
         request,
         (events, atOnce) -> {
           ClientWork work = new ClientWork();
-          ClientWork.Offer offer = work.new Offer(events, atOnce);
+          ClientWork.Offer offer = work.new Offer(events, atOnce, confirms);
           work.add(offer);
           Registration registration =
               tasks
@@ -99,16 +101,36 @@ final class WorkStreams {
         });
   }
 
-  /** An attempt that a client makes. The node cancels it when it is over. */
+  /**
+   * An attempt that a client makes. The node cancels it when it is over, but it completes only when
+   * the client has a free slot again: until then the node starts no task in its place.
+   */
   private static CompletionStage<Optional<?>> attempt(ClientWork work, byte[] body, TaskRun run) {
-    CompletableFuture<byte[]> answer =
+    ClientWork.Answer answer =
         work.ask(
             number -> EventText.task(number, body, run),
             TaskOptions.MAX_TIME,
             TaskOptions.MAX_TIME);
     CompletableFuture<Optional<?>> outcome =
-        answer.thenApply(result -> Optional.of(result).filter(bytes -> bytes.length > 0));
-    var unused = outcome.whenComplete((result, failure) -> answer.cancel(false));
+        new CompletableFuture<>() {
+          @Override
+          public boolean cancel(boolean mayInterrupt) {
+            answer.cancel(mayInterrupt);
+            return isCancelled();
+          }
+        };
+    var unused =
+        answer
+            .released()
+            .thenCompose(released -> answer)
+            .whenComplete(
+                (result, failure) -> {
+                  if (failure == null) {
+                    outcome.complete(Optional.of(result).filter(bytes -> bytes.length > 0));
+                  } else {
+                    outcome.completeExceptionally(failure);
+                  }
+                });
     return outcome;
   }
 
@@ -157,7 +179,7 @@ final class WorkStreams {
   }
 
   private synchronized ClientWork.Offer serve(
-      String service, ServingTerms terms, EventQueue events, int atOnce) {
+      String service, ServingTerms terms, EventQueue events, int atOnce, boolean confirms) {
     Served here = served.get(service);
     if (here != null && !here.terms().equals(terms)) {
       throw new IllegalArgumentException(
@@ -166,7 +188,7 @@ final class WorkStreams {
               + "' here on other terms: remembered, idempotent, needs and anywhere have to agree");
     }
     ClientWork requests = here == null ? new ClientWork() : here.requests();
-    ClientWork.Offer offer = requests.new Offer(events, atOnce);
+    ClientWork.Offer offer = requests.new Offer(events, atOnce, confirms);
     requests.add(offer);
     if (here == null) {
       Registration registration =

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 final class ClientWorkTest {
   private final ClientWork work = new ClientWork();
   private final EventQueue events = new EventQueue(ClientWork.mostEvents(1));
-  private final ClientWork.Offer client = work.new Offer(events, 1);
+  private final ClientWork.Offer client = work.new Offer(events, 1, false);
 
   @BeforeEach
   void offer() {

@@ -6,11 +6,11 @@ import io.kringle.services.TaskQueues;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,6 +29,13 @@ final class LiveWork implements Registration {
   private final Executor threads;
   private final Consumer<LiveWork> over;
   private final Map<Long, Attempt> running = new ConcurrentHashMap<>();
+
+  /** Revoked attempts whose stages did not complete when cancelled. They keep their slots. */
+  private final Set<Attempt> terminating = ConcurrentHashMap.newKeySet();
+
+  /** Completes when the next attempt has ended, for a task that waits for such a slot. */
+  private volatile CompletableFuture<Void> slotFreed = new CompletableFuture<>();
+
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile boolean isClosed;
 
@@ -119,6 +126,15 @@ final class LiveWork implements Registration {
 
     @Override
     public boolean reserve(Runnable later) {
+      if (!terminating.isEmpty()) {
+        // Published before the count is read, so that an attempt that ends now is not missed.
+        CompletableFuture<Void> freed = new CompletableFuture<>();
+        slotFreed = freed;
+        if (running.size() >= atOnce) {
+          var unused = freed.thenRun(() -> calls.enter(stack, later));
+          return false;
+        }
+      }
       reserved = room.take(() -> calls.enter(stack, later));
       return reserved.isPresent();
     }
@@ -137,6 +153,7 @@ final class LiveWork implements Registration {
                         giveBack.run();
                         calls.enter(stack, () -> done.accept(outcome));
                         running.remove(run.token());
+                        slotFreed.complete(null);
                         endIfIdle();
                       }));
     }
@@ -158,7 +175,7 @@ final class LiveWork implements Registration {
     private @Nullable Thread thread;
 
     private boolean isRevoked;
-    private Future<?> later = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> later = CompletableFuture.completedFuture(null);
 
     Attempt(TaskQueues.Run run) {
       this.run = run;
@@ -188,10 +205,16 @@ final class LiveWork implements Registration {
       return !isRevoked;
     }
 
-    private synchronized void goOn(Future<?> result) {
+    private synchronized void goOn(CompletableFuture<?> result) {
       later = result;
       if (isRevoked) {
-        later.cancel(true);
+        cancel();
+      }
+    }
+
+    private synchronized void cancel() {
+      if (!later.cancel(true) && terminating.add(this)) {
+        var unused = later.whenComplete((result, failure) -> terminating.remove(this));
       }
     }
 
@@ -203,7 +226,7 @@ final class LiveWork implements Registration {
 
     synchronized void interrupt() {
       isRevoked = true;
-      later.cancel(true);
+      cancel();
       if (thread != null) {
         thread.interrupt();
       }
