@@ -24,6 +24,11 @@ import java.util.concurrent.CompletionStage;
  * A callback that is added to a stage which is complete already runs at once, on the thread that
  * adds it. Stages fail with a {@link KringleException}.
  *
+ * <p>On an event loop, {@code join} and {@code get} of an incomplete stage of a node, or of a stage
+ * derived from one, throw {@link IllegalStateException} at once. The operation itself goes on.
+ * Waits for other objects, such as a latch or the future of {@code CompletableFuture.allOf}, cannot
+ * be refused: the log and {@link #health} report the blocked event loop.
+ *
  * <p><b>Handlers</b> are the application's code that a node calls: services, subscribers, members
  * of groups, watchers, listeners of broadcasts, changes of an update, and tasks of the clock. They
  * may block, as they run on threads of their own: virtual threads on JDK 21 and later. The settings
@@ -187,8 +192,9 @@ public interface Kringle extends AutoCloseable {
   CompletionStage<LeaveProgress> stay();
 
   /**
-   * Stops the node as {@link #stop} does, and waits until it has stopped. Must not be called on the
-   * node's event loop.
+   * Stops the node as {@link #stop} does, and waits until it has stopped.
+   *
+   * @throws IllegalStateException on an event loop; the node then keeps running
    */
   @Override
   void close();

@@ -35,6 +35,7 @@ public final class Calls {
   private final int limit;
   private final Executor loop;
   private final Executor callbacks;
+  private final Runnable checkMayBlock;
   private final LongSupplier nanos;
   private final OperationTimes times;
   private final AtomicInteger waiting = new AtomicInteger();
@@ -61,13 +62,21 @@ public final class Calls {
    * @param limit how many calls may be without an answer
    * @param loop runs tasks that must not run at the same time as a step of the node
    * @param callbacks completes the stages
+   * @param checkMayBlock throws on a thread that must not wait for a stage
    * @param nanos the time
    * @param times takes the duration of each operation
    */
-  Calls(int limit, Executor loop, Executor callbacks, LongSupplier nanos, OperationTimes times) {
+  Calls(
+      int limit,
+      Executor loop,
+      Executor callbacks,
+      Runnable checkMayBlock,
+      LongSupplier nanos,
+      OperationTimes times) {
     this.limit = limit;
     this.loop = loop;
     this.callbacks = callbacks;
+    this.checkMayBlock = checkMayBlock;
     this.nanos = nanos;
     this.times = times;
   }
@@ -89,6 +98,16 @@ public final class Calls {
     public String what() {
       return "calls of the Java API";
     }
+  }
+
+  /** Returns an incomplete stage for a method of the Java API. */
+  <T> NodeFuture<T> newFuture() {
+    return new NodeFuture<>(checkMayBlock);
+  }
+
+  /** Returns a stage for a method of the Java API, with the outcome of another stage. */
+  <T> CompletionStage<T> expose(CompletionStage<T> source) {
+    return this.<T>newFuture().follow(source);
   }
 
   /** Asks the node, which answers by a callback. */
@@ -254,7 +273,7 @@ public final class Calls {
 
     private final BiConsumer<ProtocolStack, Consumer<Result<T>>> question;
     private final Function<Failure, KringleException> exception;
-    private final CompletableFuture<T> future = new CompletableFuture<>();
+    private final CompletableFuture<T> future = newFuture();
 
     /** The place in {@code entered}. */
     private int index = OVER;

@@ -105,7 +105,7 @@ final class LiveMembership implements GroupMembership {
     Messaging.Membership ending = current;
     current = null;
     return ending == null
-        ? CompletableFuture.completedFuture(null)
+        ? calls.expose(CompletableFuture.completedFuture(null))
         : calls
             .<Boolean>ask((stack, done) -> ending.leave(() -> done.accept(Result.ok(true))))
             .thenApply(left -> null);

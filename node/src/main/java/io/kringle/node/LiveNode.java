@@ -70,6 +70,7 @@ public final class LiveNode implements Kringle {
             config.maxCalls(),
             platform.loop(),
             platform.callbacks(),
+            platform::checkMayBlock,
             time::nanos,
             new OperationTimes(meters.registry()));
     Admission admission =
@@ -112,8 +113,8 @@ public final class LiveNode implements Kringle {
 
   public CompletionStage<Kringle> begin() {
     supervisor.ended().whenComplete((ended, failure) -> release(failure));
-    return supervisor
-        .start()
+    return calls
+        .expose(supervisor.start())
         .handle(
             (joined, failure) ->
                 failure == null
@@ -254,17 +255,18 @@ public final class LiveNode implements Kringle {
           .<Recovery>ask((stack, done) -> stack.recover(number, consent, done))
           .thenApply(NodeInfos::of);
     } catch (NumberFormatException noNumber) {
-      return CompletableFuture.failedFuture(
-          new KringleException(
-              KringleException.Kind.INVALID,
-              "an arc has a number of 16 hexadecimal digits, not '" + arc + "'"));
+      return calls.expose(
+          CompletableFuture.failedFuture(
+              new KringleException(
+                  KringleException.Kind.INVALID,
+                  "an arc has a number of 16 hexadecimal digits, not '" + arc + "'")));
     }
   }
 
   @Override
   public CompletionStage<Health> health() {
-    return platform
-        .health(calls.probe(ProtocolStack::health))
+    return calls
+        .expose(platform.health(calls.probe(ProtocolStack::health)))
         .exceptionally(failure -> HealthCheck.dead(String.valueOf(failure.getMessage())));
   }
 
@@ -293,7 +295,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public CompletionStage<Void> ended() {
-    return stopped.copy();
+    return calls.expose(stopped.copy());
   }
 
   @Override
@@ -332,7 +334,10 @@ public final class LiveNode implements Kringle {
 
   @Override
   public void close() {
-    platform.await(stop());
+    if (!stopped.isDone()) {
+      platform.checkMayBlock();
+      stop().exceptionally(failure -> null).toCompletableFuture().join();
+    }
   }
 
   /** HTTP ends after the work: clients that run tasks or serve requests answer by it. */

@@ -146,7 +146,7 @@ final class LiveSubscription implements TopicSubscription {
     Messaging.Subscription ending = current;
     current = null;
     return ending == null
-        ? CompletableFuture.completedFuture(null)
+        ? calls.expose(CompletableFuture.completedFuture(null))
         : calls
             .<Boolean>ask((stack, done) -> ending.cancel(() -> done.accept(Result.ok(true))))
             .thenApply(ended -> null);

@@ -131,7 +131,7 @@ final class LiveWatch implements StoreWatch {
     Watch ending = current;
     current = null;
     return ending == null
-        ? CompletableFuture.completedFuture(null)
+        ? calls.expose(CompletableFuture.completedFuture(null))
         : calls
             .<Boolean>read(
                 stack -> {

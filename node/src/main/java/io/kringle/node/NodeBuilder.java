@@ -54,6 +54,13 @@ public final class NodeBuilder implements KringleBuilder {
     return start(read().config(), callbacks);
   }
 
+  /** Checks first, so that a refused wait leaves no node running. */
+  @Override
+  public Kringle startAndWait() {
+    EventLoopThread.checkMayBlock();
+    return KringleBuilder.super.startAndWait();
+  }
+
   @Override
   public List<String> settings() {
     return read().lines();
@@ -67,9 +74,13 @@ public final class NodeBuilder implements KringleBuilder {
   /** Starts a node with settings that have been read already. */
   public static CompletionStage<Kringle> start(NodeConfig config, Optional<Executor> callbacks) {
     try {
-      return new LiveNode(config, new ProcessPlatform(config, callbacks)).begin();
+      // Leaves the supervisor's thread, on which a callback that closes the node would deadlock.
+      return new LiveNode(config, new ProcessPlatform(config, callbacks))
+          .begin()
+          .whenCompleteAsync((node, failure) -> {}, HandlerThreads.start());
     } catch (KringleException refused) {
-      return CompletableFuture.failedFuture(refused);
+      return new NodeFuture<Kringle>(EventLoopThread::checkMayBlock)
+          .follow(CompletableFuture.failedFuture(refused));
     }
   }
 }

@@ -18,6 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -39,7 +40,7 @@ final class NodeRuntime {
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("kringle-watch", true));
 
   NodeRuntime() {
-    DefaultThreadFactory threads = new DefaultThreadFactory(name, true);
+    ThreadFactory threads = EventLoopThread.factory(name);
     group =
         Epoll.isAvailable()
             ? new EpollEventLoopGroup(1, threads)

@@ -68,8 +68,12 @@ public interface Platform {
   /** Starts the HTTP server, if the node has one. */
   CompletionStage<Optional<HttpServerProvider.Server>> serveHttp(Kringle node);
 
-  /** Waits for a stage. */
-  void await(CompletionStage<?> stage);
+  /**
+   * Checks that the current thread may wait for a stage of the node.
+   *
+   * @throws IllegalStateException if the node could not make progress meanwhile
+   */
+  void checkMayBlock();
 
   /** Frees everything when the node has ended. */
   CompletionStage<Void> release();

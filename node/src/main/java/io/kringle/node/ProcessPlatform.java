@@ -218,8 +218,8 @@ final class ProcessPlatform implements Platform {
   }
 
   @Override
-  public void await(CompletionStage<?> stage) {
-    stage.handle((value, failure) -> true).toCompletableFuture().join();
+  public void checkMayBlock() {
+    EventLoopThread.checkMayBlock();
   }
 
   @Override

@@ -28,6 +28,7 @@ final class RestartingSupervisorTest {
           16,
           Runnable::run,
           Runnable::run,
+          () -> {},
           System::nanoTime,
           new OperationTimes(new SimpleMeterRegistry()));
   private CompletableFuture<Void> ringGivenUp = new CompletableFuture<>();

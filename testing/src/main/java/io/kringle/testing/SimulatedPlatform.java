@@ -98,11 +98,10 @@ final class SimulatedPlatform implements Platform {
 
   /** Nothing happens in a simulation while its caller waits. */
   @Override
-  public void await(CompletionStage<?> stage) {
-    if (!stage.toCompletableFuture().isDone()) {
-      throw new IllegalStateException(
-          "a thread cannot wait on a simulated node: stop() tells by a stage when it has stopped");
-    }
+  public void checkMayBlock() {
+    throw new IllegalStateException(
+        "a thread cannot wait on a simulated node: use thenCompose, or SimulatedRing.get in the"
+            + " test");
   }
 
   @Override

@@ -1,0 +1,97 @@
+package io.kringle.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import io.kringle.Kringle;
+import io.kringle.RecoveryConsent;
+import io.kringle.Registration;
+import io.kringle.StoreWatch;
+import io.kringle.testkit.Patience;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Test;
+
+/** Waiting for a stage of a node on an event loop throws, and the node goes on. */
+final class WaitingOnTheLoopTest {
+  private static final Kringle NODE = Kringle.builder().startAndWait();
+
+  @AfterAll
+  static void stop() {
+    Patience.join(NODE.stop());
+  }
+
+  /** Returns what {@code action} throws on the event loop, or null. */
+  private static Throwable onLoop(ThrowingCallable action) {
+    CompletableFuture<Throwable> thrown = new CompletableFuture<>();
+    Registration service =
+        NODE.services()
+            .onLoop()
+            .registerFunction(
+                "action",
+                request -> {
+                  thrown.complete(catchThrowable(action));
+                  return request;
+                });
+    Patience.join(NODE.services().ask("key", "action", new byte[0], Duration.ofMinutes(1)));
+    service.close();
+    return Patience.join(thrown);
+  }
+
+  private static void assertRefused(ThrowingCallable wait) {
+    assertThat(onLoop(wait))
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContainingAll("cannot wait on the event loop", "thenCompose");
+  }
+
+  private static CompletableFuture<?> read() {
+    return NODE.store().get("a").toCompletableFuture();
+  }
+
+  @Test
+  void everyWayToWaitThrows() {
+    assertRefused(() -> read().join());
+    assertRefused(() -> read().get());
+    assertRefused(() -> read().get(1, TimeUnit.HOURS));
+    assertRefused(() -> read().thenApplyAsync(String::valueOf).exceptionally(e -> "").join());
+    assertRefused(() -> read().copy().orTimeout(1, TimeUnit.HOURS).join());
+    assertRefused(() -> read().minimalCompletionStage().toCompletableFuture().join());
+    assertRefused(NODE::close);
+    assertRefused(() -> Kringle.builder().startAndWait());
+
+    assertThat(Patience.join(NODE.store().put("b", "1")).written()).isTrue();
+  }
+
+  @Test
+  void stagesThatDoNotComeFromTheEventLoopRefuseToo() {
+    StoreWatch watch = Patience.join(NODE.store().watch("a", change -> {}));
+    Patience.join(watch.close());
+    for (CompletionStage<?> stage :
+        List.of(
+            NODE.ended(),
+            NODE.health(),
+            NODE.tasks().queues(),
+            NODE.recover("no number", RecoveryConsent.LOOK),
+            watch.close())) {
+      assertRefused(
+          () -> stage.handle((v, e) -> 0).thenCompose(v -> read()).toCompletableFuture().join());
+    }
+  }
+
+  @Test
+  void aCompletedStageCanBeRead() {
+    CompletableFuture<?> done = read();
+    Patience.join(done);
+    assertThat(onLoop(done::join)).isNull();
+  }
+
+  @Test
+  void aCallbackOfTheStartMayCloseTheNode() {
+    Patience.join(Kringle.builder().start().thenAccept(Kringle::close));
+  }
+}
