@@ -148,6 +148,23 @@ class HostileNodeTest {
   }
 
   @Test
+  void refusalFramesDoNotEndALoneNode() throws IOException {
+    Path data = temporary.resolve("lone");
+    NodeKeyFile.admit(data, certificate(RING, NodeKeyFile.readOrCreate(data), Optional.empty()));
+    try (Kringle lone = Kringle.builder().data(data).set("restarts", 0).startAndWait()) {
+      for (byte kind = 0; kind <= 8; kind++) {
+        try (Socket socket = connect(Endpoint.parse(lone.endpoint()), Optional.empty())) {
+          socket.getOutputStream().write(new byte[] {'K', 'R', 'N', 'G', kind, 0, 0});
+          socket.getInputStream().readAllBytes();
+        }
+      }
+
+      Patience.join(lone.store().put("key", "value"));
+      assertThat(lone.ended().toCompletableFuture()).isNotDone();
+    }
+  }
+
+  @Test
   void inPlain() {
     attack(Optional.empty(), "a node without a certificate");
   }

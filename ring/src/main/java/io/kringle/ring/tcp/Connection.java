@@ -28,7 +28,6 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** One TCP connection: an {@link Introduction}, then frames. */
 // Justification: a failed write or close closes the channel, and that is what is listened for.
@@ -267,11 +266,13 @@ final class Connection extends ByteToMessageDecoder {
   /** The handshake has failed, on this side or the other. */
   void turnedAway(ConnectionEnd why) {
     String reason = why.reason();
-    // Two rings, or two nodes, taken for one are an operator's mistake, so they are a warning; one,
-    // however often the other side tries again.
-    boolean isNews = why.isForGood() && !context.counters().isLastRefusal(reason);
-    log.atLevel(isNews ? Level.WARN : Level.DEBUG)
-        .log("handshake with {} failed: {}", remoteAddress(), reason);
+    String line = "handshake with " + remoteAddress() + " failed: " + reason;
+    // A refusal that a retry does not cure is usually a configuration error.
+    if (why.isForGood() || why instanceof ConnectionEnd.Untrusted) {
+      context.warnings().log(System.nanoTime(), line);
+    } else {
+      log.debug(line);
+    }
     context.counters().refused(reason);
     context.inbound().turnedAway(remoteAddress(), reason);
     over(why);

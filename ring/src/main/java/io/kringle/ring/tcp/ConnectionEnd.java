@@ -25,6 +25,17 @@ sealed interface ConnectionEnd {
   /** One side refused the other for good. */
   record Refused(String reason) implements ConnectionEnd {}
 
+  /**
+   * The handshake failed with a peer that this node has no reason to believe. For the node, this is
+   * the same as no answer: the reason is logged, and no decision follows from it.
+   */
+  record Untrusted(String reason) implements ConnectionEnd {
+    @Override
+    public boolean isForGood() {
+      return false;
+    }
+  }
+
   /** The dialled node refused, as it belongs to another ring. */
   record OtherRing(io.kringle.ring.OtherRing ring, String reason) implements ConnectionEnd {}
 

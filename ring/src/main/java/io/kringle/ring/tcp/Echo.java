@@ -4,6 +4,7 @@ import io.kringle.ring.tcp.Greeting.Hello;
 import io.kringle.ring.tcp.Greeting.Refusal;
 import io.kringle.ring.tcp.Greeting.Unreachable;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.handler.codec.ByteToMessageDecoder;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Echo extends ByteToMessageDecoder {
   private final Hello hello;
+  private final PeerProof proof;
   private final Consumer<Optional<Unreachable>> outcome;
   private @Nullable ChannelHandlerContext open;
   private boolean over;
@@ -30,7 +32,8 @@ final class Echo extends ByteToMessageDecoder {
    *
    * @param outcome called once: empty if the node listens there
    */
-  Echo(Hello hello, Consumer<Optional<Unreachable>> outcome) {
+  Echo(Hello hello, PeerProof proof, Consumer<Optional<Unreachable>> outcome) {
+    this.proof = proof;
     this.hello = hello;
     this.outcome = outcome;
   }
@@ -54,14 +57,19 @@ final class Echo extends ByteToMessageDecoder {
       return;
     }
     try {
-      Handshake.read(in).ifPresent(this::answered);
+      Handshake.read(in).ifPresent(greeting -> answered(ctx.channel(), greeting));
     } catch (HandshakeException noNode) {
       failed(true, String.valueOf(noNode.getMessage()));
     }
   }
 
-  private void answered(Greeting greeting) {
-    if (!(greeting instanceof Refusal refusal)) {
+  private void answered(Channel channel, Greeting greeting) {
+    if (Encryption.isOn(channel)) {
+      proof.shown(channel);
+    }
+    if (proof.objection().isPresent()) {
+      failed(false, "the program that answers there is not authenticated");
+    } else if (!(greeting instanceof Refusal refusal)) {
       failed(true, "another node answers");
     } else if (refusal.reason().equals(TransportContext.ITSELF)) {
       end(Optional.empty());

@@ -180,8 +180,8 @@ final class Handshake {
   }
 
   /** Reasons come from other nodes and go into logs, so control characters are replaced. */
-  private static String printable(String reason) {
-    String clean = reason.replaceAll("\\p{Cntrl}", "?");
+  static String printable(String reason) {
+    String clean = reason.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
     return clean.length() > MAX_REASON ? clean.substring(0, MAX_REASON) : clean;
   }
 }

@@ -2,6 +2,7 @@ package io.kringle.ring.tcp;
 
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.identity.Identification.Mode;
 import io.kringle.ring.tcp.Greeting.Hello;
 import io.kringle.ring.tcp.Greeting.Refusal;
 import io.netty.buffer.ByteBuf;
@@ -15,6 +16,9 @@ import java.util.Optional;
  * The handshake of a connection. The node that has dialled says hello, once the connection is
  * encrypted where it is to be; the other one tries it out if there is reason to, and answers.
  * Either may refuse instead, and says why.
+ *
+ * <p>Invariant: a failed handshake can stop a node, or make it leave its ring, only if the node
+ * dialled the connection and, where that is encrypted, the peer is authenticated ({@link #fail}).
  */
 // Justification: a failed write or close closes the channel, and that is what is listened for.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -63,8 +67,7 @@ final class Introduction {
   /** Greets over an encrypted connection as soon as the other side has shown its certificate. */
   void secured(SslHandshakeCompletionEvent event) {
     if (!event.isSuccess()) {
-      connection.turnedAway(
-          new ConnectionEnd.Broken("cannot encrypt the connection: " + reason(event.cause())));
+      fail(new ConnectionEnd.Broken("cannot encrypt the connection: " + reason(event.cause())));
       channel().close();
       return;
     }
@@ -100,7 +103,11 @@ final class Introduction {
     if (greeting instanceof Hello hello) {
       introduced(hello);
     } else {
-      connection.turnedAway(ConnectionEnd.refusedBy(greeting));
+      fail(
+          proof
+              .objection()
+              .<ConnectionEnd>map(ConnectionEnd.Untrusted::new)
+              .orElseGet(() -> ConnectionEnd.refusedBy(greeting)));
       channel().close();
     }
   }
@@ -173,7 +180,7 @@ final class Introduction {
           "node %s lives at %s; the one at %s has a copy of its data directory and must not serve"
               .formatted(hello.id(), original, hello.advertised());
       say(understands ? new Greeting.InUse(why) : new Refusal(true, why));
-      connection.turnedAway(new ConnectionEnd.Refused(why));
+      fail(new ConnectionEnd.Refused(why));
     }
   }
 
@@ -181,7 +188,7 @@ final class Introduction {
   void refuseUnreachable(Greeting.Unreachable verdict) {
     if (connection.isOnTrial()) {
       say(verdict);
-      connection.turnedAway(new ConnectionEnd.Broken(verdict.reason()));
+      fail(new ConnectionEnd.Broken(verdict.reason()));
     }
   }
 
@@ -192,15 +199,33 @@ final class Introduction {
 
   private static String reason(Throwable refused) {
     String message = refused.getMessage();
-    return message == null ? refused.getClass().getSimpleName() : message;
+    return message == null ? refused.getClass().getSimpleName() : Handshake.printable(message);
   }
 
   private void refuse(Refusal refusal) {
     say(refusal);
-    connection.turnedAway(
+    fail(
         refusal.forGood()
             ? new ConnectionEnd.Refused(refusal.reason())
             : new ConnectionEnd.Broken(refusal.reason()));
+  }
+
+  /** Every failed handshake ends here, whichever side has refused. */
+  private void fail(ConnectionEnd end) {
+    boolean counts = end instanceof ConnectionEnd.Broken || isTrusted(end);
+    connection.turnedAway(counts ? end : new ConnectionEnd.Untrusted(end.reason()));
+  }
+
+  private boolean isTrusted(ConnectionEnd end) {
+    if (!connection.isDialled()) {
+      return false;
+    }
+    Mode mode = context.identification().mode();
+    if (mode == Mode.PUBLIC && end instanceof ConnectionEnd.Copy) {
+      // Any program can authenticate in a public ring, so only the original may stop its copy.
+      return proof.provenId().equals(Optional.of(context.self().id()));
+    }
+    return mode == Mode.OPEN || proof.provenId().isPresent();
   }
 
   /**

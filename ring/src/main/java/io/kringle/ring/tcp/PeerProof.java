@@ -1,5 +1,6 @@
 package io.kringle.ring.tcp;
 
+import io.kringle.ring.Id;
 import io.kringle.ring.identity.Identification;
 import io.kringle.ring.identity.Identification.Mode;
 import io.kringle.ring.identity.Verdict;
@@ -39,10 +40,15 @@ final class PeerProof {
     verdict = identification.check(channel.pipeline().get(SslHandler.class).engine().getSession());
   }
 
+  /** The id of the other side, if it is authenticated. */
+  Optional<Id> provenId() {
+    return verdict instanceof Proven proven ? Optional.of(proven.id()) : Optional.empty();
+  }
+
   /** Why this node has nothing to do with the other side. */
   Optional<String> objection() {
     return isRequired() && verdict instanceof Unproven unproven
-        ? Optional.of(unproven.reason())
+        ? Optional.of(Handshake.printable(unproven.reason()))
         : Optional.empty();
   }
 

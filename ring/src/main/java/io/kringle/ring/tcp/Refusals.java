@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The nodes that have refused this one for good lately. The ring looks for a lost peer again and
- * again, and such a node would give the same answer each time, and write it into its log.
+ * The nodes that have refused this one for good lately, or failed to authenticate. The ring looks
+ * for a lost peer again and again, and such a node would give the same answer each time, and write
+ * it into its log.
  *
  * <p>Bounds: a refusal counts for {@link #FRESH}, and the latest {@value #MOST} are remembered.
  */
@@ -18,12 +19,14 @@ final class Refusals {
 
   private final Map<Endpoint, Refused> refused = new LinkedHashMap<>();
 
-  private record Refused(ConnectionEnd.Refused end, long at) {}
+  private record Refused(ConnectionEnd end, long at) {}
 
   /** Takes note of how a dial has ended. */
   void note(Endpoint to, ConnectionEnd end, long now) {
-    if (end instanceof ConnectionEnd.Refused why && !refused.containsKey(to)) {
-      refused.put(to, new Refused(why, now));
+    boolean isLasting =
+        end instanceof ConnectionEnd.Refused || end instanceof ConnectionEnd.Untrusted;
+    if (isLasting && !refused.containsKey(to)) {
+      refused.put(to, new Refused(end, now));
       if (refused.size() > MOST) {
         refused.remove(refused.keySet().iterator().next());
       }

@@ -2,6 +2,7 @@ package io.kringle.ring.tcp;
 
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Inbound;
+import io.kringle.ring.LogThrottle;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.identity.Revocation;
@@ -20,6 +21,7 @@ import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.net.InetSocketAddress;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -44,6 +46,7 @@ public final class TcpTransport {
   private static final Logger log = LoggerFactory.getLogger(TcpTransport.class);
   private static final long MAX_TICK_MILLIS = 1000;
   private static final int MAX_TO_SELF = 10_000;
+  private static final Duration WARNING_INTERVAL = Duration.ofSeconds(10);
 
   private final TransportContext context;
   private final PeerLinks links;
@@ -131,7 +134,8 @@ public final class TcpTransport {
                       new ScratchBuffer(),
                       inbound,
                       new TransportCounters(),
-                      new SendBudget(config.limits().maxQueuedInAll()));
+                      new SendBudget(config.limits().maxQueuedInAll()),
+                      new LogThrottle(WARNING_INTERVAL, log::warn));
               PeerLinks links = new PeerLinks(context, sockets);
               ready.complete(links);
               bound.complete(new TcpTransport(context, links, listening.channel()));
@@ -242,11 +246,12 @@ public final class TcpTransport {
       size = tooLarge.getMessage();
     }
     context.counters().droppedTooLarge++;
-    log.warn(
-        "{} not sent: {}, and a frame has at most {}",
-        message.getClass().getSimpleName(),
-        size,
-        limit);
+    context
+        .warnings()
+        .log(
+            System.nanoTime(),
+            "%s not sent: %s, and a frame has at most %d"
+                .formatted(message.getClass().getSimpleName(), size, limit));
     return -1;
   }
 

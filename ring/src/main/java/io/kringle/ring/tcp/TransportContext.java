@@ -2,6 +2,7 @@ package io.kringle.ring.tcp;
 
 import io.kringle.ring.Id;
 import io.kringle.ring.Inbound;
+import io.kringle.ring.LogThrottle;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import io.kringle.ring.identity.Identification;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param inbound told of what other nodes send
  * @param counters what {@link TcpStats} shows
  * @param budget what all outgoing queues may hold
+ * @param warnings takes all warnings that other programs can cause
  */
 record TransportContext(
     EventLoop loop,
@@ -36,7 +38,8 @@ record TransportContext(
     ScratchBuffer scratch,
     Inbound inbound,
     TransportCounters counters,
-    SendBudget budget) {
+    SendBudget budget,
+    LogThrottle warnings) {
 
   /**
    * The reason with which a node refuses a connection to itself; part of the protocol, as the

@@ -20,10 +20,6 @@ final class TransportCounters {
     lastRefusal = Optional.of(reason);
   }
 
-  boolean isLastRefusal(String reason) {
-    return lastRefusal.filter(reason::equals).isPresent();
-  }
-
   TcpStats snapshot(int connections, long queuedBytes) {
     return new TcpStats(
         connections,

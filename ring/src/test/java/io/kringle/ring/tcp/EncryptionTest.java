@@ -125,14 +125,15 @@ class EncryptionTest {
   /** Both sides learn why, and count it. */
   private void assertRefused(TestNode member, TestNode stranger, String reason) {
     stranger.contact(member.endpoint(), new Numbered(1));
-    eventually(() -> !stranger.contactRefused.isEmpty());
-    assertThat(stranger.contactRefused.get(0).reason()).contains(reason);
+    eventually(() -> stranger.contactRefused.size() + stranger.contactFailed.size() == 1);
+    assertThat(stranger.stats().lastRefusal().orElseThrow()).contains(reason);
     assertThat(member.stats().lastRefusal().orElseThrow()).contains(reason);
     assertThat(member.stats().refusedHandshakes()).isPositive();
 
     member.contact(stranger.endpoint(), new Numbered(2));
-    eventually(() -> !member.contactRefused.isEmpty());
-    assertThat(member.contactRefused.get(0).reason()).contains(reason);
+    eventually(() -> !member.contactFailed.isEmpty());
+    assertThat(member.contactFailed.get(0).reason()).contains(reason);
+    assertThat(member.contactRefused).isEmpty();
     eventually(() -> stranger.stats().lastRefusal().orElseThrow().contains(reason));
 
     assertThat(member.received).isEmpty();

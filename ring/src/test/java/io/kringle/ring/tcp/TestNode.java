@@ -58,6 +58,7 @@ final class TestNode implements Inbound, AutoCloseable {
   final List<Failed> contactRefused = new CopyOnWriteArrayList<>();
   final List<CutOff> cutOff = new CopyOnWriteArrayList<>();
   final List<String> doubles = new CopyOnWriteArrayList<>();
+  final List<Endpoint> ownAddresses = new CopyOnWriteArrayList<>();
   final EventLoop loop;
   private final TcpTransport transport;
   private boolean answering;
@@ -105,6 +106,10 @@ final class TestNode implements Inbound, AutoCloseable {
 
   static TestNode start(EventLoop loop, TcpConfig config, TcpIdentity identity) {
     return new TestNode(loop, config, identity, Optional.of(RING));
+  }
+
+  static TestNode start(EventLoop loop, TcpIdentity identity, Optional<Id> ring) {
+    return new TestNode(loop, impatientOnceConnected(), identity, ring);
   }
 
   /** A node of the ring that shows what {@code identification} has. */
@@ -209,6 +214,12 @@ final class TestNode implements Inbound, AutoCloseable {
   @Override
   public void isDouble(String reason) {
     doubles.add(reason);
+  }
+
+  @Override
+  public void contactIsSelf(Endpoint endpoint) {
+    ownAddresses.add(endpoint);
+    Inbound.super.contactIsSelf(endpoint);
   }
 
   /** Sends every message back from now on. */
