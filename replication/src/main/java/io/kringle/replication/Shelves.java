@@ -1,5 +1,6 @@
 package io.kringle.replication;
 
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -25,6 +26,9 @@ public interface Shelves {
   /** For so long a handler may hold the answer to a question that {@link #askHeld} has asked. */
   Duration HOLD = Duration.ofSeconds(2);
 
+  /** The most that a crash sets {@link #time} back while a handler has a deadline. */
+  Duration MAX_CLOCK_LOSS = Duration.ofSeconds(5);
+
   /** What can be changed together, items and their keys. */
   int MAX_CHANGE_BYTES = ReplicationConfig.MAX_RECORD_BYTES;
 
@@ -46,7 +50,9 @@ public interface Shelves {
 
   /**
    * The time of a shelf that this node leads, in milliseconds since its arc was made. It stands
-   * still only while a majority is down, and is never set; 0 if this node does not lead the shelf.
+   * still only while a majority is down, and is never set. A crash sets it back by at most {@link
+   * #MAX_CLOCK_LOSS} while the handler {@linkplain Handler#hasDeadline has a deadline}. 0 if this
+   * node does not lead the shelf.
    */
   long time(Id shelf);
 
@@ -133,6 +139,13 @@ public interface Shelves {
 
     /** There are items on this shelf, which is led here. Told now and again. */
     void found(Id shelf);
+
+    /**
+     * Whether a shelf in this range is waiting for its {@link Shelves#time}. While that is so, the
+     * arc persists its clock every few seconds. Called every few seconds for each quiet arc that is
+     * led here.
+     */
+    boolean hasDeadline(Arc range);
   }
 
   /**

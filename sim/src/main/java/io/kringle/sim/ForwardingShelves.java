@@ -1,6 +1,7 @@
 package io.kringle.sim;
 
 import io.kringle.replication.Shelves;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -74,6 +75,11 @@ public class ForwardingShelves implements Shelves {
           @Override
           public void found(Id shelf) {
             handler.found(shelf);
+          }
+
+          @Override
+          public boolean hasDeadline(Arc range) {
+            return handler.hasDeadline(range);
           }
         });
   }

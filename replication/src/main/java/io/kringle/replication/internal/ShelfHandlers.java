@@ -1,6 +1,7 @@
 package io.kringle.replication.internal;
 
 import io.kringle.replication.Shelves;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.Comparator;
 import java.util.Map;
@@ -22,6 +23,11 @@ public final class ShelfHandlers {
   /** Returns the handler of a shelf; empty if its kind is not registered on this node. */
   public Optional<Shelves.Handler> of(Id shelf) {
     return Optional.ofNullable(byKind.get(Shelves.Kind.of(shelf)));
+  }
+
+  /** Whether a shelf in the range is waiting for its arc's clock. */
+  public boolean hasDeadline(Arc range) {
+    return byKind.values().stream().anyMatch(handler -> handler.hasDeadline(range));
   }
 
   void leadershipChanged() {

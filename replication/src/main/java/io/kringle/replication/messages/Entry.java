@@ -69,6 +69,13 @@ public sealed interface Entry extends Message {
   record Noop(long epoch) implements Entry {}
 
   /**
+   * Persists the arc's clock and changes nothing else.
+   *
+   * @param time of the arc's clock
+   */
+  record Tick(long epoch, long time) implements Entry {}
+
+  /**
    * A write; whether its condition holds is seen when it is applied.
    *
    * @param time of the arc's clock

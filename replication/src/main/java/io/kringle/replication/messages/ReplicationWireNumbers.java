@@ -133,6 +133,7 @@ public final class ReplicationWireNumbers {
         .addCarried(307, Entry.ChangeShelf.class)
         .addCarried(308, Shelves.Item.class)
         .addCarried(309, ShelfMessage.AskShelf.class)
-        .addCarried(310, ShelfMessage.ShelfReply.class);
+        .addCarried(310, ShelfMessage.ShelfReply.class)
+        .addCarried(311, Entry.Tick.class);
   }
 }

@@ -17,6 +17,7 @@ import io.kringle.replication.internal.group.Claims;
 import io.kringle.replication.internal.group.Departure;
 import io.kringle.replication.internal.group.DiskCheck;
 import io.kringle.replication.internal.group.DiskGossip;
+import io.kringle.replication.internal.group.FinalCheckpoint;
 import io.kringle.replication.internal.group.Group;
 import io.kringle.replication.internal.group.Groups;
 import io.kringle.replication.internal.group.LaterVoters;
@@ -265,16 +266,17 @@ public final class Replication {
    * Has the others do without this node before it stops for a while: hands over what it leads, and
    * asks them to keep its place for {@link ReplicationConfig.Stop#keepPlace}. Where the members of
    * an arc are so few that the others could not go on as they are, it gives its place up, as by
-   * {@link #handOver}.
+   * {@link #handOver}. Finally persists the clocks of its arcs.
    *
    * @param done called once, when the others are ready or the time for it is over
    */
   public void standAside(Runnable done) {
     departure.cancel();
+    Runnable thenSaveClocks = () -> FinalCheckpoint.write(node, groups.all(), done);
     if (plannedAbsence.isTooFew()) {
-      handOver(done);
+      handOver(thenSaveClocks);
     } else {
-      plannedAbsence.begin(done);
+      plannedAbsence.begin(thenSaveClocks);
     }
   }
 

@@ -2,6 +2,7 @@ package io.kringle.replication.protocol;
 
 import io.kringle.replication.Shelves;
 import io.kringle.replication.messages.LedgerMessage;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -123,5 +124,10 @@ final class CountingHandler implements Shelves.Handler {
   @Override
   public void found(Id shelf) {
     found.add(shelf);
+  }
+
+  @Override
+  public boolean hasDeadline(Arc range) {
+    return false;
   }
 }

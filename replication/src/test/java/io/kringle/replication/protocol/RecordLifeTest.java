@@ -19,6 +19,7 @@ import io.kringle.spi.MediaType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -74,6 +75,29 @@ final class RecordLifeTest {
         .isEqualTo(Result.ok(new WriteOutcome.Written(3, true)));
     cluster.run(Duration.ofSeconds(30));
     assertThat(get(1, "k").value()).as("without a time to live").isPresent();
+  }
+
+  @Test
+  void onlyAnArcWithADeadlineCheckpointsItsClock() {
+    grow();
+    // Arcs are still merged after the ring has settled.
+    cluster.run(Duration.ofMinutes(3));
+    assertThat(entriesWithinAMinute()).isZero();
+
+    put("k", Duration.ofHours(1));
+    assertThat(entriesWithinAMinute()).isBetween(14L, 15L);
+
+    assertThat(cluster.node(0).delete("k").isOk()).isTrue();
+    cluster.run(AGE.multipliedBy(2));
+    assertThat(entriesWithinAMinute()).isZero();
+  }
+
+  private long entriesWithinAMinute() {
+    LongSupplier entries =
+        () -> cluster.leaders().stream().mapToLong(group -> group.replica.log.last()).sum();
+    long before = entries.getAsLong();
+    cluster.run(Duration.ofMinutes(1));
+    return entries.getAsLong() - before;
   }
 
   private Result<WriteOutcome> put(WriteCondition condition, Optional<String> type) {

@@ -1,6 +1,7 @@
 package io.kringle.services.internal;
 
 import io.kringle.replication.Shelves;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.Collection;
 import java.util.Collections;
@@ -34,6 +35,9 @@ public final class LedShelves<T extends LedShelves.Led> {
 
     /** Whether it can be made of the items again when it is needed, and has nothing to do. */
     boolean isIdle();
+
+    /** Whether anything on the shelf is waiting for the arc's clock. */
+    boolean hasDeadline();
 
     /** The term is over, or this is not kept any more. */
     void end();
@@ -79,6 +83,11 @@ public final class LedShelves<T extends LedShelves.Led> {
               }
               return isOver;
             });
+  }
+
+  /** Whether a shelf in the range is waiting for its arc's clock. */
+  public boolean hasDeadline(Arc range) {
+    return all.values().stream().anyMatch(led -> range.contains(led.shelf()) && led.hasDeadline());
   }
 
   /** All of them. */

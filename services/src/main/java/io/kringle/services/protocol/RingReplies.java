@@ -1,6 +1,7 @@
 package io.kringle.services.protocol;
 
 import io.kringle.replication.Shelves;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -48,5 +49,10 @@ final class RingReplies implements Replies, Shelves.Handler {
   @Override
   public void found(Id shelf) {
     node.shelves().term(shelf).ifPresent(term -> led.of(shelf, term).tidy());
+  }
+
+  @Override
+  public boolean hasDeadline(Arc range) {
+    return led.hasDeadline(range);
   }
 }

@@ -7,6 +7,7 @@ import io.kringle.QueueStatus;
 import io.kringle.TaskKind;
 import io.kringle.TaskOptions;
 import io.kringle.replication.Shelves;
+import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Failure;
@@ -94,6 +95,11 @@ public final class Tasks implements TaskQueues {
     @Override
     public void changed() {
       shards.changed();
+    }
+
+    @Override
+    public boolean hasDeadline(Arc range) {
+      return shards.hasDeadline(range);
     }
 
     @Override

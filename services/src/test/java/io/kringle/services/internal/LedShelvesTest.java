@@ -41,6 +41,11 @@ final class LedShelvesTest {
     }
 
     @Override
+    public boolean hasDeadline() {
+      return false;
+    }
+
+    @Override
     public void end() {
       ended.add(shelf);
     }

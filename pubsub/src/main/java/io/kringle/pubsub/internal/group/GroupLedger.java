@@ -34,7 +34,7 @@ final class GroupLedger {
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   /** A group that has no members for years is still where it was. */
-  private static final Retention KEEP = new Retention(8, 1 << 20, Duration.ofDays(36_000));
+  private static final Retention KEEP = new Retention(8, 1 << 20, Retention.MAX_AGE);
 
   private static final Result<Long> STALE =
       Result.failed(Failure.Kind.UNAVAILABLE, "another dispatcher has written its place");

@@ -7,7 +7,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * The time of an arc, in milliseconds since it was made. The leader counts it, and tells the other
  * members along with the log. Each member counts on from what it was told last, so that the next
- * leader goes on from there. The clock stands still only while all members are down.
+ * leader goes on from there. The clock stands still only while all members are down. After a
+ * restart it resumes from the time of the orderly stop, or else from the latest time in the log or
+ * the metadata.
  *
  * <p>A member may be ahead of its leader: its clock is faster, or it counted while the present
  * majority was down. It then goes back to the leader's time. Otherwise records that were written
@@ -39,6 +41,8 @@ public final class ArcClock {
 
   /** From where on a restart would count. */
   private long noted;
+
+  private long reserve = RESERVE_MILLIS;
 
   public ArcClock(World world, long time) {
     this.world = world;
@@ -81,12 +85,24 @@ public final class ArcClock {
     epoch = newEpoch;
     told = time;
     set(time);
+    // A restart initializes settled from the note, which may be ahead of this leader.
+    settled = Math.min(settled, time);
     return time < noted;
+  }
+
+  /** Returns the milliseconds since the latest committed time, or since the start. */
+  public long sinceCommitted() {
+    return Math.max(0, now() - settled);
+  }
+
+  /** Makes every further {@link #note} exact, because the node is about to stop. */
+  void stopping() {
+    reserve = 0;
   }
 
   /** The time to go on from after a restart. */
   public long note() {
-    noted = Math.max(settled, now() - RESERVE_MILLIS);
+    noted = Math.max(settled, now() - reserve);
     return noted;
   }
 }

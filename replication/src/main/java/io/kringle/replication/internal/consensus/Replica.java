@@ -170,6 +170,12 @@ public final class Replica implements Journal.Writer {
     }
   }
 
+  /** Persists the exact time before the node stops. */
+  public void saveClock() {
+    clock.stopping();
+    metaChanged();
+  }
+
   // The log.
 
   public void append(Entry entry, Bytes bytes) {

@@ -52,6 +52,11 @@ final class Expiry {
     }
   }
 
+  /** Whether a record is waiting to expire. */
+  boolean hasDeadline() {
+    return !order.isEmpty();
+  }
+
   private void forget(String key) {
     Long at = dueAt.remove(key);
     if (at != null) {

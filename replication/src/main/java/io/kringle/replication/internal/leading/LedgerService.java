@@ -1,5 +1,7 @@
 package io.kringle.replication.internal.leading;
 
+import static java.util.Objects.requireNonNull;
+
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.LedgerMachine;
@@ -36,6 +38,11 @@ final class LedgerService {
 
   /** Those in use lately, the latest last. */
   private final Map<Id, OpenLedger> open = new LinkedHashMap<>(16, 0.75f, true);
+
+  /**
+   * The latest {@link OpenLedger#expiresAt} of the ledgers that were evicted from {@link #open}.
+   */
+  private long evictedExpireAt;
 
   LedgerService(Replica replica, Proposals proposals) {
     this.replica = replica;
@@ -173,6 +180,13 @@ final class LedgerService {
     }
   }
 
+  /** Whether an item has yet to exceed its age, as far as the log has persisted the clock. */
+  boolean hasDeadline() {
+    long persisted = replica.clock.now() - replica.clock.sinceCommitted();
+    return evictedExpireAt > persisted
+        || open.values().stream().anyMatch(ledger -> ledger.expiresAt() > persisted);
+  }
+
   private Optional<OpenLedger> find(Id id) {
     OpenLedger known = open.get(id);
     if (known != null) {
@@ -183,7 +197,8 @@ final class LedgerService {
         ledger -> {
           open.put(id, ledger);
           if (open.size() > MOST) {
-            open.remove(open.keySet().iterator().next());
+            OpenLedger evicted = open.remove(open.keySet().iterator().next());
+            evictedExpireAt = Math.max(evictedExpireAt, requireNonNull(evicted).expiresAt());
           }
         });
     return read;

@@ -44,6 +44,11 @@ final class OpenLedger {
   private int itemsUnderWay;
   private long bytesUnderWay;
 
+  /** The arc's time of the newest item. */
+  private long newest;
+
+  private long expiresAt;
+
   /** The items of one entry. */
   private record UnderWay(long index, int items, int bytes) {}
 
@@ -80,6 +85,7 @@ final class OpenLedger {
   }
 
   private void remember(LedgerItems items) {
+    newest = items.time();
     long sequence = items.first();
     for (OpId op : items.ops()) {
       byOperation.put(op, new Known(sequence, items.index()));
@@ -144,6 +150,7 @@ final class OpenLedger {
     long last = head.last() + itemsUnderWay + moreItems;
     long end = head.total() + bytesUnderWay + moreBytes;
     long first = Math.max(head.first(), leaving);
+    expiresAt = first > last ? 0 : expiry(moreItems + itemsUnderWay > 0 ? now : newest, bounds);
     long most = first + AT_A_TIME;
     while (first <= head.last() && first < most) {
       Optional<Oldest> beyond =
@@ -159,6 +166,18 @@ final class OpenLedger {
       first = beyond.get().last() + 1;
     }
     return first;
+  }
+
+  private static long expiry(long time, Retention bounds) {
+    return bounds.age().equals(Retention.MAX_AGE) ? 0 : time + bounds.age().toMillis();
+  }
+
+  /**
+   * Returns the arc's time at which the newest item exceeds its age, as of the last {@link
+   * #firstToKeep}; 0 if there is no item, or if items are kept for good.
+   */
+  long expiresAt() {
+    return expiresAt;
   }
 
   private Optional<Oldest> oldest(LedgerHead head, long first) {

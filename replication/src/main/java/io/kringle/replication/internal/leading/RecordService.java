@@ -38,6 +38,7 @@ public final class RecordService {
   private final Expiry expiry;
   private final Sweep sweep;
   private final Auditor auditor;
+  private final ClockCheckpointer checkpointer;
   private final WatchHub watches;
 
   public RecordService(Replica replica, Leadership leadership) {
@@ -51,12 +52,25 @@ public final class RecordService {
     this.expiry = new Expiry(replica, leadership);
     this.sweep = new Sweep(replica, leadership, expiry, ledgerService);
     this.auditor = new Auditor(replica, leadership);
+    this.checkpointer = new ClockCheckpointer(replica, leadership, this::hasDeadline);
     this.watches = new WatchHub(replica);
   }
 
   public void begin() {
     sweep.begin();
     auditor.begin();
+    checkpointer.begin();
+  }
+
+  /**
+   * Whether anything may be waiting for the arc's clock. Tombstones do not count: no caller can see
+   * when they go, and an arc would not be silent for an hour after each delete.
+   */
+  private boolean hasDeadline() {
+    return sweep.isInFirstPass()
+        || expiry.hasDeadline()
+        || ledgerService.hasDeadline()
+        || replica.node.shelfHandlers.hasDeadline(replica.range());
   }
 
   /** Compares the digests of the members. */
@@ -225,6 +239,7 @@ public final class RecordService {
     expiry.end();
     sweep.end();
     auditor.end();
+    checkpointer.end();
     watches.end();
     replica.node.leadershipChanged();
   }

@@ -41,6 +41,7 @@ final class Sweep {
   private final Expiry expiry;
   private final LedgerService ledgerService;
   private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
+  private boolean isInFirstPass = true;
   private Timer timer = () -> {};
 
   Sweep(Replica replica, Leadership leadership, Expiry expiry, LedgerService ledgerService) {
@@ -59,6 +60,11 @@ final class Sweep {
     timer.cancel();
   }
 
+  /** Whether records are left that this leader has not seen, and that may have deadlines. */
+  boolean isInFirstPass() {
+    return isInFirstPass;
+  }
+
   private void step() {
     if (!leadership.mayPropose()) {
       // What is found here waits for it: what expires, and shelves that have something to do.
@@ -67,6 +73,7 @@ final class Sweep {
     }
     List<ArcStorage.StoredRecord> piece = node.storage.scan(replica.range(), cursor, PIECE_BYTES);
     look(piece);
+    isInFirstPass &= !piece.isEmpty();
     cursor =
         piece.stream()
             .reduce((one, next) -> next)

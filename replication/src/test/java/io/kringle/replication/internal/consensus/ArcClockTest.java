@@ -66,4 +66,10 @@ final class ArcClockTest {
     clock().applied(10_001);
     assertThat(clock().note()).isEqualTo(10_001);
   }
+
+  @Test
+  void aNoteFromBeforeARestartYieldsToALeaderThatIsBehind() {
+    assertThat(clock().follow(1, 3_000)).isTrue();
+    assertThat(clock().note()).isLessThanOrEqualTo(3_000);
+  }
 }

@@ -82,6 +82,13 @@ public final class ReplyShelf implements LedShelves.Led {
     return heardAt.isEmpty() && waiting.isEmpty() && items.isSettled();
   }
 
+  /** An expired reply counts for a while longer, until a checkpoint has passed its deadline. */
+  @Override
+  public boolean hasDeadline() {
+    long persisted = now() - Shelves.MAX_CLOCK_LOSS.toMillis();
+    return requests.values().stream().anyMatch(known -> known.until() >= persisted);
+  }
+
   /** Answers a question, now or later. */
   public void asked(ReplyMessage question, Consumer<Message> answer) {
     if (question instanceof ReplyMessage.Begin begin) {

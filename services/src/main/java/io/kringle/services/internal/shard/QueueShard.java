@@ -75,6 +75,15 @@ public final class QueueShard implements LedShelves.Led {
         && shard.items.isSettled();
   }
 
+  /** Any open task counts: its delay, back-off, expiry and age all go by the arc's clock. */
+  @Override
+  public boolean hasDeadline() {
+    TaskItem.Tally tally = shard.tally();
+    return tally.open() > 0
+        || schedules.hasPeriod()
+        || tally.limits().filter(rate -> shard.now() - tally.time() < rate.per()).isPresent();
+  }
+
   /** Answers a question, now or later. */
   public void asked(TaskMessage question, Consumer<Message> answer) {
     if (question instanceof TaskMessage.Enqueue enqueue) {

@@ -59,6 +59,12 @@ final class Schedules {
     return byName.isEmpty();
   }
 
+  /** Whether a schedule is running by the arc's clock. */
+  boolean hasPeriod() {
+    return byName.values().stream()
+        .anyMatch(known -> !known.item().isPaused() && !known.times().isByDate());
+  }
+
   private long now(Recurrence times) {
     return times.isByDate() ? shard.node.world().wallClock() : shard.now();
   }
