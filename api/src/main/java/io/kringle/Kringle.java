@@ -33,7 +33,8 @@ import java.util.concurrent.CompletionStage;
  * of groups, watchers, listeners of broadcasts, changes of an update, and tasks of the clock. They
  * may block, as they run on threads of their own: virtual threads on JDK 21 and later. The settings
  * {@code kringle.handlers} limit how many run at a time. Calls of one subscriber, watcher or
- * listener run one after the other, in order.
+ * listener run one after the other, in order. The logger {@code io.kringle.handlers} reports their
+ * exceptions at WARN, at a limited rate; that of an update's change goes to its caller instead.
  *
  * <p>Handlers that are registered through an {@code onLoop()} run on the node's event loop instead.
  * That saves the change of threads, but they must not block. When a handler holds the event loop

@@ -15,7 +15,9 @@ import java.util.function.UnaryOperator;
  * <ul>
  *   <li>{@code TIMEOUT}: no answer came in time. The service may have handled the request.
  *   <li>{@code NO_SERVICE}: the owner has no service of this name.
- *   <li>{@code REFUSED}: the service threw an exception, or its stage failed.
+ *   <li>{@code REFUSED}: the service threw an exception, or its stage failed. The message names the
+ *       class and the root cause. If the service ran in this JVM, {@code getCause()} is the
+ *       exception.
  *   <li>{@code OVERLOADED}: the owner, or this node, has too many requests under way.
  *   <li>{@code CLOSED}: this node is closed.
  * </ul>

@@ -8,7 +8,8 @@ import java.util.Optional;
  *
  * @param attempt the last one that has begun; 0 if none has
  * @param attempts how many there may be
- * @param why what the task waits for, or why its last attempt failed, in words; may be empty
+ * @param why what the task waits for, or why its last attempt failed, in words; may be empty. For
+ *     an exception: its class and message, and those of its root cause
  * @param output what the handler has returned: bytes as they were, all else as JSON
  */
 public record TaskStatus(

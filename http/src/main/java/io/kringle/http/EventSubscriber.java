@@ -4,6 +4,7 @@ import io.kringle.KringleException;
 import io.kringle.MissedMessages;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.spi.ClientFailureException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -55,7 +56,14 @@ final class EventSubscriber implements TopicHandler {
     if (!options.isAcknowledged()) {
       return put(text(message));
     }
-    return unacknowledged.pending(message.sequence()).orElseGet(() -> send(message));
+    return unacknowledged
+        .pending(message.sequence())
+        .orElseGet(() -> send(message))
+        .exceptionally(
+            timeout -> {
+              throw new ClientFailureException(
+                  "the client did not acknowledge the message in time");
+            });
   }
 
   private CompletableFuture<Void> send(TopicMessage message) {

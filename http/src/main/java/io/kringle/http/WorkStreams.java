@@ -10,6 +10,7 @@ import io.kringle.TaskOptions;
 import io.kringle.TaskRun;
 import io.kringle.UnfinishedException;
 import io.kringle.http.server.Response;
+import io.kringle.spi.ClientFailureException;
 import io.kringle.spi.GatewaySettings;
 import java.time.Duration;
 import java.util.HashMap;
@@ -235,7 +236,7 @@ final class WorkStreams {
               boolean isTaken;
               if (isFailed) {
                 String why = Utf8.decode(body).orElse("it failed");
-                isTaken = to.offer().refuse(asked, new IllegalStateException(why));
+                isTaken = to.offer().refuse(asked, new ClientFailureException(why));
               } else {
                 isTaken = isReturned ? to.handBack(asked) : to.offer().answer(asked, body);
               }

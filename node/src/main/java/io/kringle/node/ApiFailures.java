@@ -3,36 +3,30 @@ package io.kringle.node;
 import io.kringle.KringleException;
 import io.kringle.UnfinishedException;
 import io.kringle.ring.Failure;
+import io.kringle.spi.ClientFailureException;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
 
 /** Translates failures within a node into exceptions of the Java API. */
 public final class ApiFailures {
+  /** Two descriptions fit into the 1 000 characters that a failure may have on the wire. */
+  private static final int MAX_DESCRIPTION_LENGTH = 450;
+
+  /** Causes may form a cycle. */
+  private static final int MAX_CAUSES = 100;
+
   private ApiFailures() {}
 
   /** Translates the failure of a protocol layer. */
   static KringleException of(Failure failure) {
-    return new KringleException(
-        KringleException.Kind.valueOf(failure.kind().name()), failure.message());
+    return new KringleException(kind(failure), failure.message());
   }
 
-  private static Throwable cause(Throwable thrown) {
-    return thrown instanceof CompletionException && thrown.getCause() != null
-        ? thrown.getCause()
-        : thrown;
-  }
-
-  /** What a handler says of work without an outcome; empty if it has failed in another way. */
-  static Optional<UnfinishedException> unfinished(Throwable thrown) {
-    return cause(thrown) instanceof UnfinishedException unfinished
-        ? Optional.of(unfinished)
-        : Optional.empty();
-  }
-
-  /** Why application code has failed: what it says itself, or the kind of its exception. */
-  static String why(Throwable thrown) {
-    Throwable cause = cause(thrown);
-    return cause.getMessage() == null ? cause.getClass().getSimpleName() : cause.getMessage();
+  /** Translates a failure that an exception of the application has caused. */
+  static KringleException of(Failure failure, Throwable cause) {
+    return new KringleException(kind(failure), failure.message(), cause);
   }
 
   /** Returns the exception with which a stage of the Java API has failed. */
@@ -42,6 +36,56 @@ public final class ApiFailures {
         ? failure
         : new KringleException(
             KringleException.Kind.OUTCOME_UNKNOWN, String.valueOf(cause.getMessage()), cause);
+  }
+
+  private static KringleException.Kind kind(Failure failure) {
+    return KringleException.Kind.valueOf(failure.kind().name());
+  }
+
+  /** Removes the wrapper that a dependent stage puts around an exception. */
+  static Throwable cause(Throwable thrown) {
+    return thrown instanceof CompletionException && thrown.getCause() != null
+        ? thrown.getCause()
+        : thrown;
+  }
+
+  /** Returns the innermost cause, or the exception itself if it has none. */
+  static Throwable rootCause(Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .reduce(thrown, (outer, inner) -> inner);
+  }
+
+  /** Returns whether an exception only carries the outcome of work that a handler has passed on. */
+  static boolean isRelayed(Throwable thrown) {
+    Throwable cause = cause(thrown);
+    return cause instanceof UnfinishedException || cause instanceof ClientFailureException;
+  }
+
+  /** What a handler says of work without an outcome; empty if it has failed in another way. */
+  static Optional<UnfinishedException> unfinished(Throwable thrown) {
+    return cause(thrown) instanceof UnfinishedException unfinished
+        ? Optional.of(unfinished)
+        : Optional.empty();
+  }
+
+  /** Describes a failure of application code: class and message, and those of its root cause. */
+  static String why(Throwable thrown) {
+    Throwable cause = cause(thrown);
+    if (isRelayed(cause)) {
+      return String.valueOf(cause.getMessage());
+    }
+    Throwable root = rootCause(cause);
+    return cause.getCause() == null
+        ? describe(cause)
+        : describe(cause) + "; caused by " + describe(root);
+  }
+
+  private static String describe(Throwable exception) {
+    String text = exception.toString();
+    return text.length() <= MAX_DESCRIPTION_LENGTH
+        ? text
+        : text.substring(0, MAX_DESCRIPTION_LENGTH) + "...";
   }
 
   /**

@@ -39,7 +39,7 @@ final class HandlerPool implements Handlers {
    * @param most how many calls run at a time; positive
    * @param threads gives each worker a thread
    * @param alarm looks after calls that wait
-   * @param onLoop handlers that run on the event loop
+   * @param onLoop handlers that run on the event loop; the pool shares their log of failures
    */
   HandlerPool(int most, Executor threads, Workers.Alarm alarm, Handlers onLoop) {
     this.most = most;
@@ -63,6 +63,11 @@ final class HandlerPool implements Handlers {
   }
 
   @Override
+  public void failed(String handler, Throwable thrown) {
+    onLoop.failed(handler, thrown);
+  }
+
+  @Override
   public Handlers onLoop() {
     return onLoop;
   }
@@ -76,11 +81,11 @@ final class HandlerPool implements Handlers {
   // Justification for catching everything: a failure of the application's code, even an
   // Error, must not stop other handlers.
   @SuppressWarnings("IllegalCatch")
-  private static void guarded(String handler, Runnable call) {
+  private void guarded(String handler, Runnable call) {
     try {
       call.run();
     } catch (Throwable mistake) {
-      LOG.error("{} threw", handler, mistake);
+      failed(handler, mistake);
     }
   }
 

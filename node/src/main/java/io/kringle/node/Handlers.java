@@ -1,6 +1,7 @@
 package io.kringle.node;
 
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * Runs the application's handlers: services, subscribers, members of groups, watchers, listeners of
@@ -34,19 +35,25 @@ public interface Handlers {
   Executor atOnce(String handler);
 
   /**
+   * Logs an exception that a handler has thrown or has failed its stage with, at a limited rate.
+   *
+   * @param handler describes the handler
+   */
+  void failed(String handler, Throwable thrown);
+
+  /**
    * Calls a handler.
    *
-   * @param otherwise runs if the handler throws; the exception is thrown on
+   * @param otherwise takes the exception if the handler throws; the exception is then rethrown
    */
-  static void call(Runnable handler, Runnable otherwise) {
-    boolean returned = false;
+  // Justification for the broad catch: the exception is rethrown.
+  @SuppressWarnings("IllegalCatch")
+  static void call(Runnable handler, Consumer<Throwable> otherwise) {
     try {
       handler.run();
-      returned = true;
-    } finally {
-      if (!returned) {
-        otherwise.run();
-      }
+    } catch (Throwable thrown) {
+      otherwise.accept(thrown);
+      throw thrown;
     }
   }
 

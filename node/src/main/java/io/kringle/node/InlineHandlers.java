@@ -9,13 +9,15 @@ import java.util.function.BiConsumer;
  */
 public final class InlineHandlers implements Handlers {
   private final BiConsumer<String, Runnable> running;
+  private final HandlerFailureLog failures;
 
   /**
    * Makes such handlers.
    *
    * @param running runs a call; its first argument describes the handler
    */
-  public InlineHandlers(BiConsumer<String, Runnable> running) {
+  public InlineHandlers(BiConsumer<String, Runnable> running, HandlerFailureLog failures) {
+    this.failures = failures;
     this.running = running;
   }
 
@@ -32,6 +34,11 @@ public final class InlineHandlers implements Handlers {
   @Override
   public Executor atOnce(String handler) {
     return inOrder(handler);
+  }
+
+  @Override
+  public void failed(String handler, Throwable thrown) {
+    failures.report(handler, thrown);
   }
 
   @Override

@@ -56,10 +56,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   @Override
   public Registration listen(Consumer<BroadcastMessage> handler) {
-    Handler added =
-        new Handler(
-            Objects.requireNonNull(handler, "the handler is null"),
-            where.inOrder("a handler of broadcasts"));
+    Handler added = new Handler(Objects.requireNonNull(handler, "the handler is null"), where);
     if (listeners.count.incrementAndGet() > MAX_HANDLERS) {
       listeners.count.decrementAndGet();
       throw new IllegalStateException(MAX_HANDLERS + " handlers of broadcasts are enough");
@@ -119,14 +116,18 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   /** A registration of a listener; the same listener may have several. */
   private static final class Handler {
+    private static final String NAME = "a handler of broadcasts";
+
     private final Consumer<BroadcastMessage> handler;
+    private final Handlers where;
     private final Executor lane;
     private final AtomicInteger waiting = new AtomicInteger();
     private final AtomicLong waitingBytes = new AtomicLong();
 
-    private Handler(Consumer<BroadcastMessage> handler, Executor lane) {
+    private Handler(Consumer<BroadcastMessage> handler, Handlers where) {
       this.handler = handler;
-      this.lane = lane;
+      this.where = where;
+      this.lane = where.inOrder(NAME);
     }
 
     /** Called in steps of the node only. */
@@ -154,7 +155,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
       try {
         handler.accept(message);
       } catch (RuntimeException mistake) {
-        LOG.warn("a handler of broadcasts threw", mistake);
+        where.failed(NAME, mistake);
       }
     }
   }

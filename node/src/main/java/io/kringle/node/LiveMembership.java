@@ -5,6 +5,7 @@ import io.kringle.GroupOptions;
 import io.kringle.KringleException;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
+import io.kringle.UnfinishedException;
 import io.kringle.pubsub.Messaging;
 import io.kringle.ring.Result;
 import java.util.Map;
@@ -28,6 +29,7 @@ final class LiveMembership implements GroupMembership {
 
   private final Calls calls;
   private final Executor lane;
+  private final Consumer<Throwable> logFailure;
   private final String topic;
   private final String group;
   private final TopicHandler handler;
@@ -50,7 +52,9 @@ final class LiveMembership implements GroupMembership {
       GroupOptions options,
       Consumer<LiveMembership> over) {
     this.calls = calls;
-    this.lane = handlers.inOrder("a member of '" + group + "' of '" + topic + "'");
+    String name = "a member of '" + group + "' of '" + topic + "'";
+    this.lane = handlers.inOrder(name);
+    this.logFailure = thrown -> handlers.failed(name, thrown);
     this.topic = topic;
     this.group = group;
     this.handler = handler;
@@ -137,8 +141,16 @@ final class LiveMembership implements GroupMembership {
 
   private void deliver(TopicMessage message, Consumer<Boolean> answer) {
     Handlers.call(
-        () -> take(message).whenComplete((done, failure) -> answer.accept(failure == null)),
-        () -> answer.accept(false));
+        () ->
+            take(message)
+                .whenComplete(
+                    (done, failure) -> {
+                      if (failure != null) {
+                        logFailure.accept(failure);
+                      }
+                      answer.accept(failure == null);
+                    }),
+        error -> answer.accept(false));
   }
 
   // Justification for the broad catch: a failure of the application gives the message back, and
@@ -147,14 +159,9 @@ final class LiveMembership implements GroupMembership {
   private CompletionStage<?> take(TopicMessage message) {
     try {
       return closed
-          ? CompletableFuture.failedFuture(new IllegalStateException("it has left"))
+          ? CompletableFuture.failedFuture(UnfinishedException.notBegun("it has left"))
           : Objects.requireNonNull(handler.take(message), "it returned null");
     } catch (RuntimeException mistake) {
-      LOG.warn(
-          "a member of group '{}' of topic '{}' threw: another member gets the message",
-          group,
-          topic,
-          mistake);
       return CompletableFuture.failedFuture(mistake);
     }
   }

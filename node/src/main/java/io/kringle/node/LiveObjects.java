@@ -8,6 +8,7 @@ import io.kringle.store.JsonCodec;
 import io.kringle.store.KeyValues;
 import io.kringle.store.UpdateOptions;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -65,14 +66,18 @@ final class LiveObjects<T> implements KringleObjects<T> {
   public CompletionStage<Optional<T>> update(
       String key, Function<Optional<T>, Optional<T>> change) {
     Checks.key(key);
+    Objects.requireNonNull(change, "the change is null");
+    FailureDetails details = new FailureDetails();
     return calls
         .<Entities.Entity<T>>ask(
+            "update",
+            details::exception,
             (stack, done) ->
                 new Entities<>(values.apply(stack), codec)
                     .update(
                         key,
                         change::apply,
-                        resolver -> store.elsewhere(stack, resolver),
+                        resolver -> store.elsewhere(stack, resolver, details),
                         UpdateOptions.DEFAULT,
                         done))
         .thenApply(Entities.Entity::value);

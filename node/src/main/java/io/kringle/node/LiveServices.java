@@ -1,7 +1,6 @@
 package io.kringle.node;
 
 import io.kringle.Call;
-import io.kringle.KringleException;
 import io.kringle.KringleService;
 import io.kringle.KringleServices;
 import io.kringle.Registration;
@@ -14,9 +13,7 @@ import io.kringle.ring.Result;
 import io.kringle.store.MalformedEntityException;
 import java.time.Duration;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /** The {@link KringleServices} of a node in this process. */
@@ -46,6 +43,7 @@ final class LiveServices implements KringleServices {
 
   @Override
   public Registration register(String service, ServiceHandler handler) {
+    Objects.requireNonNull(handler, "the handler is null");
     return register(service, ServiceTerms.USUAL, (request, call) -> handler.handle(request));
   }
 
@@ -104,21 +102,28 @@ final class LiveServices implements KringleServices {
       Duration timeout,
       Function<byte[], A> answer) {
     Duration within = Checks.timeout(timeout);
-    AtomicReference<Duration> retryAfter = new AtomicReference<>();
+    FailureDetails details = new FailureDetails();
     return calls.<A>ask(
         "ask",
-        failure ->
-            Optional.ofNullable(retryAfter.get())
-                .map(time -> KringleException.overloaded(failure.message(), time))
-                .orElseGet(() -> ApiFailures.of(failure)),
-        (stack, done) ->
-            outgoing.call(
-                stack,
-                id,
-                message.apply(stack),
-                within,
-                retryAfter::set,
-                reply -> done.accept(reply.then(each -> read(each, answer)))));
+        details::exception,
+        (stack, done) -> {
+          NodeMessage.ServiceRequest request = message.apply(stack);
+          outgoing.call(
+              stack,
+              id,
+              request,
+              within,
+              details::setRetryAfter,
+              reply -> {
+                if (reply instanceof Result.Failed<Message> failed) {
+                  Id self = stack.ring().self().id();
+                  LocalCauses.get(
+                          new LocalCauses.FailedCall(self, request, failed.failure().message()))
+                      .ifPresent(details::setCause);
+                }
+                done.accept(reply.then(each -> read(each, answer)));
+              });
+        });
   }
 
   private static <A> Result<A> read(Message reply, Function<byte[], A> answer) {

@@ -22,6 +22,7 @@ import io.kringle.store.UpdateOptions;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -33,9 +34,6 @@ import java.util.stream.IntStream;
 final class LiveStore implements KringleStore {
   /** How many entries {@link #forEach} reads at a time. */
   private static final int PAGE = 500;
-
-  private static final Result<Optional<Bytes>> ENDED_WITH_AN_ERROR =
-      Result.failed(Failure.Kind.REFUSED, "ended with an error");
 
   private final Calls calls;
   private final StoreWatches watches;
@@ -165,30 +163,47 @@ final class LiveStore implements KringleStore {
   public CompletionStage<StoreEntry> update(
       String key, Function<Optional<byte[]>, Optional<byte[]>> change) {
     Checks.key(key);
+    Objects.requireNonNull(change, "the change is null");
     KeyValues.Resolver resolver =
         entry -> change.apply(entry.value().map(Bytes::array)).map(Bytes::of);
+    FailureDetails details = new FailureDetails();
     return calls
         .<KeyValues.Updated>ask(
             "update",
+            details::exception,
             (stack, done) ->
                 values
                     .apply(stack)
-                    .update(key, elsewhere(stack, resolver), UpdateOptions.DEFAULT, done))
+                    .update(key, elsewhere(stack, resolver, details), UpdateOptions.DEFAULT, done))
         .thenApply(updated -> entry(updated.entry()));
   }
 
-  /** Returns a resolver that runs as a handler, and brings its result back into the stack. */
-  KeyValues.LaterResolver elsewhere(ProtocolStack stack, KeyValues.Resolver resolver) {
+  /**
+   * Returns a resolver that runs as a handler, and brings its result back into the stack.
+   *
+   * @param details takes the exception if the resolver throws
+   */
+  KeyValues.LaterResolver elsewhere(
+      ProtocolStack stack, KeyValues.Resolver resolver, FailureDetails details) {
     return (current, done) ->
         handlers.run(
             "a change of '" + current.key() + "'",
-            () ->
-                Handlers.call(
-                    () -> {
-                      Result<Optional<Bytes>> made = resolver.result(current);
-                      calls.enter(stack, () -> done.accept(made));
-                    },
-                    () -> calls.enter(stack, () -> done.accept(ENDED_WITH_AN_ERROR))));
+            () -> {
+              Result<Optional<Bytes>> made = resolve(resolver, current, details);
+              calls.enter(stack, () -> done.accept(made));
+            });
+  }
+
+  // Justification for the broad catch: the caller of the update gets the exception as a cause.
+  @SuppressWarnings("IllegalCatch")
+  private static Result<Optional<Bytes>> resolve(
+      KeyValues.Resolver resolver, KeyValues.Entry current, FailureDetails details) {
+    try {
+      return Result.ok(resolver.resolve(current));
+    } catch (Throwable thrown) {
+      details.setCause(thrown);
+      return Result.failed(Failure.Kind.REFUSED, "threw " + ApiFailures.why(thrown));
+    }
   }
 
   @Override
@@ -199,29 +214,41 @@ final class LiveStore implements KringleStore {
   @Override
   public CompletionStage<StoreWatch> watch(String key, Consumer<StoreChange> listener) {
     Checks.key(key);
-    return watches.open(WatchTarget.key(key), each(listener), watchers);
+    return watchEach(WatchTarget.key(key), listener);
   }
 
   @Override
   public CompletionStage<StoreWatch> watchPrefix(String prefix, Consumer<StoreChange> listener) {
     Checks.key(prefix);
-    return watches.open(WatchTarget.prefix(prefix), each(listener), watchers);
+    return watchEach(WatchTarget.prefix(prefix), listener);
   }
 
   @Override
   public CompletionStage<StoreWatch> watch(
       String what, boolean isPrefix, Function<List<StoreChange>, CompletionStage<?>> listener) {
     Checks.key(what);
+    Objects.requireNonNull(listener, "the listener is null");
     return watches.open(
         isPrefix ? WatchTarget.prefix(what) : WatchTarget.key(what), listener, watchers);
   }
 
-  private static Function<List<StoreChange>, CompletionStage<?>> each(
-      Consumer<StoreChange> listener) {
-    return changes -> {
-      changes.forEach(listener);
-      return CompletableFuture.completedFuture(null);
-    };
+  // Justification for the broad catch: one failure must not cost the listener the rest of a batch.
+  @SuppressWarnings("IllegalCatch")
+  private CompletionStage<StoreWatch> watchEach(WatchTarget what, Consumer<StoreChange> listener) {
+    Objects.requireNonNull(listener, "the listener is null");
+    return watches.open(
+        what,
+        changes -> {
+          for (StoreChange change : changes) {
+            try {
+              listener.accept(change);
+            } catch (Throwable thrown) {
+              watchers.failed(LiveWatch.name(what), thrown);
+            }
+          }
+          return CompletableFuture.completedFuture(null);
+        },
+        watchers);
   }
 
   @Override

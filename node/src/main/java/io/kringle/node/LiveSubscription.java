@@ -37,6 +37,7 @@ final class LiveSubscription implements TopicSubscription {
 
   private final Calls calls;
   private final Executor lane;
+  private final Consumer<Throwable> logFailure;
   private final String topic;
   private final TopicHandler handler;
   private final SubscribeOptions options;
@@ -63,7 +64,9 @@ final class LiveSubscription implements TopicSubscription {
       SubscribeOptions options,
       Consumer<LiveSubscription> over) {
     this.calls = calls;
-    this.lane = handlers.inOrder("a subscriber of '" + topic + "'");
+    String name = "a subscriber of '" + topic + "'";
+    this.lane = handlers.inOrder(name);
+    this.logFailure = thrown -> handlers.failed(name, thrown);
     this.topic = topic;
     this.handler = handler;
     this.options = options;
@@ -194,7 +197,7 @@ final class LiveSubscription implements TopicSubscription {
             () ->
                 Handlers.call(
                     () -> offer(message(event)).thenAccept(decided),
-                    () -> decided.accept(LiveTopics.refused("failed with an error"))));
+                    error -> decided.accept(refusal(error))));
       }
     };
   }
@@ -205,8 +208,16 @@ final class LiveSubscription implements TopicSubscription {
     deliver(
         () ->
             Handlers.call(
-                () -> take(message(event)).whenComplete((ok, bad) -> done.complete(null)),
-                () -> done.complete(null)));
+                () ->
+                    take(message(event))
+                        .whenComplete(
+                            (ok, failure) -> {
+                              if (failure != null) {
+                                logFailure.accept(failure);
+                              }
+                              done.complete(null);
+                            }),
+                error -> done.complete(null)));
     return done;
   }
 
@@ -221,7 +232,7 @@ final class LiveSubscription implements TopicSubscription {
     try {
       call.run();
     } catch (RuntimeException mistake) {
-      LOG.warn("a subscriber of '{}' threw", topic, mistake);
+      logFailure.accept(mistake);
     }
   }
 
@@ -230,7 +241,6 @@ final class LiveSubscription implements TopicSubscription {
     try {
       return closed ? CompletableFuture.completedFuture(null) : taken(message);
     } catch (RuntimeException mistake) {
-      LOG.warn("a subscriber of '{}' threw", topic, mistake);
       return CompletableFuture.failedFuture(mistake);
     }
   }
@@ -243,7 +253,15 @@ final class LiveSubscription implements TopicSubscription {
   private CompletionStage<Result<Bytes>> offer(TopicMessage message) {
     return offered(message)
         .thenApply(LiveSubscription::verdict)
-        .exceptionally(failure -> LiveTopics.refused("failed: " + ApiFailures.why(failure)));
+        .exceptionally(
+            failure -> {
+              logFailure.accept(failure);
+              return refusal(failure);
+            });
+  }
+
+  private static Result<Bytes> refusal(Throwable thrown) {
+    return LiveTopics.refused("failed: " + ApiFailures.why(thrown));
   }
 
   @SuppressWarnings("IllegalCatch")

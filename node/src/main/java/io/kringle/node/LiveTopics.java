@@ -64,6 +64,8 @@ final class LiveTopics implements KringleTopics {
   public CompletionStage<TopicSubscription> subscribe(
       String topic, TopicHandler handler, SubscribeOptions options) {
     Checks.topic(topic);
+    Objects.requireNonNull(handler, "the handler is null");
+    Objects.requireNonNull(options, "the options are null");
     LiveSubscription subscription =
         new LiveSubscription(calls, handlers, topic, handler, options, subscriptions::remove);
     return subscription
@@ -80,6 +82,8 @@ final class LiveTopics implements KringleTopics {
       String topic, String group, TopicHandler handler, GroupOptions options) {
     Checks.topic(topic);
     Objects.requireNonNull(group, "the group is null");
+    Objects.requireNonNull(handler, "the handler is null");
+    Objects.requireNonNull(options, "the options are null");
     LiveMembership membership =
         new LiveMembership(calls, handlers, topic, group, handler, options, memberships::remove);
     return membership

@@ -11,6 +11,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -29,6 +30,7 @@ final class LiveWatch implements StoreWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LiveWatch.class);
 
   private final Calls calls;
+  private final Handlers handlers;
   private final Executor lane;
   private final WatchTarget what;
   private final Function<List<StoreChange>, CompletionStage<?>> listener;
@@ -46,10 +48,16 @@ final class LiveWatch implements StoreWatch {
       Function<List<StoreChange>, CompletionStage<?>> listener,
       Consumer<LiveWatch> whenClosed) {
     this.calls = calls;
-    this.lane = handlers.inOrder("a watcher of '" + what.text() + "'");
+    this.handlers = handlers;
+    this.lane = handlers.inOrder(name(what));
     this.what = what;
     this.listener = listener;
     this.whenClosed = whenClosed;
+  }
+
+  /** Describes a watcher in log lines. */
+  static String name(WatchTarget what) {
+    return "a watcher of '" + what.text() + "'";
   }
 
   CompletionStage<Watch> open() {
@@ -98,11 +106,18 @@ final class LiveWatch implements StoreWatch {
   private CompletionStage<Void> take(List<StoreChange> changes) {
     CompletionStage<?> taking = CompletableFuture.completedFuture(null);
     try {
-      taking = closed ? taking : listener.apply(changes);
-    } catch (RuntimeException | Error mistake) {
-      LOG.warn("a watcher of '{}' threw", what.text(), mistake);
+      taking =
+          closed ? taking : Objects.requireNonNull(listener.apply(changes), "it returned null");
+    } catch (Throwable mistake) {
+      taking = CompletableFuture.failedFuture(mistake);
     }
-    return taking.handle((done, mistake) -> null);
+    return taking.handle(
+        (done, mistake) -> {
+          if (mistake != null) {
+            handlers.failed(name(what), mistake);
+          }
+          return null;
+        });
   }
 
   private static List<StoreChange> changes(List<WatchEvent> events) {

@@ -27,6 +27,7 @@ final class LiveWork implements Registration {
   private final TaskRoom room;
   private final Handler handler;
   private final Executor threads;
+  private final Consumer<Throwable> logFailure;
   private final Consumer<LiveWork> over;
   private final Map<Long, Attempt> running = new ConcurrentHashMap<>();
 
@@ -61,7 +62,9 @@ final class LiveWork implements Registration {
     this.atOnce = atOnce;
     this.room = room;
     this.handler = handler;
-    this.threads = handlers.atOnce("queue '" + queue + "'");
+    String name = "queue '" + queue + "'";
+    this.threads = handlers.atOnce(name);
+    this.logFailure = thrown -> handlers.failed("a task of " + name, thrown);
     this.over = over;
   }
 
@@ -192,12 +195,24 @@ final class LiveWork implements Registration {
         CompletionStage<Optional<?>> result =
             Objects.requireNonNull(handler.run(run), "it returned null");
         goOn(result.toCompletableFuture());
-        return result.thenApply(LiveWork.this::done).exceptionally(LiveWork::failed);
+        return result.thenApply(LiveWork.this::done).exceptionally(this::failed);
       } catch (Throwable thrown) {
         return CompletableFuture.completedFuture(failed(thrown));
       } finally {
         end();
       }
+    }
+
+    /** The interrupt or cancellation of a revoked attempt is no fault of the handler. */
+    private TaskQueues.Outcome failed(Throwable thrown) {
+      if (!isRevoked()) {
+        logFailure.accept(thrown);
+      }
+      return outcomeOf(thrown);
+    }
+
+    private synchronized boolean isRevoked() {
+      return isRevoked;
     }
 
     private synchronized boolean begin() {
@@ -252,7 +267,7 @@ final class LiveWork implements Registration {
     return Bytes.of(result instanceof byte[] bytes ? bytes : RESULTS.write(result));
   }
 
-  private static TaskQueues.Outcome failed(Throwable thrown) {
+  private static TaskQueues.Outcome outcomeOf(Throwable thrown) {
     return ApiFailures.unfinished(thrown).filter(work -> !work.hasBegun()).isPresent()
         ? new TaskQueues.Outcome.Returned()
         : new TaskQueues.Outcome.Failed(ApiFailures.why(thrown));

@@ -29,18 +29,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** The platform of a real node: an event loop, sockets and files. */
 final class ProcessPlatform implements Platform {
-  private static final Logger LOG = LoggerFactory.getLogger(ProcessPlatform.class);
-
   /** After this time without an answer, the event loop counts as blocked. */
   private static final Duration STUCK = Duration.ofSeconds(1);
 
   private final NodeConfig config;
   private final NodeRuntime runtime = new NodeRuntime();
+  private final HandlerFailureLog failures = new HandlerFailureLog(System::nanoTime);
   private final Executor callbacks;
   private final Supplier<HandlerPool> newPool;
   private final List<HandlerPool> pools = new CopyOnWriteArrayList<>();
@@ -67,7 +64,8 @@ final class ProcessPlatform implements Platform {
     Executor threads = given.orElseGet(HandlerThreads::start);
     newPool =
         () ->
-            new HandlerPool(most, threads, this::onLoopAfter, new InlineHandlers(this::runOnLoop));
+            new HandlerPool(
+                most, threads, this::onLoopAfter, new InlineHandlers(this::runOnLoop, failures));
     clock = new LoopClock(handlers().inOrder("a task of the clock"));
     instances = new ProcessNodeFactory(config, runtime);
   }
@@ -79,7 +77,7 @@ final class ProcessPlatform implements Platform {
     try {
       runtime.watch().handler(handler, call);
     } catch (Throwable mistake) {
-      LOG.error("{} threw", handler, mistake);
+      failures.report(handler, mistake);
     }
   }
 

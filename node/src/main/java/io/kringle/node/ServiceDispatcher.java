@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -76,12 +75,14 @@ final class ServiceDispatcher {
   }
 
   /** A service, and the threads on which it runs. */
-  private record Service(Answering answering, ServiceTerms terms, Executor where) {}
+  private record Service(
+      Answering answering, ServiceTerms terms, Executor where, Consumer<Throwable> logFailure) {}
 
   /** A request that the node has accepted. */
   private record Job(
       ProtocolStack stack,
       Id key,
+      Id caller,
       Service service,
       NodeMessage.ServiceRequest request,
       Supplier<ReceivedCall> call,
@@ -102,8 +103,10 @@ final class ServiceDispatcher {
 
   /** Adds a service; false if there is one of that name. */
   boolean add(String service, Answering answering, ServiceTerms terms, Handlers where) {
-    Executor threads = where.atOnce("service '" + service + "'");
-    return services.putIfAbsent(service, new Service(answering, terms, threads)) == null;
+    String name = "service '" + service + "'";
+    Service added =
+        new Service(answering, terms, where.atOnce(name), thrown -> where.failed(name, thrown));
+    return services.putIfAbsent(service, added) == null;
   }
 
   /** Removes a service. */
@@ -175,7 +178,8 @@ final class ServiceDispatcher {
       long until = nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(request.withinMillis());
       Answer answer = new Answer(responder, request.payload().size());
       Supplier<ReceivedCall> call = () -> describe(delivery, request, until);
-      Job job = new Job(stack, delivery.key(), service, request, call, answer);
+      Job job =
+          new Job(stack, delivery.key(), delivery.origin().id(), service, request, call, answer);
       if (service.terms().remembers() && !request.id().isEmpty()) {
         admitOnce(job);
       } else {
@@ -274,9 +278,7 @@ final class ServiceDispatcher {
   private void handle(Job job, Consumer<Result<Bytes>> given) {
     asking.remove(job.answer());
     begin(
-        job.service(),
-        job.request().payload().array(),
-        job.call(),
+        job,
         result -> {
           job.answer().release();
           calls.enter(job.stack(), () -> given.accept(result));
@@ -284,19 +286,19 @@ final class ServiceDispatcher {
   }
 
   /** Has the handler run; {@code done} is told once, on any thread. */
-  private static void begin(
-      Service service, byte[] request, Supplier<ReceivedCall> call, Consumer<Result<Bytes>> done) {
+  private static void begin(Job job, Consumer<Result<Bytes>> done) {
+    Service service = job.service();
+    byte[] request = job.request().payload().array();
     service
         .where()
         .execute(
             () ->
                 Handlers.call(
                     () ->
-                        answer(service.answering(), request, call)
-                            .whenComplete((reply, failure) -> done.accept(result(reply, failure))),
-                    () ->
-                        done.accept(
-                            result(null, new IllegalStateException("it ended with an error")))));
+                        answer(service.answering(), request, job.call())
+                            .whenComplete(
+                                (reply, failure) -> done.accept(result(job, reply, failure))),
+                    error -> done.accept(failed(job, error))));
   }
 
   // Justification for the broad catch: a handler's mistake is an answer, and must not end the node.
@@ -376,20 +378,31 @@ final class ServiceDispatcher {
     }
   }
 
-  private static Result<Bytes> result(byte @Nullable [] reply, @Nullable Throwable failure) {
+  private static Result<Bytes> result(
+      Job job, byte @Nullable [] reply, @Nullable Throwable failure) {
     if (failure instanceof LiveService.UnfitRequestException) {
       return Result.failed(Failure.Kind.INVALID, "the request: " + failure.getMessage());
     }
-    if (failure != null || reply == null) {
-      String why = failure == null ? "it answered nothing" : ApiFailures.why(failure);
-      Failure.Kind kind =
-          Optional.ofNullable(failure)
-              .flatMap(ApiFailures::unfinished)
-              .map(
-                  work -> work.hasBegun() ? Failure.Kind.OUTCOME_UNKNOWN : Failure.Kind.UNAVAILABLE)
-              .orElse(Failure.Kind.REFUSED);
-      return Result.failed(kind, "the service failed: " + why);
+    if (failure != null) {
+      job.service().logFailure().accept(failure);
+      return failed(job, failure);
     }
-    return Result.ok(Bytes.of(reply));
+    return reply == null
+        ? Result.failed(Failure.Kind.REFUSED, "the service failed: it answered nothing")
+        : Result.ok(Bytes.of(reply));
+  }
+
+  private static Result<Bytes> failed(Job job, Throwable thrown) {
+    String message = "the service failed: " + ApiFailures.why(thrown);
+    if (!ApiFailures.isRelayed(thrown)) {
+      LocalCauses.put(
+          new LocalCauses.FailedCall(job.caller(), job.request(), message),
+          ApiFailures.cause(thrown));
+    }
+    Failure.Kind kind =
+        ApiFailures.unfinished(thrown)
+            .map(work -> work.hasBegun() ? Failure.Kind.OUTCOME_UNKNOWN : Failure.Kind.UNAVAILABLE)
+            .orElse(Failure.Kind.REFUSED);
+    return Result.failed(kind, message);
   }
 }

@@ -18,7 +18,8 @@ import org.junit.jupiter.api.Test;
 
 /** Handlers on threads of their own. */
 final class HandlerPoolTest {
-  private static final Handlers NONE = new InlineHandlers((handler, call) -> call.run());
+  private static final Handlers NONE =
+      new InlineHandlers((handler, call) -> call.run(), new HandlerFailureLog(System::nanoTime));
   private static final Duration LONG = Patience.LIMIT;
 
   private static HandlerPool pool(int most) {

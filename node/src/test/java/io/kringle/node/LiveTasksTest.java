@@ -97,7 +97,8 @@ final class LiveTasksTest {
         .isEqualTo(new TaskRun("counted", good.id(), 1, 10, Optional.empty()));
 
     EnqueuedTask bad = join(queue.enqueue(new Mail("a", -1), TaskOptions.DEFAULT.attempts(1)));
-    assertThat(await(queue, bad.id(), TaskState.DEAD).why()).isEqualTo("a negative size");
+    assertThat(await(queue, bad.id(), TaskState.DEAD).why())
+        .isEqualTo("java.lang.IllegalArgumentException: a negative size");
     assertThat(join(queue.find("7-no-such"))).isEmpty();
   }
 

@@ -178,7 +178,8 @@ final class TypedServiceTest {
     CompletionStage<Thumb> answer =
         at(caller, Image.class, Thumb.class).call("k", new Image("p", 1), HOW);
     assertThat(kindOf(answer)).isEqualTo(KringleException.Kind.REFUSED);
-    assertThatThrownBy(() -> join(answer)).hasMessageEndingWith("failed: it returned null");
+    assertThatThrownBy(() -> join(answer))
+        .hasMessageEndingWith("NullPointerException: it returned null");
   }
 
   @Test

@@ -5,6 +5,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.Registration;
 import io.kringle.node.Calls;
+import io.kringle.node.HandlerFailureLog;
 import io.kringle.node.Handlers;
 import io.kringle.node.InlineHandlers;
 import io.kringle.node.Mailbox;
@@ -23,9 +24,11 @@ import java.util.function.Consumer;
 /** The platform of a simulated node: one thread, so whatever is to run may run at once. */
 final class SimulatedPlatform implements Platform {
   private final SimulatedInstance instance;
+  private final HandlerFailureLog failures;
 
   SimulatedPlatform(SimulatedInstance instance) {
     this.instance = instance;
+    failures = new HandlerFailureLog(() -> instance.world().now());
   }
 
   @Override
@@ -41,7 +44,7 @@ final class SimulatedPlatform implements Platform {
   /** What a handler throws comes out of the simulation, and its test sees it. */
   @Override
   public Handlers handlers() {
-    return new InlineHandlers((handler, call) -> call.run());
+    return new InlineHandlers((handler, call) -> call.run(), failures);
   }
 
   @Override
