@@ -52,7 +52,6 @@
     <jspecify.version>1.0.0</jspecify.version>
     <kryo.version>5.6.2</kryo.version>
     <logback.version>1.6.6</logback.version>
-    <cron-utils.version>9.2.1</cron-utils.version>
     <micrometer.version>1.17.2</micrometer.version>
     <netty.version>4.1.137.Final</netty.version>
     <picocli.version>4.7.7</picocli.version>
@@ -223,11 +222,6 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>com.cronutils</groupId>
-        <artifactId>cron-utils</artifactId>
-        <version>${cron-utils.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>

@@ -25,11 +25,6 @@
       <artifactId>kringle-replication</artifactId>
     </dependency>
     <dependency>
-      <!-- When a line of cron is next, with time zones. -->
-      <groupId>com.cronutils</groupId>
-      <artifactId>cron-utils</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

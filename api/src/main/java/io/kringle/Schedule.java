@@ -24,10 +24,12 @@ public record Schedule(String times, int missed, boolean overlaps) {
   }
 
   /**
-   * At times of day. Of times that the clocks skip in spring, the next moment counts; one that
-   * comes twice in autumn counts once, unless the hour is {@code *}.
+   * At times of day, in the dialect of Vixie cron's crontab(5). A fixed time that the clocks skip
+   * in spring is due at the change, and one that they repeat in autumn is due the first time only.
+   * An expression whose minute or hour begins with {@code *} follows the local clock instead.
    *
-   * @param line minute, hour, day of the month, month and day of the week, as cron has them
+   * @param line minute, hour, day of the month, month and day of the week; or a nickname such as
+   *     {@code @daily}
    * @param zone a name of the tz database, such as {@code Europe/Berlin} or {@code UTC}
    */
   public static Schedule cron(String line, String zone) {

@@ -28,7 +28,7 @@ final class SchedulePutCommand implements Callable<Integer> {
   @Option(
       names = "--cron",
       paramLabel = "LINE",
-      description = "Minute, hour, day, month and day of the week, such as '0 3 * * *'.")
+      description = "A crontab(5) expression, such as '0 3 * * mon-fri' or @daily.")
   private Optional<String> cron = Optional.empty();
 
   @Option(

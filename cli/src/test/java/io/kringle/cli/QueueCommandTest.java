@@ -145,7 +145,7 @@ class QueueCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--cron|0 0 3 * * *|is no line of cron",
+        "--cron|0 0 3 * * *|is not a valid cron expression",
         "--every|1 fortnight|every is followed by a time",
         "--missed|1|one of cron, every and once",
       })

@@ -1,9 +1,5 @@
 package io.kringle.services.internal;
 
-import com.cronutils.model.CronType;
-import com.cronutils.model.definition.CronDefinitionBuilder;
-import com.cronutils.model.time.ExecutionTime;
-import com.cronutils.parser.CronParser;
 import io.kringle.DurationText;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -11,14 +7,9 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.ZonedDateTime;
-import java.time.zone.ZoneOffsetTransition;
-import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /** The times of a schedule, in milliseconds of the clock that they go by. */
-public sealed interface Recurrence {
+public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, CronRecurrence {
   /** The first time after this one, which is one itself if there was one; 0: there is none. */
   long next(long after);
 
@@ -76,15 +67,9 @@ public sealed interface Recurrence {
           "there is no time zone '" + zone + "'; one is written as Europe/Berlin or UTC");
     }
     try {
-      return Result.ok(
-          new Cron(ExecutionTime.forCron(Cron.PARSER.parse(line)), known, Cron.isAtEachHour(line)));
+      return Result.ok(new CronRecurrence(CronExpression.parse(line), known));
     } catch (IllegalArgumentException wrong) {
-      return invalid(
-          "'"
-              + line
-              + "' is no line of cron, which has minute, hour, day of the month, month and"
-              + " day of the week: "
-              + wrong.getMessage());
+      return invalid("'" + line + "' is not a valid cron expression: " + wrong.getMessage());
     }
   }
 
@@ -126,60 +111,6 @@ public sealed interface Recurrence {
     @Override
     public long next(long after) {
       return time > after ? time : 0;
-    }
-
-    @Override
-    public boolean isByDate() {
-      return true;
-    }
-  }
-
-  /**
-   * Times of day in a zone. Of a time that the clocks skip in spring the next moment is taken,
-   * where cron-utils would leave it out; one that comes twice in autumn counts once. At each hour
-   * they go by the time that passes.
-   */
-  record Cron(ExecutionTime times, ZoneId zone, boolean isAtEachHour) implements Recurrence {
-    private static final CronParser PARSER =
-        new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX));
-
-    /** Zones have two changes a year at the most; what comes later is looked for next time. */
-    private static final int MOST_CHANGES = 16;
-
-    private static boolean isAtEachHour(String line) {
-      return line.strip().matches("\\S+\\s+\\*\\s.*");
-    }
-
-    @Override
-    public long next(long after) {
-      Instant from = Instant.ofEpochMilli(after);
-      Optional<Instant> regular =
-          times.nextExecution(from.atZone(zone)).map(ZonedDateTime::toInstant);
-      return skipped(from, regular).or(() -> regular).map(Instant::toEpochMilli).orElse(0L);
-    }
-
-    /** The end of the first skipped hour that has one of the times, if that is before the next. */
-    private Optional<Instant> skipped(Instant from, Optional<Instant> regular) {
-      @Nullable ZoneOffsetTransition change = zone.getRules().nextTransition(from);
-      for (int i = 0; i < MOST_CHANGES && !isAtEachHour && change != null; i++) {
-        Instant at = change.getInstant();
-        if (regular.filter(next -> !next.isAfter(at)).isPresent()) {
-          return Optional.empty();
-        }
-        if (change.isGap() && hasTimeWithin(change)) {
-          return Optional.of(at);
-        }
-        change = zone.getRules().nextTransition(at);
-      }
-      return Optional.empty();
-    }
-
-    private boolean hasTimeWithin(ZoneOffsetTransition gap) {
-      ZonedDateTime before = gap.getDateTimeBefore().minusSeconds(1).atZone(ZoneOffset.UTC);
-      return times
-          .nextExecution(before)
-          .filter(next -> next.toLocalDateTime().isBefore(gap.getDateTimeAfter()))
-          .isPresent();
     }
 
     @Override

@@ -67,16 +67,53 @@ final class RecurrenceTest {
   @Test
   void thereMayBeNoTimeAtAll() {
     assertThat(of("0 0 30 2 * UTC").next(0)).isZero();
+    long now = Instant.parse("2027-01-01T00:00:00Z").toEpochMilli();
+    assertThat(of("* 2 25-31 3 */7 Europe/Berlin").next(now)).as("always skipped").isZero();
   }
 
   @ParameterizedTest
   @CsvSource(
       delimiter = '|',
       value = {
-        "0 0 3 * * * UTC | expected_fields",
+        "0,59 2 * * * Europe/Berlin | 2027-10-31T02:00+02:00 2027-10-31T02:59+02:00"
+            + " 2027-11-01T02:00+01:00",
+        "0 9 * * sun-thu UTC | 2027-10-31T09:00Z 2027-11-01T09:00Z",
+        "0 9 * * Fri-SUN UTC | 2027-10-31T09:00Z 2027-11-05T09:00Z",
+        "15 5-23/24 * * * UTC | 2027-10-31T05:15Z 2027-11-01T05:15Z",
+        "0 9 */2 * 1 UTC | 2027-11-01T09:00Z 2027-11-15T09:00Z 2027-11-29T09:00Z",
+        "0 9 1-31/2 * 1 UTC | 2027-10-31T09:00Z 2027-11-01T09:00Z 2027-11-03T09:00Z",
+        "0 0 29 feb */7 UTC | 2032-02-29T00:00Z 2060-02-29T00:00Z 2088-02-29T00:00Z"
+            + " 2128-02-29T00:00Z",
+        "@hourly UTC | 2027-10-30T13:00Z 2027-10-30T14:00Z",
+        "@daily UTC | 2027-10-31T00:00Z 2027-11-01T00:00Z",
+        "@midnight UTC | 2027-10-31T00:00Z 2027-11-01T00:00Z",
+        "@weekly UTC | 2027-10-31T00:00Z 2027-11-07T00:00Z",
+        "@monthly UTC | 2027-11-01T00:00Z 2027-12-01T00:00Z",
+        "@yearly UTC | 2028-01-01T00:00Z 2029-01-01T00:00Z",
+        "@annually UTC | 2028-01-01T00:00Z 2029-01-01T00:00Z",
+      })
+  void theDialectIsThatOfCrontab(String text, String times) {
+    List<String> expected = List.of(times.split(" ", -1));
+    assertThat(next(text, "2027-10-30T12:00:00Z", expected.size())).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "0 0 3 * * * UTC | expected 5 fields",
         "0 3 * * * Europe/Atlantis | there is no time zone 'Europe/Atlantis'",
         "0 3 * * * | there is no time zone '*'",
-        "61 3 * * * UTC | 61 not in range",
+        "61 3 * * * UTC | the minute '61' must be 0 to 59",
+        "0 0 0 * * UTC | the day of the month '0' must be 1 to 31",
+        "0 0 * * monday UTC | must be 0 to 7, or one of sun mon",
+        "0 22-2 * * * UTC | must be an ascending range",
+        "5/10 * * * * UTC | write 5-59/10",
+        "*/0 * * * * UTC | a step of at least 1",
+        "*/99999999999 * * * * UTC | must be *, a value or a range",
+        "1,,2 * * * * UTC | must be *, a value or a range",
+        "0 0 ? * * UTC | must be *, a value or a range",
+        "@reboot UTC | the nickname must be @yearly",
         "every 10 | every is followed by a time from 1s to 3650d",
         "every 1ms | every is followed by a time from 1s to 3650d",
         "daily | is neither 'every 15m' nor a line of cron",
@@ -90,8 +127,7 @@ final class RecurrenceTest {
             failed -> {
               Failure failure = ((Result.Failed<?>) failed).failure();
               assertThat(failure.kind()).isEqualTo(Failure.Kind.INVALID);
-              assertThat(failure.message())
-                  .contains(why.equals("expected_fields") ? "contains 6 parts" : why);
+              assertThat(failure.message()).contains(why);
             });
   }
 
