@@ -8,9 +8,10 @@ import java.time.Instant;
  * @param times {@code every 15m}, {@code once 2030-01-01T00:00:00Z}, or a line of cron and a time
  *     zone, as {@code 0 3 * * * Europe/Berlin}
  * @param missed how many of the times that have passed while no node could add a task are made up
- *     for: the first so many. A time counts as missed after a minute. 0 to {@link #MAX_MISSED}
+ *     for: the first so many that have not expired, one after the other unless tasks overlap. A
+ *     time counts as missed after a minute. 0 to {@link #MAX_MISSED}
  * @param overlaps whether a task is added although the one before it has no outcome yet; otherwise
- *     that time is left out
+ *     that time is left out, unless the schedule is making up for missed times
  */
 public record Schedule(String times, int missed, boolean overlaps) {
   /** The most {@link #missed}. */

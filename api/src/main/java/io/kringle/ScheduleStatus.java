@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param last for which time a task was added last
  * @param lastTask the id of that
  * @param added how many tasks have been added
- * @param leftOut how many times were left out: missed, or while the task before had no outcome
+ * @param leftOut how many times were left out: missed, expired, or while the task before had no
+ *     outcome
  * @param why it adds no task now, in words
  */
 public record ScheduleStatus(

@@ -49,7 +49,7 @@ final class SchedulePutCommand implements Callable<Integer> {
   @Option(
       names = "--missed",
       paramLabel = "N",
-      description = "Make up for so many missed times, 0 to 100. Default: 1.")
+      description = "Make up for at most N missed times, in order; 0 to 100. Default: 1.")
   private Optional<Integer> missed = Optional.empty();
 
   @Option(

@@ -25,6 +25,8 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Tasks that are added again and again, or at a time of day; and what is told of queues. */
 final class SchedulesTest {
@@ -36,6 +38,8 @@ final class SchedulesTest {
 
   /** Of what each task consists. */
   private String body = "all";
+
+  private TaskOptions options = TaskOptions.DEFAULT;
 
   /** How long each task takes. */
   private Duration takes = Duration.ofMillis(1);
@@ -71,13 +75,7 @@ final class SchedulesTest {
                     node()
                         .tasks
                         .schedules()
-                        .put(
-                            Cluster.QUEUE,
-                            "report",
-                            schedule,
-                            Bytes.utf8(body),
-                            TaskOptions.DEFAULT,
-                            done));
+                        .put(Cluster.QUEUE, "report", schedule, Bytes.utf8(body), options, done));
     cluster.run(answer::isThere, MINUTE);
     return answer.result();
   }
@@ -196,19 +194,83 @@ final class SchedulesTest {
     setClocks(Duration.ofHours(50).plusMinutes(30));
     takes = Duration.ZERO;
     cluster.run(MINUTE);
-    assertThat(times().subList(1, runs.size())).containsExactly("2026-01-01T06:00:00Z");
+    assertThat(times().subList(1, runs.size()))
+        .containsExactly("2026-01-01T06:00:00Z", "2026-01-01T07:00:00Z", "2026-01-01T08:00:00Z");
 
     put(Schedule.cron("0 * * * *", "UTC").missed(3).overlapping());
     setClocks(Duration.ofHours(100).plusMinutes(30));
     cluster.run(MINUTE);
-    assertThat(times().subList(2, runs.size()))
+    assertThat(times().subList(4, runs.size()))
         .containsExactlyInAnyOrder(
             "2026-01-03T03:00:00Z", "2026-01-03T04:00:00Z", "2026-01-03T05:00:00Z");
 
     put(Schedule.cron("0 * * * *", "UTC").missed(0));
     setClocks(Duration.ofHours(150).plusMinutes(30));
     cluster.run(MINUTE);
-    assertThat(runs).hasSize(5);
+    assertThat(runs).hasSize(7);
+  }
+
+  /** The minutes of the hour for which tasks were run, in their order. */
+  private List<Long> minutes() {
+    return runs.stream().map(run -> Duration.ofMillis(run.time()).toMinutes() % 60).toList();
+  }
+
+  @ParameterizedTest(name = "missed={0}, start-within={1}")
+  @CsvSource({
+    "5, 1h, 1 2 3 4",
+    "2, 1h, 1 2 4",
+    "1, 1h, 1 4",
+    "0, 1h, 4",
+    "1, 90s, 3 4",
+    "5, 90s, 3 4",
+    "5, 30s, 4",
+    "1, 150s, 2 4"
+  })
+  void missedTimesRunInOrderBeforeTheTimeThatIsDue(int missed, String within, String expected) {
+    options = TaskOptions.DEFAULT.startWithin(within);
+    takes = Duration.ofSeconds(4);
+    put(Schedule.cron("* * * * *", "UTC").missed(missed));
+    setClocks(Duration.ofSeconds(250));
+    work();
+
+    for (int second = 1; second <= 30; second++) {
+      cluster.run(Duration.ofSeconds(1));
+      assertThat(runs).as("one after the other").hasSizeLessThanOrEqualTo(1 + second / 4);
+    }
+
+    assertThat(minutes()).map(String::valueOf).containsExactly(expected.split(" ", -1));
+    assertThat(find().leftOut()).isEqualTo(4 - runs.size());
+  }
+
+  @Test
+  void missedTimesWaitForATaskFromBeforeTheOutageAndSurviveLeaderChanges() {
+    put(Schedule.cron("* * * * *", "UTC").missed(5));
+    cluster.run(Duration.ofSeconds(70));
+    setClocks(Duration.ofMinutes(3));
+    for (int i = 0; i < 5; i++) {
+      cluster.run(Duration.ofSeconds(2));
+      cluster.shelves.moveSome();
+    }
+    assertThat(find().why()).startsWith("the next time waits until task ");
+
+    work();
+    cluster.run(Duration.ofSeconds(20));
+
+    assertThat(minutes()).containsExactly(1L, 2L, 3L, 4L);
+  }
+
+  @ParameterizedTest(name = "first worker after {0} s")
+  @CsvSource({"160, 2", "220, 3", "640, 10"})
+  void aTaskThatExpiresWithoutAWorkerDisplacesNoLaterTime(int seconds, long minute) {
+    options = TaskOptions.DEFAULT.startWithin("90s");
+    put(Schedule.cron("* * * * *", "UTC"));
+    cluster.run(Duration.ofSeconds(seconds));
+    assertThat(status().waiting()).isOne();
+
+    work();
+    cluster.run(Duration.ofSeconds(10));
+
+    assertThat(minutes()).containsExactly(minute);
   }
 
   /** The tasks of one outage are more than a change has room for. */

@@ -51,7 +51,7 @@ public final class QueueShard implements LedShelves.Led {
     this.endings = new Endings(shard, allowance);
     this.intake = new Intake(shard, endings);
     this.reports = new Reports(shard, allowance, handOut, endings);
-    this.schedules = new Schedules(shard, reports);
+    this.schedules = new Schedules(shard, reports, endings);
     lookLater();
   }
 

@@ -164,8 +164,11 @@ final class Reports {
         .flatMap(open -> find(last))
         .map(
             task ->
-                "times are left out until task %s has its outcome: %s"
-                    .formatted(Shards.outer(Shards.ofName(schedule.name()), last), task.why()))
+                "%s until task %s has its outcome: %s"
+                    .formatted(
+                        untilNext <= 0 ? "the next time waits" : "times are left out",
+                        Shards.outer(Shards.ofName(schedule.name()), last),
+                        task.why()))
         .orElseGet(() -> "it is due in " + brief(Duration.ofMillis(Math.max(0, untilNext))));
   }
 

@@ -14,7 +14,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -35,11 +37,16 @@ final class Schedules {
 
   private final Shard shard;
   private final Reports reports;
+  private final Endings endings;
   private final Map<String, Known> byName = new TreeMap<>();
+
+  /** The schedules that are due, and wait for their previous tasks, as of the last look. */
+  private final Set<String> held = new TreeSet<>();
 
   private record Known(TaskItem.Recurring item, Recurrence times) {}
 
-  Schedules(Shard shard, Reports reports) {
+  Schedules(Shard shard, Reports reports, Endings endings) {
+    this.endings = endings;
     this.shard = shard;
     this.reports = reports;
     shard
@@ -73,18 +80,40 @@ final class Schedules {
   Optional<Long> untilDue() {
     return byName.values().stream()
         .filter(known -> !known.item().isPaused() && known.item().next() != 0)
+        .filter(known -> !held.contains(known.item().name()))
         .map(known -> known.item().next() - now(known.times()))
         .min(Long::compare);
   }
 
   /** Adds the tasks whose time has come. */
   void look() {
+    held.clear();
     for (Known known : List.copyOf(byName.values())) {
       TaskItem.Recurring item = known.item();
-      if (!item.isPaused() && item.next() != 0 && item.next() <= now(known.times())) {
+      boolean isDue = !item.isPaused() && item.next() != 0 && item.next() <= now(known.times());
+      if (isDue && expireIfLate(item.lastTask())) {
         new Turn(known).make();
       }
     }
+  }
+
+  /**
+   * Ends a task that can no longer start. Without a worker it would stay open, and block its
+   * schedule.
+   *
+   * @return false if the change is refused; the next look retries
+   */
+  private boolean expireIfLate(String task) {
+    return untilExpiry(task).filter(millis -> millis <= 0).isEmpty()
+        || endings.expired(List.of(task));
+  }
+
+  /** Returns the milliseconds until a task expires; empty if it has started, or cannot expire. */
+  private Optional<Long> untilExpiry(String id) {
+    return shard
+        .placeOf(id)
+        .filter(place -> !shard.isClaimed(place))
+        .flatMap(place -> shard.waiting(id).flatMap(task -> shard.untilExpiry(place, task)));
   }
 
   /** What one schedule adds now; if that is more than fits a change, the next turn goes on. */
@@ -99,6 +128,9 @@ final class Schedules {
     private String lastTask;
     private long leftOut;
 
+    /** The number of missed times in a row that got a task; positive while catching up. */
+    private int madeUp;
+
     Turn(Known known) {
       this.item = known.item();
       this.times = known.times();
@@ -106,64 +138,83 @@ final class Schedules {
       this.time = item.next();
       this.last = item.last();
       this.lastTask = item.lastTask();
+      this.madeUp = item.madeUp();
     }
 
     void make() {
-      int madeUp = item.madeUp();
-      while (isMissed() && madeUp < item.missed() && draft.hasRoom()) {
-        add();
-        madeUp++;
+      while (isDue() && draft.hasRoom() && !held.contains(item.name())) {
+        long startWithin = item.task().startWithin();
+        if (times.isByDate() && startWithin != 0 && now - time >= startWithin) {
+          leaveOutThrough(now - startWithin);
+        } else if (isMissed() && madeUp >= item.missed()) {
+          leaveOutThrough(now - LATE - 1);
+        } else if (item.overlaps() || !isLastOpen()) {
+          add();
+        } else if (waitsForLast()) {
+          held.add(item.name());
+        } else {
+          leaveOutThrough(time);
+        }
       }
-      if (isMissed() && madeUp >= item.missed()) {
-        leaveOut();
+      if (time != item.next()) {
+        madeUp = isDue() ? madeUp : 0;
+        change();
       }
-      while (time != 0 && time <= now && !isMissed() && draft.hasRoom()) {
-        add();
-      }
-      change(isMissed() ? madeUp : 0);
+    }
+
+    private boolean isDue() {
+      return time != 0 && time <= now;
     }
 
     private boolean isMissed() {
-      return time != 0 && now - time > LATE;
+      return now - time > LATE;
+    }
+
+    private boolean isLastOpen() {
+      return fresh.containsKey(lastTask) || shard.placeOf(lastTask).isPresent();
     }
 
     /**
-     * Goes on to the first time that is not missed. Times of day are found at once; others keep
-     * their distance from the first.
+     * Whether this time waits for the previous task instead of being left out. It does while the
+     * schedule catches up, and if the previous task may expire before a later time can take over.
      */
-    private void leaveOut() {
+    private boolean waitsForLast() {
+      long untilLater = times.next(time) - now;
+      return isMissed()
+          || madeUp > 0
+          || untilExpiry(lastTask).filter(millis -> millis < untilLater).isPresent();
+    }
+
+    /** Leaves out all times up to and including the limit. Periods keep their phase. */
+    private void leaveOutThrough(long limit) {
       if (times instanceof Recurrence.Every every) {
-        long count = (now - LATE - time) / every.period() + 1;
+        long count = (limit - time) / every.period() + 1;
         leftOut += count;
         time += count * every.period();
       } else {
-        for (int count = 0; isMissed() && count < MOST_COUNTED; count++) {
+        for (int count = 0; time != 0 && time <= limit && count < MOST_COUNTED; count++) {
           leftOut++;
           time = times.next(time);
         }
-        time = isMissed() ? times.next(now - LATE) : time;
+        time = time != 0 && time <= limit ? times.next(limit) : time;
       }
     }
 
     private void add() {
-      boolean isOpen = fresh.containsKey(lastTask) || shard.placeOf(lastTask).isPresent();
-      if (isOpen && !item.overlaps()) {
-        leftOut++;
-      } else {
-        TaskMessage.NewTask task = item.task().at(times.isByDate() ? time : 0);
-        String place = shard.firstPlace(task);
-        long expires = task.startWithin() == 0 ? 0 : shard.now() + task.startWithin();
-        TaskItem.Waiting added = TaskItem.Waiting.fresh(place, task, expires);
-        fresh.put(place, added);
-        draft.put(Places.TASK + place, added);
-        last = times.isByDate() ? time : shard.node.world().wallClock();
-        lastTask = place;
-      }
+      TaskMessage.NewTask task = item.task().at(times.isByDate() ? time : 0);
+      String place = shard.firstPlace(task);
+      long expires = task.startWithin() == 0 ? 0 : shard.now() + task.startWithin();
+      TaskItem.Waiting added = TaskItem.Waiting.fresh(place, task, expires);
+      fresh.put(place, added);
+      draft.put(Places.TASK + place, added);
+      last = times.isByDate() ? time : shard.node.world().wallClock();
+      lastTask = place;
+      madeUp = isMissed() ? madeUp + 1 : 0;
       time = times.next(time);
     }
 
     /** If it is refused, the next look tries again. */
-    private void change(int madeUp) {
+    private void change() {
       TaskItem.Recurring later = item.wentOn(time, last, lastTask, fresh.size(), leftOut, madeUp);
       draft.put(key(item.name()), later);
       if (shard.change(draft, fresh.size()).isEmpty()) {

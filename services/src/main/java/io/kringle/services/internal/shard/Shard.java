@@ -180,11 +180,18 @@ final class Shard implements Line.Source {
 
   /** Whether a task has not begun in time, by the clock that it is due by. */
   boolean isLate(String place, TaskItem.Waiting task) {
-    boolean mayExpire = task.expires() != 0 && task.attempt() == 0;
-    return mayExpire
-        && (Places.isByDate(place)
-            ? -untilDue(place) >= task.task().startWithin()
-            : task.expires() <= now());
+    return untilExpiry(place, task).filter(millis -> millis <= 0).isPresent();
+  }
+
+  /** Returns the milliseconds left for a task to begin; empty if there is no such limit. */
+  Optional<Long> untilExpiry(String place, TaskItem.Waiting task) {
+    if (task.expires() == 0 || task.attempt() != 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Places.isByDate(place)
+            ? untilDue(place) + task.task().startWithin()
+            : task.expires() - now());
   }
 
   /** An attempt was decided, or is about to be. */
