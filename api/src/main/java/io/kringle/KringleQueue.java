@@ -25,6 +25,28 @@ public interface KringleQueue<T> {
   /** So many tasks are listed at a time. */
   int MOST_LISTED = 100;
 
+  /** The maximum number of partitions of a queue. */
+  int MAX_PARTITIONS = 32;
+
+  /**
+   * Creates the queue with several partitions, for more throughput than one leader provides. A
+   * queue that is simply used has one partition, and needs no call to this method.
+   *
+   * <p>Order, priority weights, tenant fairness, {@linkplain #limit limits} and retention hold per
+   * partition. Lanes and unique keys hold for the whole queue.
+   *
+   * <pre>{@code
+   * KringleQueue<Click> clicks = node.tasks().queue("clicks", Click.class);
+   * clicks.create(4).thenCompose(created -> clicks.enqueue(click));
+   * }</pre>
+   *
+   * @param partitions 1 to {@value #MAX_PARTITIONS}
+   * @return completes when the queue exists with this number of partitions, so the call can be
+   *     repeated. Fails with {@code REFUSED} if the queue exists with another number
+   * @throws IllegalArgumentException if the number is out of range
+   */
+  CompletionStage<Void> create(int partitions);
+
   /** Adds a task that is to be run at once, as {@link TaskOptions#DEFAULT} says. */
   default CompletionStage<EnqueuedTask> enqueue(T task) {
     return enqueue(task, TaskOptions.DEFAULT);
@@ -93,8 +115,8 @@ public interface KringleQueue<T> {
   Registration workLater(BiFunction<T, TaskRun, CompletionStage<Optional<?>>> handler, int atOnce);
 
   /**
-   * Finds out about a task. Outcomes are kept for seven days, about the last 10 000 of a queue;
-   * dead tasks likewise.
+   * Finds out about a task. Outcomes are kept for seven days, up to the last 10 000 of each
+   * partition; dead tasks likewise.
    *
    * @return empty if the queue does not know the task, or has forgotten it
    */
@@ -131,8 +153,9 @@ public interface KringleQueue<T> {
   CompletionStage<Void> resume();
 
   /**
-   * Has only so many tasks run and begin in the whole ring, from now on; {@link QueueLimits#NONE}
-   * ends that. Those that run already go on.
+   * Limits the number of tasks that run at a time and the rate at which they start, over all
+   * workers; {@link QueueLimits#NONE} removes the limits. Running tasks continue, and count. If the
+   * queue has several partitions, the limits apply to each partition.
    *
    * @return completes when all leaders of the queue know. If it fails, some of them may
    */

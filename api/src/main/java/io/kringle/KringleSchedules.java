@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
  * leads the schedule: if its clock is set back, the schedule goes on when that reaches the next
  * time again.
  *
- * <p>A queue has up to about 8 000 schedules. The name of one has 1 to 1 024 bytes of UTF-8.
+ * <p>A queue has up to 4 000 schedules. The name of one has 1 to 1 024 bytes of UTF-8.
  *
  * @param <T> the type of tasks
  */

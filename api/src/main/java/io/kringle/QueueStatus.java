@@ -5,6 +5,7 @@ import java.time.Duration;
 /**
  * A queue, as the leaders of its parts see it.
  *
+ * @param partitions the number of partitions; 1 unless the queue was created with more
  * @param waiting tasks that no node runs at present
  * @param running tasks that one does
  * @param dead tasks without attempts left, which can be retried
@@ -16,6 +17,7 @@ import java.time.Duration;
  */
 public record QueueStatus(
     String name,
+    int partitions,
     long waiting,
     long running,
     long dead,

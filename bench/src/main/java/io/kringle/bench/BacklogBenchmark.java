@@ -5,17 +5,15 @@ import io.kringle.KringleQueue;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A queue with many tasks that wait: what they cost in memory, and how long parts of it stand still
- * when the node dies that leads most of them. Ends with exit code 1 if a mark is missed.
+ * A queue with many tasks that wait: what they cost in memory, and how long it stands still when
+ * the node dies that leads most of them. Ends with exit code 1 if a mark is missed.
  */
 public final class BacklogBenchmark {
   private static final Duration SETTLE = Duration.ofMinutes(2);
@@ -72,7 +70,7 @@ public final class BacklogBenchmark {
     long longest = 0;
     for (int i = 0; i < kills; i++) {
       Pause.of(RUNNING);
-      longest = Math.max(longest, pause(ring, source));
+      longest = Math.max(longest, pause(ring));
     }
     long waiting = queue.status().toCompletableFuture().join().waiting();
     boolean holds = longest <= PAUSE_MARK && full - empty <= HEAP_MARK;
@@ -99,29 +97,23 @@ public final class BacklogBenchmark {
     return (java.totalMemory() - java.freeMemory()) >> 20;
   }
 
-  /** Kills the node that leads most parts; returns how long one of them stood still, in ms. */
-  private static long pause(BenchRing ring, TaskSource source)
-      throws IOException, InterruptedException {
-    List<String> leaders = PartPauses.leaders(ring.node(), TaskKillBenchmark.QUEUE);
+  /** Kills the node that leads the queue; returns how long the queue stood still, in ms. */
+  private static long pause(BenchRing ring) throws IOException, InterruptedException {
+    String leader = QueuePause.leader(ring.node(), TaskKillBenchmark.QUEUE).orElseThrow();
     BenchRing.Other victim =
-        Collections.max(
-            ring.others(),
-            Comparator.comparing(other -> Collections.frequency(leaders, other.id())));
+        ring.others().stream().filter(other -> other.id().equals(leader)).findFirst().orElseThrow();
     long at = System.nanoTime();
     ring.kill(victim);
     Pause.of(AFTERWARDS);
     long pause =
         TimeUnit.NANOSECONDS.toMillis(
-            PartPauses.longest(
-                AttemptFile.ofAll(ring.directory(), BenchRing.COPIES), source.parts(), at));
-    System.out.printf(
-        Locale.ROOT,
-        "the leader of %d of %d parts killed: longest pause of a part %d ms%n",
-        Collections.frequency(leaders, victim.id()),
-        PartPauses.PARTS,
-        pause);
+            QueuePause.longest(AttemptFile.ofAll(ring.directory(), BenchRing.COPIES), at));
+    System.out.printf(Locale.ROOT, "the leader killed: longest pause %d ms%n", pause);
     ring.add(victim.place());
-    ring.await(sample -> true, SETTLE);
+    ring.await(
+        sample ->
+            QueuePause.leader(ring.node(), TaskKillBenchmark.QUEUE).equals(Optional.of(leader)),
+        SETTLE);
     return pause;
   }
 }

@@ -108,8 +108,8 @@ final class TaskAudit {
 
   /** Counts outcomes, of the tasks with these numbers. */
   Outcomes outcomes(int from, int to) throws IOException {
-    byte[] parts = source.parts();
-    byte[] outcomes = new byte[parts.length];
+    boolean[] isAcknowledged = source.acknowledged();
+    byte[] outcomes = new byte[isAcknowledged.length];
     for (AttemptFile file : files()) {
       long told = killed.getOrDefault(file.path(), Long.MAX_VALUE) - TOLD_NANOS;
       file.read(
@@ -123,16 +123,16 @@ final class TaskAudit {
     int lost = 0;
     int twice = 0;
     for (int task = from; task < to; task++) {
-      acknowledged += parts[task] != 0 ? 1 : 0;
-      lost += parts[task] != 0 && outcomes[task] == 0 ? 1 : 0;
+      acknowledged += isAcknowledged[task] ? 1 : 0;
+      lost += isAcknowledged[task] && outcomes[task] == 0 ? 1 : 0;
       twice += outcomes[task] > 1 ? 1 : 0;
     }
     return new Outcomes(acknowledged, lost, twice);
   }
 
-  /** For how long the last kill had a part of the queue stand still. */
+  /** For how long the last kill had the queue stand still. */
   long longestPause() throws IOException {
-    return PartPauses.longest(files(), source.parts(), kills[rounds - 1]);
+    return QueuePause.longest(files(), kills[rounds - 1]);
   }
 
   /** How long after a kill tasks of the dead node began again; sorted. */

@@ -15,18 +15,18 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * What becomes of tasks when nodes are killed: in turn the one that leads most parts of the queue,
- * and the one that leads fewest, while all of them work and one adds tasks steadily. Others with a
- * time are spread over all of it. Ends with exit code 1 if a mark is missed, see the lines it
- * prints.
+ * What becomes of tasks when nodes are killed: in turn the one that leads the queue, and the one
+ * that leads fewest, while all of them work and one adds tasks steadily. Others with a time are
+ * spread over all of it. Ends with exit code 1 if a mark is missed, see the lines it prints.
  */
 public final class TaskKillBenchmark {
-  /** Of three nodes, the last one leads no part of the queue with this name. */
+  /** Of three nodes, the second one leads the queue with this name. */
   static final String QUEUE = "rolls";
 
   /** Enough for the rate; a dead node is handed so many at the most, and they wait for it. */
@@ -117,10 +117,10 @@ public final class TaskKillBenchmark {
   private boolean measure() throws InterruptedException, IOException {
     ring.await(sample -> true, SETTLE);
     work(ring.node(), AttemptFile.create(ring.directory(), 0));
-    List<String> leaders = leaders();
+    String leader = leader().orElseThrow();
     List<Integer> victims =
         ring.others().stream()
-            .sorted(Comparator.comparing(other -> -Collections.frequency(leaders, other.id())))
+            .sorted(Comparator.comparing(other -> !other.id().equals(leader)))
             .map(BenchRing.Other::place)
             .toList();
     int rounds = arguments.number("rounds");
@@ -132,7 +132,7 @@ public final class TaskKillBenchmark {
       await(status -> status.oldest().compareTo(LITTLE) < 0);
       long earliest = System.nanoTime() + QUIET;
       pauseUntil(Math.max(earliest, begin + i * round.toNanos()));
-      kill(i % 2 == 0 ? victims.get(0) : victims.get(victims.size() - 1), leaders);
+      kill(i % 2 == 0 ? victims.get(0) : victims.get(victims.size() - 1), leader);
     }
     source.end();
     await(status -> status.waiting() + status.running() == 0);
@@ -140,8 +140,8 @@ public final class TaskKillBenchmark {
     return printTimers() && tasksHold;
   }
 
-  private List<String> leaders() {
-    return PartPauses.leaders(ring.node(), QUEUE);
+  private Optional<String> leader() {
+    return QueuePause.leader(ring.node(), QUEUE);
   }
 
   private static void pauseUntil(long nanos) throws InterruptedException {
@@ -149,7 +149,7 @@ public final class TaskKillBenchmark {
   }
 
   /** One round: a node is killed, and started again later, until all is as before. */
-  private void kill(int place, List<String> leaders) throws IOException, InterruptedException {
+  private void kill(int place, String leader) throws IOException, InterruptedException {
     BenchRing.Other victim =
         ring.others().stream().filter(other -> other.place() == place).findFirst().orElseThrow();
     long at = System.nanoTime();
@@ -160,14 +160,13 @@ public final class TaskKillBenchmark {
     pauses.add(pause);
     System.out.printf(
         Locale.ROOT,
-        "round %d: the leader of %d of %d parts killed: longest pause of a part %d ms, load %.1f%n",
+        "round %d: %s killed: longest pause %d ms, load %.1f%n",
         pauses.size(),
-        Collections.frequency(leaders, victim.id()),
-        PartPauses.PARTS,
+        victim.id().equals(leader) ? "the leader" : "a follower",
         pause,
         Machine.load());
     ring.add(place);
-    ring.await(sample -> leaders().equals(leaders), SETTLE);
+    ring.await(sample -> leader().equals(Optional.of(leader)), SETTLE);
   }
 
   /**

@@ -44,8 +44,8 @@ final class TaskSource {
 
   private final long[] dueTo;
 
-  /** Guarded by this, as all that follows: the parts of the queue in which tasks are. */
-  private byte[] parts = new byte[1 << 20];
+  /** Guarded by this, as all that follows: which tasks are acknowledged. */
+  private boolean[] acknowledged = new boolean[1 << 20];
 
   private final @Nullable String[] ids;
   private int issued;
@@ -121,8 +121,8 @@ final class TaskSource {
   }
 
   private synchronized int issue() {
-    if (issued == parts.length) {
-      parts = Arrays.copyOf(parts, 2 * parts.length);
+    if (issued == acknowledged.length) {
+      acknowledged = Arrays.copyOf(acknowledged, 2 * acknowledged.length);
     }
     return issued++;
   }
@@ -132,7 +132,7 @@ final class TaskSource {
     if (task == null) {
       refused++;
     } else {
-      parts[number] = (byte) task.id().charAt(0);
+      acknowledged[number] = true;
       ids[place(number)] = task.id();
     }
   }
@@ -159,9 +159,9 @@ final class TaskSource {
     return refused;
   }
 
-  /** In which part of the queue each task is, by its number; 0 for those not acknowledged. */
-  synchronized byte[] parts() {
-    return Arrays.copyOf(parts, issued);
+  /** Returns whether each task is acknowledged, by its number. */
+  synchronized boolean[] acknowledged() {
+    return Arrays.copyOf(acknowledged, issued);
   }
 
   private int place(int number) {
@@ -174,7 +174,7 @@ final class TaskSource {
       throw new IllegalStateException(
           "the queue is " + (issued - number) + " tasks behind: it is offered too many");
     }
-    return parts[number] == 0 ? Optional.empty() : Optional.ofNullable(ids[place(number)]);
+    return !acknowledged[number] ? Optional.empty() : Optional.ofNullable(ids[place(number)]);
   }
 
   int timers() {

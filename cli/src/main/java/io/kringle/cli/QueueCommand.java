@@ -1,6 +1,7 @@
 package io.kringle.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.KringleQueue;
 import java.net.http.HttpRequest;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -20,6 +21,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     subcommands = {
       QueueCommand.ListQueues.class,
+      QueueCommand.Create.class,
       QueueCommand.Pause.class,
       QueueCommand.Resume.class,
       QueueCommand.Limit.class
@@ -30,7 +32,7 @@ final class QueueCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: list, pause, resume, or limit");
+        spec.commandLine(), "say what to do: list, create, pause, resume, or limit");
   }
 
   /** {@code queue list}. */
@@ -51,14 +53,48 @@ final class QueueCommand implements Runnable {
 
     private static String line(JsonNode queue) {
       String why = queue.path("why").asText();
-      return "%s: %d waiting, %d running, %d dead, %s%s"
+      int partitions = queue.path("partitions").asInt();
+      return "%s: %d waiting, %d running, %d dead, %s%s%s"
           .formatted(
               Escaped.text(queue.path("queue").asText()),
               queue.path("waiting").asLong(),
               queue.path("running").asLong(),
               queue.path("dead").asLong(),
               Counted.of(queue.path("nodes").asLong(), "node"),
+              partitions > 1 ? ", " + partitions + " partitions" : "",
               why.isEmpty() ? "" : "; " + why);
+    }
+  }
+
+  /** {@code queue create}. */
+  @Command(
+      name = "create",
+      description =
+          "Create a queue with several partitions, for more throughput. Order, fairness and limits"
+              + " then hold per partition. A queue that is simply used has one partition.",
+      mixinStandardHelpOptions = true)
+  static final class Create implements Callable<Integer> {
+    @Mixin private final NodeAddress node = new NodeAddress();
+
+    @Parameters(paramLabel = "Q", description = "The queue.")
+    private String queue = "";
+
+    @Option(
+        names = "--partitions",
+        paramLabel = "N",
+        description =
+            "The number of partitions, from 1 to " + KringleQueue.MAX_PARTITIONS + ". Default: 1.")
+    private Optional<Integer> partitions = Optional.empty();
+
+    @Override
+    public Integer call() throws InterruptedException {
+      Wanted.name("queue", queue);
+      HttpNode http = node.connect();
+      Query query = new Query();
+      query.add("partitions", partitions);
+      HttpRequest.Builder request = http.request(HttpNode.queue(queue) + query);
+      HttpNode.expect(http.send(request.PUT(HttpRequest.BodyPublishers.noBody()).build()), 204);
+      return Exit.DONE;
     }
   }
 
@@ -105,9 +141,9 @@ final class QueueCommand implements Runnable {
   @Command(
       name = "limit",
       description =
-          "Have only so many tasks of a queue run, or begin, in the whole ring. These limits take"
-              + " the place of all earlier ones: without --running any number may run, whatever was"
-              + " said before.",
+          "Limit the number of running tasks and the rate at which tasks start, over all workers."
+              + " The new limits replace all earlier ones: --rate alone removes a --running limit."
+              + " With several partitions, the limits apply to each partition.",
       mixinStandardHelpOptions = true)
   static final class Limit implements Callable<Integer> {
     @Mixin private final NodeAddress node = new NodeAddress();

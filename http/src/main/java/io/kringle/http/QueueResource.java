@@ -132,6 +132,7 @@ final class QueueResource {
     queue.limits().rate().ifPresent(rate -> limits.put("rate", rate.toString()));
     return Json.object()
         .put("queue", queue.name())
+        .put("partitions", queue.partitions())
         .put("waiting", queue.waiting())
         .put("running", queue.running())
         .put("dead", queue.dead())
@@ -140,6 +141,19 @@ final class QueueResource {
         .put("paused", queue.isPaused())
         .put("why", queue.why())
         .set("limits", limits);
+  }
+
+  CompletionStage<Response> create(Request request, String queue) {
+    int partitions = request.query().count("partitions").orElse(1);
+    if (partitions < 1 || partitions > KringleQueue.MAX_PARTITIONS) {
+      throw new Problem.Refusal(
+          400,
+          "partitions must be between 1 and "
+              + KringleQueue.MAX_PARTITIONS
+              + ", was "
+              + partitions);
+    }
+    return Problem.conflicting(queue(queue).create(partitions)).thenApply(done -> Response.of(204));
   }
 
   CompletionStage<Response> pause(Request request, String queue) {

@@ -133,6 +133,12 @@ final class RouteTable {
               .needs(Scope.TOPIC, Role.READ)
               .answers(200)
               .by(Resources::queues, QueueResource::status),
+          put("/v1/queues/{queue}")
+              .does("creates a queue with [several partitions](tasks.md#partitions)")
+              .needs(Scope.TOPIC, Role.ADMIN)
+              .parameters("partitions")
+              .answers(204, 409)
+              .by(Resources::queues, QueueResource::create),
           put("/v1/queues/{queue}/pause")
               .does("has no task of a queue begin")
               .needs(Scope.TOPIC, Role.ADMIN)

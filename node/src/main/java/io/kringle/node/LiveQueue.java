@@ -43,6 +43,17 @@ final class LiveQueue<T> implements KringleQueue<T> {
   }
 
   @Override
+  public CompletionStage<Void> create(int partitions) {
+    if (partitions < 1 || partitions > MAX_PARTITIONS) {
+      throw new IllegalArgumentException(
+          "partitions must be between 1 and " + MAX_PARTITIONS + ", was " + partitions);
+    }
+    return calls
+        .<Boolean>ask((stack, done) -> stack.tasks().create(name, partitions, done))
+        .thenAccept(done -> {});
+  }
+
+  @Override
   public CompletionStage<EnqueuedTask> enqueue(T task, TaskOptions options) {
     Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
     Objects.requireNonNull(options, "the options are null");

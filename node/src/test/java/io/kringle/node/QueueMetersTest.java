@@ -21,6 +21,7 @@ final class QueueMetersTest {
                         i ->
                             new QueueStatus(
                                 "q" + i,
+                                1,
                                 waiting,
                                 0,
                                 0,

@@ -29,6 +29,13 @@ public interface TaskQueues {
   int MAX_RESULT_BYTES = KringleQueue.MAX_RESULT_BYTES;
 
   /**
+   * Creates a queue with 1 to {@link KringleQueue#MAX_PARTITIONS} partitions.
+   *
+   * @param done true, also if the queue exists with this number; {@code REFUSED} if with another
+   */
+  void create(String queue, int partitions, Consumer<Result<Boolean>> done);
+
+  /**
    * Adds a task to a queue, which exists as soon as it is named.
    *
    * @param done the task, when a majority has it; {@code UNAVAILABLE} or {@code OVERLOADED} if it

@@ -1,20 +1,17 @@
 package io.kringle.services.internal;
 
+import io.kringle.KringleQueue;
 import io.kringle.ring.Id;
-import io.kringle.services.messages.TaskMessage;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 /**
- * A queue consists of {@value #COUNT} shards, each of which is a shelf of its own: so as many nodes
- * hand out its tasks. The id of a task begins with the number of its shard.
+ * Names the partitions of a queue. Each partition, or shard, is a shelf with a leader of its own.
+ * The first one also holds the layout and the schedules. A task id starts with its partition.
  */
 public final class Shards {
-  /** So many shards has a queue, for ever: ids of tasks say which. */
-  public static final int COUNT = TaskMessage.MOST_SHARD + 1;
-
-  private static final Pattern ID = Pattern.compile("[0-7]-([0-7][0-9a-f]{25})");
+  private static final Pattern ID = Pattern.compile("(0|[1-9][0-9]?)-[0-7][0-9a-f]{28}");
 
   private Shards() {}
 
@@ -23,21 +20,17 @@ public final class Shards {
     return ShelfKinds.QUEUE.shelf("queue/" + shard + "/" + queue);
   }
 
-  /** All shelves of a queue, by the numbers of their shards. */
-  public static List<Id> shelves(String queue) {
-    List<Id> shelves = new ArrayList<>(COUNT);
-    for (int shard = 0; shard < COUNT; shard++) {
-      shelves.add(shelf(queue, shard));
-    }
-    return shelves;
+  /** Returns the number of the partition of a queue that has this shelf. */
+  public static int ofShelf(String queue, Id shelf) {
+    return IntStream.range(0, KringleQueue.MAX_PARTITIONS)
+        .filter(shard -> shelf(queue, shard).equals(shelf))
+        .findFirst()
+        .orElse(0);
   }
 
-  /**
-   * Where tasks with a unique key are, so that it is unique in the queue; those of a lane, so that
-   * one leader knows their order; and a schedule.
-   */
-  public static int ofName(String key) {
-    return Math.floorMod(Id.ofKey(key).hashCode(), COUNT);
+  /** Returns the partition of a lane or a unique key, so that one leader sees all of its tasks. */
+  public static int ofName(String key, int partitions) {
+    return Math.floorMod(Id.ofKey(key).hashCode(), partitions);
   }
 
   /** The id of a task for callers. */
@@ -45,14 +38,11 @@ public final class Shards {
     return shard + "-" + place;
   }
 
-  /** The same task to a caller, as of a shard. */
-  public static TaskMessage.Accepted outer(int shard, TaskMessage.Accepted task) {
-    return new TaskMessage.Accepted(outer(shard, task.id()), task.isNew());
-  }
-
   /** The shard in the id of a task; -1 if it can be none. */
   public static int of(String id) {
-    return ID.matcher(id).matches() ? id.charAt(0) - '0' : -1;
+    Matcher matcher = ID.matcher(id);
+    int shard = matcher.matches() ? Integer.parseInt(matcher.group(1)) : -1;
+    return shard < KringleQueue.MAX_PARTITIONS ? shard : -1;
   }
 
   /** Whether this can be the id of a task within its shard. */
@@ -62,6 +52,6 @@ public final class Shards {
 
   /** The id of a task within its shard. */
   public static String inner(String id) {
-    return id.substring(2);
+    return id.substring(id.indexOf('-') + 1);
   }
 }

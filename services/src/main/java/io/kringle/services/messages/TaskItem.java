@@ -1,13 +1,12 @@
 package io.kringle.services.messages;
 
+import io.kringle.KringleQueue;
 import io.kringle.TaskState;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
-import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -56,9 +55,9 @@ public sealed interface TaskItem extends Message {
    * @param place where its task lies
    * @param node which runs it
    * @param session of that node
-   * @param permit by which it could begin; 0: the queue had no limits
+   * @param startedAt the time at which the {@link StartLog} counts it; -1 if it is not counted
    */
-  record Claim(String place, long token, int attempt, Id node, long session, @Added long permit)
+  record Claim(String place, long token, int attempt, Id node, long session, long startedAt)
       implements TaskItem {}
 
   /**
@@ -90,8 +89,10 @@ public sealed interface TaskItem extends Message {
    *
    * @param open how many tasks have no outcome
    * @param isPaused whether none is to begin
-   * @param limits how many may run and begin in the whole queue; empty: any number
-   * @param terms how many leaders have asked for permits here
+   * @param limits how many may run and begin in this partition; empty: any number
+   * @param layout of the queue, in the first partition. Any partition rejects tasks that were
+   *     routed by an older generation
+   * @param sequence the number for the next place; it orders tasks that are due at the same time
    * @param time of the shard at its last change, in milliseconds
    * @param ahead by how many milliseconds that is ahead of the time of the arc
    */
@@ -99,44 +100,79 @@ public sealed interface TaskItem extends Message {
       String queue,
       long open,
       boolean isPaused,
-      @Added Optional<Limits> limits,
-      @Added long terms,
-      @Added long time,
-      @Added long ahead,
+      Optional<Limits> limits,
+      Layout layout,
+      long sequence,
+      long time,
+      long ahead,
       @Added UnknownFields unknown)
       implements TaskItem {
     /** Nothing was ever there. */
     public static final Tally NONE =
-        new Tally("", 0, false, Optional.empty(), 0, 0, 0, UnknownFields.NONE);
+        new Tally("", 0, false, Optional.empty(), Layout.DEFAULT, 0, 0, 0, UnknownFields.NONE);
 
     /** The same of a queue with this name. */
     public Tally named(String name) {
-      return new Tally(name, open, isPaused, limits, terms, time, ahead, unknown);
+      return new Tally(name, open, isPaused, limits, layout, sequence, time, ahead, unknown);
     }
 
     /** As of this time. */
     public Tally at(long now, long aheadOfArc) {
-      return new Tally(queue, open, isPaused, limits, terms, now, aheadOfArc, unknown);
+      return new Tally(queue, open, isPaused, limits, layout, sequence, now, aheadOfArc, unknown);
     }
 
     /** With more tasks. */
     public Tally more(int tasks) {
-      return new Tally(queue, open + tasks, isPaused, limits, terms, time, ahead, unknown);
+      return new Tally(
+          queue, open + tasks, isPaused, limits, layout, sequence, time, ahead, unknown);
     }
 
     /** Pausing, or not. */
     public Tally pausing(boolean pauses) {
-      return new Tally(queue, open, pauses, limits, terms, time, ahead, unknown);
+      return new Tally(queue, open, pauses, limits, layout, sequence, time, ahead, unknown);
     }
 
     /** With these limits. */
     public Tally limited(Optional<Limits> newLimits) {
-      return new Tally(queue, open, isPaused, newLimits, terms, time, ahead, unknown);
+      return new Tally(queue, open, isPaused, newLimits, layout, sequence, time, ahead, unknown);
     }
 
-    /** With another leader that asks for permits. */
-    public Tally led() {
-      return new Tally(queue, open, isPaused, limits, terms + 1, time, ahead, unknown);
+    /** Returns a copy with this layout. */
+    public Tally withLayout(Layout newLayout) {
+      return new Tally(queue, open, isPaused, limits, newLayout, sequence, time, ahead, unknown);
+    }
+
+    /** Returns a copy with this sequence number. */
+    public Tally withSequence(long next) {
+      return new Tally(queue, open, isPaused, limits, layout, next, time, ahead, unknown);
+    }
+  }
+
+  /**
+   * The number of partitions of a queue. Only the first partition decides it.
+   *
+   * @param generation rises when the queue is created explicitly or deleted. A deletion stores
+   *     {@code next(1)} in the other partitions first and in the first partition last, so that no
+   *     partition accepts a task that workers no longer look for
+   */
+  record Layout(long generation, int partitions) implements TaskItem {
+    /** The layout of a queue that came to exist by being used. */
+    public static final Layout DEFAULT = new Layout(0, 1);
+
+    /** Checks the range. */
+    public Layout {
+      checkPartitions(partitions);
+    }
+
+    /** Returns the next generation, with this number of partitions. */
+    public Layout next(int count) {
+      return new Layout(generation + 1, count);
+    }
+
+    static void checkPartitions(int count) {
+      if (count < 1 || count > KringleQueue.MAX_PARTITIONS) {
+        throw new IllegalArgumentException("invalid number of partitions: " + count);
+      }
     }
   }
 
@@ -149,50 +185,24 @@ public sealed interface TaskItem extends Message {
   record Limits(int mostRunning, int mostBegun, long per, @Added UnknownFields unknown)
       implements TaskItem {}
 
-  /** A permit for one attempt that is out, and to which leader of which shard it was given. */
-  record Permit(int shard, long term) implements TaskItem {}
-
-  /** The last leaders of all shards that have asked for permits, by the numbers of their terms. */
-  record Leaders(List<Long> terms, @Added UnknownFields unknown) implements TaskItem {
-    /** None has asked. */
-    public static final Leaders NONE =
-        new Leaders(Collections.nCopies(TaskMessage.MOST_SHARD + 1, 0L), UnknownFields.NONE);
+  /** The recent starts that count against the rate limit, oldest first. */
+  record StartLog(List<Starts> entries, @Added UnknownFields unknown) implements TaskItem {
+    /** No attempt has started. */
+    public static final StartLog EMPTY = new StartLog(List.of(), UnknownFields.NONE);
 
     /** Copies the list. */
-    public Leaders {
-      terms = List.copyOf(terms);
+    public StartLog {
+      entries = List.copyOf(entries);
     }
 
-    /** Of one shard. */
-    public long term(int shard) {
-      return terms.get(shard);
-    }
-
-    /** With another leader of this shard. */
-    public Leaders with(int shard, long term) {
-      List<Long> next = new ArrayList<>(terms);
-      next.set(shard, term);
-      return new Leaders(next, unknown);
+    /** Returns a copy with these entries. */
+    public StartLog with(List<Starts> newEntries) {
+      return new StartLog(newEntries, unknown);
     }
   }
 
-  /**
-   * How many attempts have begun of late.
-   *
-   * @param length of a slot in milliseconds
-   * @param first the number of the first slot
-   * @param counts by slots
-   */
-  record Begun(long length, long first, List<Long> counts, @Added UnknownFields unknown)
-      implements TaskItem {
-    /** None has. */
-    public static final Begun NONE = new Begun(0, 0, List.of(), UnknownFields.NONE);
-
-    /** Copies the list. */
-    public Begun {
-      counts = List.copyOf(counts);
-    }
-  }
+  /** Attempts that started between two times of the shard's clock, both inclusive. */
+  record Starts(long first, long last, int count) {}
 
   /**
    * A task that is added again and again.

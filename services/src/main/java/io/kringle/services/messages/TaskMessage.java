@@ -19,16 +19,14 @@ public sealed interface TaskMessage extends Message {
   /** So many tasks are in one message at the most. */
   int MOST_TASKS = 512;
 
-  /** The number of the last shard of a queue. */
-  int MOST_SHARD = 7;
-
   /**
    * Tasks to be added.
    *
+   * @param generation of the layout by which the tasks were routed
    * @param session drawn by the asking node when it started
    * @param number of this question in the session; the one before it has its answer
    */
-  record Enqueue(String queue, long session, long number, List<NewTask> tasks)
+  record Enqueue(String queue, long generation, long session, long number, List<NewTask> tasks)
       implements TaskMessage {
     /** Checks the number of tasks, and copies the list. */
     public Enqueue {
@@ -36,6 +34,26 @@ public sealed interface TaskMessage extends Message {
       tasks = List.copyOf(tasks);
     }
   }
+
+  /** No task was added, because the queue has a newer layout than the producer knows. */
+  record StaleLayout() implements TaskMessage {}
+
+  /**
+   * Asks the first partition to create the queue. Answered by {@link CurrentLayout}, which is that
+   * of the existing queue if there is one.
+   */
+  record CreateQueue(String queue, int partitions) implements TaskMessage {
+    /** Checks the range. */
+    public CreateQueue {
+      TaskItem.Layout.checkPartitions(partitions);
+    }
+  }
+
+  /** Asks the first partition for the layout of the queue. */
+  record GetLayout() implements TaskMessage {}
+
+  /** The committed layout of a queue. */
+  record CurrentLayout(TaskItem.Layout layout) implements TaskMessage {}
 
   /** They are there. */
   record Enqueued(List<Accepted> each) implements TaskMessage {
@@ -46,17 +64,18 @@ public sealed interface TaskMessage extends Message {
   }
 
   /**
-   * A node has room for tasks, or tells that it still works on some. It is answered when there is
-   * one, or after a while.
+   * Requests tasks for a worker, and renews the claims that the worker holds.
    *
    * @param node the id of the asking node
    * @param session one for each time that the node began to work on the queue; in its upper half is
    *     what the node drew when it started
-   * @param room for so many more
+   * @param room the maximum number of tasks to dispatch
+   * @param waits whether the leader holds the request until a task can start; with no room, the
+   *     response then only reports the backlog
    * @param holding the tokens of all tasks of this part that it works on, or has an outcome of that
    *     is not acknowledged
    */
-  record Take(String queue, Id node, long session, int room, List<Long> holding)
+  record Take(String queue, Id node, long session, int room, boolean waits, List<Long> holding)
       implements TaskMessage {
     /** Checks the range, and copies the list. */
     public Take {
@@ -69,13 +88,14 @@ public sealed interface TaskMessage extends Message {
    * Tasks to be run.
    *
    * @param revoked tokens among those that the node held which stand for nothing any more
+   * @param hasBacklog whether more tasks may be able to start now
+   * @param partitions of the queue; meaningful from the first partition only
    */
-  record Taken(List<Handed> runs, List<Long> revoked) implements TaskMessage {
-    /** Nothing. */
-    public static final Taken NONE = new Taken(List.of(), List.of());
-
-    /** Copies the lists. */
+  record Taken(List<Handed> runs, List<Long> revoked, boolean hasBacklog, int partitions)
+      implements TaskMessage {
+    /** Checks the range, and copies the lists. */
     public Taken {
+      TaskItem.Layout.checkPartitions(partitions);
       runs = List.copyOf(runs);
       revoked = List.copyOf(revoked);
     }
@@ -115,6 +135,7 @@ public sealed interface TaskMessage extends Message {
    * @param nodes that work on it
    * @param oldest for how many milliseconds the first waiting task has been due
    * @param isHeldBack whether tasks wait because of the limits
+   * @param partitions of the queue, from the first partition; 1 from the others
    */
   record TaskCounts(
       long open,
@@ -123,8 +144,9 @@ public sealed interface TaskMessage extends Message {
       List<Id> nodes,
       long oldest,
       boolean isPaused,
-      @Added Optional<TaskItem.Limits> limits,
-      @Added boolean isHeldBack)
+      Optional<TaskItem.Limits> limits,
+      boolean isHeldBack,
+      int partitions)
       implements TaskMessage {
     /** Copies the list. */
     public TaskCounts {
@@ -162,40 +184,16 @@ public sealed interface TaskMessage extends Message {
    */
   record Limit(String queue, Optional<TaskItem.Limits> limits) implements TaskMessage {}
 
-  /**
-   * One shard of a queue with limits asks the first one for permits to begin attempts. It is
-   * answered when there is one, or after a while; at once if none is wanted.
-   *
-   * @param term rises with each leader of the asking shard
-   * @param known permits that it has already
-   * @param returned those of them that it needs no more
-   */
-  record AskPermits(int shard, long term, int wanted, List<Long> known, List<Long> returned)
-      implements TaskMessage {
-    /** Checks the ranges, and copies the lists. */
-    public AskPermits {
-      requireAtMost(MOST_SHARD, shard);
-      requireAtMost(MOST_TASKS, wanted);
-      known = List.copyOf(known);
-      returned = List.copyOf(returned);
-    }
-  }
-
-  /** Permits that the asking shard did not know of. */
-  record Permitted(List<Long> permits) implements TaskMessage {
-    /** Copies the list. */
-    public Permitted {
-      permits = List.copyOf(permits);
-    }
-  }
-
   /** Tasks are to be added again and again. Answered by {@link Schedules}. */
   record PutSchedule(
       String queue, String name, String times, int missed, boolean overlaps, NewTask task)
       implements TaskMessage {}
 
-  /** What does this schedule do; or all, if the name is empty? */
-  record FindSchedules(String name) implements TaskMessage {}
+  /** Requests the schedule with this name. */
+  record FindSchedule(String name) implements TaskMessage {}
+
+  /** Requests a page of the schedules whose names follow this one; an empty page is the last. */
+  record ListSchedules(String after) implements TaskMessage {}
 
   /** This. */
   record Schedules(List<KnownSchedule> each) implements TaskMessage {

@@ -40,7 +40,7 @@ public final class TaskWireNumbers {
         .addCarried(381, TaskMessage.TaskCounts.class)
         .addCarried(382, TaskMessage.Pause.class)
         .addCarried(383, TaskMessage.PutSchedule.class)
-        .addCarried(384, TaskMessage.FindSchedules.class)
+        .addCarried(384, TaskMessage.FindSchedule.class)
         .addCarried(385, TaskMessage.Schedules.class)
         .addCarried(386, TaskMessage.ManageSchedule.class)
         .addCarried(387, TaskMessage.ListTasks.class)
@@ -56,11 +56,14 @@ public final class TaskWireNumbers {
         .addCarried(398, ReplyMessage.Remembered.class)
         .addCarried(399, ReplyMessage.Answer.class)
         .addCarried(400, TaskMessage.Limit.class)
-        .addCarried(401, TaskMessage.AskPermits.class)
-        .addCarried(402, TaskMessage.Permitted.class)
+        .addCarried(401, TaskMessage.CreateQueue.class)
+        .addCarried(402, TaskMessage.GetLayout.class)
         .addCarried(403, TaskItem.Limits.class)
-        .addCarried(404, TaskItem.Permit.class)
-        .addCarried(405, TaskItem.Leaders.class)
-        .addCarried(406, TaskItem.Begun.class);
+        .addCarried(404, TaskMessage.CurrentLayout.class)
+        .addCarried(405, TaskItem.Layout.class)
+        .addCarried(406, TaskItem.StartLog.class)
+        .add(407, TaskItem.Starts.class)
+        .addCarried(408, TaskMessage.StaleLayout.class)
+        .addCarried(409, TaskMessage.ListSchedules.class);
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.ring.Result;
 import io.kringle.services.TaskQueues;
 import io.kringle.services.internal.Shards;
 import io.kringle.services.internal.origin.Questions;
+import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,15 +35,21 @@ final class Listing {
 
   /** Lists what comes behind a task; from the first on if the id is empty. */
   void goOn(String after) {
-    if (after.isEmpty()) {
-      ask(0, "");
-    } else {
-      ask(Shards.of(after), Shards.inner(after));
-    }
+    questions.layout(
+        queue,
+        result -> {
+          if (!(result instanceof Result.Ok<TaskItem.Layout> layout)) {
+            done.accept(result.map(none -> List.of()));
+          } else if (after.isEmpty()) {
+            ask(0, layout.value().partitions(), "");
+          } else {
+            ask(Shards.of(after), layout.value().partitions(), Shards.inner(after));
+          }
+        });
   }
 
-  private void ask(int shard, String after) {
-    if (shard == Shards.COUNT || listed.size() >= most) {
+  private void ask(int shard, int partitions, String after) {
+    if (shard >= partitions || listed.size() >= most) {
       done.accept(Result.ok(List.copyOf(listed)));
       return;
     }
@@ -56,7 +63,7 @@ final class Listing {
             ok.value()
                 .each()
                 .forEach(task -> listed.add(status(Shards.outer(shard, task.id()), task)));
-            ask(shard + 1, "");
+            ask(shard + 1, partitions, "");
           } else {
             done.accept(result.map(none -> List.of()));
           }

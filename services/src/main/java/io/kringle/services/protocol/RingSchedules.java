@@ -17,12 +17,12 @@ import io.kringle.services.internal.origin.Questions;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The schedules of the ring's queues. Each is led by the shard that its name belongs to. */
+/** The schedules of the ring's queues. They are kept in the first partition of their queue. */
 final class RingSchedules implements Schedules {
   private final ServicesContext node;
   private final Questions questions;
@@ -44,7 +44,7 @@ final class RingSchedules implements Schedules {
     if (question instanceof Result.Ok<TaskMessage> ok) {
       questions.one(
           queue,
-          Shards.ofName(name),
+          0,
           ok.value(),
           TaskMessage.Schedules.class,
           result -> done.accept(result.map(found -> status(name, found.each().get(0)))));
@@ -105,7 +105,7 @@ final class RingSchedules implements Schedules {
         time(known.last()),
         Optional.of(known.lastTask())
             .filter(task -> !task.isEmpty())
-            .map(task -> Shards.outer(Shards.ofName(name), task)),
+            .map(task -> Shards.outer(0, task)),
         known.added(),
         known.leftOut(),
         known.why());
@@ -123,8 +123,8 @@ final class RingSchedules implements Schedules {
     }
     questions.one(
         queue,
-        Shards.ofName(name),
-        new TaskMessage.FindSchedules(name),
+        0,
+        new TaskMessage.FindSchedule(name),
         TaskMessage.Schedules.class,
         result ->
             done.accept(
@@ -138,19 +138,26 @@ final class RingSchedules implements Schedules {
       later(done, Result.failed(wrong.failure()));
       return;
     }
-    questions.all(
+    list(queue, new ArrayList<>(), done);
+  }
+
+  private void list(
+      String queue, List<ScheduleStatus> listed, Consumer<Result<List<ScheduleStatus>>> done) {
+    String after = listed.isEmpty() ? "" : listed.get(listed.size() - 1).name();
+    questions.one(
         queue,
-        new TaskMessage.FindSchedules(""),
+        0,
+        new TaskMessage.ListSchedules(after),
         TaskMessage.Schedules.class,
-        result ->
-            done.accept(
-                result.map(
-                    shards ->
-                        shards.stream()
-                            .flatMap(found -> found.each().stream())
-                            .map(each -> status(each.name(), each))
-                            .sorted(Comparator.comparing(ScheduleStatus::name))
-                            .toList())));
+        result -> {
+          if (result instanceof Result.Ok<TaskMessage.Schedules> ok
+              && !ok.value().each().isEmpty()) {
+            ok.value().each().forEach(each -> listed.add(status(each.name(), each)));
+            list(queue, listed, done);
+          } else {
+            done.accept(result.map(last -> List.copyOf(listed)));
+          }
+        });
   }
 
   @Override
@@ -171,7 +178,7 @@ final class RingSchedules implements Schedules {
     }
     questions.one(
         queue,
-        Shards.ofName(name),
+        0,
         question,
         TaskMessage.Managed.class,
         result -> done.accept(result.map(TaskMessage.Managed::isDone)));

@@ -31,6 +31,7 @@ final class Surveys {
     long waiting = Math.max(0, open - running);
     return new QueueStatus(
         queue,
+        shards.stream().mapToInt(TaskMessage.TaskCounts::partitions).max().orElse(1),
         waiting,
         running,
         shards.stream().mapToLong(TaskMessage.TaskCounts::dead).sum(),

@@ -71,8 +71,8 @@ public final class Tasks implements TaskQueues {
   /** The task queues of the node that {@code ring} speaks for. */
   public Tasks(World world, Codec codec, RingView ring, Shelves shelves) {
     this.node = new ServicesContext(world, codec, ring, shelves);
-    this.enqueuing = new Enqueuing(node);
     this.questions = new Questions(node);
+    this.enqueuing = new Enqueuing(node, questions);
     this.schedules = new RingSchedules(node, questions);
     this.replies = new RingReplies(node);
     ShardClocks clocks = new ShardClocks(shelves);
@@ -106,6 +106,31 @@ public final class Tasks implements TaskQueues {
     public void found(Id shelf) {
       node.shelves().term(shelf).ifPresent(term -> shards.of(shelf, term));
     }
+  }
+
+  @Override
+  public void create(String queue, int partitions, Consumer<Result<Boolean>> done) {
+    if (!Names.isName(queue)) {
+      later(done, wrong(queue));
+      return;
+    }
+    questions.one(
+        queue,
+        0,
+        new TaskMessage.CreateQueue(queue, partitions),
+        TaskMessage.CurrentLayout.class,
+        result ->
+            done.accept(
+                result.then(current -> created(queue, partitions, current.layout().partitions()))));
+  }
+
+  private static Result<Boolean> created(String queue, int wanted, int actual) {
+    String conflict =
+        "queue '%s' already exists with %d partition%s; delete it first, or use another name";
+    return wanted == actual
+        ? Result.ok(true)
+        : Result.failed(
+            Failure.Kind.REFUSED, conflict.formatted(queue, actual, actual == 1 ? "" : "s"));
   }
 
   @Override

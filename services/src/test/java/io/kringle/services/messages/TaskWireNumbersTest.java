@@ -19,6 +19,7 @@ class TaskWireNumbersTest {
           TaskMessage.Finished.class,
           TaskMessage.Described.class,
           TaskMessage.KnownSchedule.class,
+          TaskItem.Starts.class,
           ReplyMessage.Given.class);
 
   @Test

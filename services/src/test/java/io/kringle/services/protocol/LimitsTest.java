@@ -20,20 +20,13 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
-/** The limits of a queue, which hold over all of its shards. */
+/** The limits of a queue, which hold over all of its workers. */
 final class LimitsTest {
   private static final Duration TAKES = Duration.ofMillis(50);
 
   private final QueueStory story = new QueueStory(5, 4);
   private final Set<Long> running = new HashSet<>();
   private int mostRunning;
-
-  private void limit(QueueLimits limits) {
-    story.cluster.await(
-        story
-            .node(0)
-            .<Boolean>call(done -> story.node(0).tasks.limit(Cluster.QUEUE, limits, done)));
-  }
 
   private QueueStatus status() {
     return story.cluster.await(
@@ -76,7 +69,7 @@ final class LimitsTest {
 
   @Test
   void noMoreRunThanTheLimitSays() {
-    limit(QueueLimits.NONE.atMostRunning(3));
+    story.limit(QueueLimits.NONE.atMostRunning(3));
     story.cluster.nodes.forEach(this::work);
     long begin = story.cluster.simulation.now();
     enqueue(200);
@@ -87,17 +80,15 @@ final class LimitsTest {
     long least = TAKES.toNanos() * 200 / 3;
     assertThat(story.cluster.simulation.now() - begin).isBetween(least, 2 * least);
 
-    limit(QueueLimits.NONE);
+    story.limit(QueueLimits.NONE);
     enqueue(200);
     story.awaitRuns(400);
     assertThat(mostRunning).isGreaterThan(20);
-    story.cluster.run(QueueStory.LONG);
-    assertThat(permits()).isZero();
   }
 
   @Test
   void noMoreBeginThanTheRateSays() {
-    limit(QueueLimits.NONE.atMost(20, Duration.ofSeconds(1)));
+    story.limit(QueueLimits.NONE.atMost(20, Duration.ofSeconds(1)));
     story.cluster.nodes.forEach(this::work);
     enqueue(100);
     story.awaitRuns(100);
@@ -105,10 +96,6 @@ final class LimitsTest {
       assertThat(story.begun.get(i) - story.begun.get(i - 20)).isGreaterThan(1_000_000_000L);
     }
     assertThat(story.begun.get(99) - story.begun.get(0)).isLessThan(5_000_000_000L);
-  }
-
-  private long permits() {
-    return count(TaskItem.Permit.class);
   }
 
   private long count(Class<? extends TaskItem> type) {
@@ -120,7 +107,7 @@ final class LimitsTest {
   /** Leaders come and go, nodes die, questions are lost and come twice. */
   @Test
   void theLimitHoldsWhateverHappens() {
-    limit(QueueLimits.NONE.atMostRunning(2));
+    story.limit(QueueLimits.NONE.atMostRunning(2));
     SplittableRandom random = new SplittableRandom(1);
     story.cluster.nodes.forEach(this::work);
     story.cluster.shelves.duplicates = 0.2;
@@ -141,34 +128,13 @@ final class LimitsTest {
       for (int step = 0; step < 20; step++) {
         story.cluster.run(Duration.ofMillis(random.nextInt(40)));
         assertThat(count(TaskItem.Claim.class)).isLessThanOrEqualTo(2);
-        assertThat(permits()).isLessThanOrEqualTo(2);
       }
     }
     story.cluster.shelves.duplicates = 0;
     story.cluster.shelves.refusals = 0;
     story.cluster.run(Duration.ofMinutes(2));
     assertThat(status().waiting() + status().running()).isZero();
-    assertThat(permits()).isZero();
-    assertThat(tasks).filteredOn(task -> task.ifOk().isPresent()).hasSizeGreaterThan(50);
-  }
 
-  /** Their successors know better what there is to give back. */
-  @Test
-  void formerLeadersAskForNothing() {
-    limit(QueueLimits.NONE.atMostRunning(64));
-    story.cluster.nodes.forEach(this::work);
-    story.cluster.shelves.refusals = 0.5;
-    for (int i = 0; i < 60; i++) {
-      enqueue(8);
-      story.cluster.run(Duration.ofMillis(60));
-      story.cluster.shelves.moveSome();
-    }
-    story.cluster.shelves.refusals = 0;
-    story.cluster.run(Duration.ofMinutes(2));
-    limit(QueueLimits.NONE);
-    story.cluster.run(Duration.ofSeconds(10));
-    int asked = story.cluster.shelves.questions;
-    story.cluster.run(Duration.ofMinutes(1));
-    assertThat(story.cluster.shelves.questions).isEqualTo(asked);
+    assertThat(tasks).filteredOn(task -> task.ifOk().isPresent()).hasSizeGreaterThan(50);
   }
 }

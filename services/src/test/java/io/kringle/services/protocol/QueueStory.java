@@ -3,7 +3,9 @@ package io.kringle.services.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.EnqueuedTask;
+import io.kringle.QueueLimits;
 import io.kringle.TaskOptions;
+import io.kringle.ring.Result;
 import io.kringle.services.TaskQueues;
 import io.kringle.services.TaskQueues.Outcome;
 import io.kringle.services.TaskQueues.Run;
@@ -32,14 +34,17 @@ final class QueueStory {
 
   /** Writes down what it is to run, and how that ends, after a moment; empty: it does not. */
   TaskQueues.Performer performer(Cluster.Node node, Function<Run, Optional<Outcome>> how) {
+    return performer(node, how, Duration.ofMillis(1));
+  }
+
+  private TaskQueues.Performer performer(
+      Cluster.Node node, Function<Run, Optional<Outcome>> how, Duration runTime) {
     return new TaskQueues.Performer() {
       @Override
       public void perform(Run run, Consumer<Outcome> done) {
         runs.add(run);
         begun.add(cluster.simulation.now());
-        how.apply(run)
-            .ifPresent(
-                outcome -> node.world.after(Duration.ofMillis(1), () -> done.accept(outcome)));
+        how.apply(run).ifPresent(outcome -> node.world.after(runTime, () -> done.accept(outcome)));
       }
 
       @Override
@@ -66,14 +71,37 @@ final class QueueStory {
     node(number).work(atOnce, performer(node(number), how));
   }
 
+  /** Starts a worker whose tasks succeed after the given time. */
+  void workSlowly(int number, int concurrency, Duration runTime) {
+    node(number).work(concurrency, performer(node(number), QueueStory::succeed, runTime));
+  }
+
+  List<String> bodies() {
+    return runs.stream().map(run -> run.body().toUtf8()).toList();
+  }
+
+  Result<Boolean> create(int partitions) {
+    Cluster.Answer<Boolean> answer =
+        node(2).call(done -> node(2).tasks.create(Cluster.QUEUE, partitions, done));
+    cluster.run(answer::isThere, LONG);
+    return answer.result();
+  }
+
+  void limit(QueueLimits limits) {
+    cluster.await(node(0).<Boolean>call(done -> node(0).tasks.limit(Cluster.QUEUE, limits, done)));
+  }
+
   EnqueuedTask enqueue(String body, TaskOptions options) {
     return cluster.await(node(0).enqueue(body, options));
   }
 
   Status find(String id) {
-    return cluster
-        .await(node(0).<Optional<Status>>call(done -> node(0).tasks.find(Cluster.QUEUE, id, done)))
-        .orElseThrow();
+    return lookUp(id).orElseThrow();
+  }
+
+  Optional<Status> lookUp(String id) {
+    return cluster.await(
+        node(0).<Optional<Status>>call(done -> node(0).tasks.find(Cluster.QUEUE, id, done)));
   }
 
   boolean cancel(String id) {

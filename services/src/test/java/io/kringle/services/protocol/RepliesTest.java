@@ -7,7 +7,6 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.services.Replies;
-import io.kringle.services.internal.Shards;
 import io.kringle.services.messages.ReplyMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -232,7 +231,7 @@ final class RepliesTest {
     Cluster.Node node = cluster.nodes.get(0);
     cluster.await(node.enqueue("task", TaskOptions.DEFAULT));
     Replies.Memory brief = new Replies.Memory(MINUTE, false, MINUTE);
-    for (int shard = 0; shard < Shards.COUNT; shard++) {
+    for (int shard = 0; shard < 2; shard++) {
       String key = "queue/" + shard + "/" + Cluster.QUEUE;
       Consumer<Consumer<Result<Bytes>>> handler = give -> give.accept(Result.ok(Bytes.utf8("x")));
       cluster.await(

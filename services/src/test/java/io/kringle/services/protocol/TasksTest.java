@@ -88,7 +88,7 @@ final class TasksTest {
     story.cluster.shelves.refusals = 1;
     story.work(1, 4, QueueStory::succeed);
     story.cluster.run(QueueStory.LONG);
-    assertThat(story.cluster.shelves.refused / QueueStory.LONG.toSeconds()).isBetween(100L, 1_000L);
+    assertThat(story.cluster.shelves.refused / QueueStory.LONG.toSeconds()).isBetween(10L, 100L);
     story.cluster.shelves.refusals = 0;
     story.awaitRuns(100);
   }
@@ -302,6 +302,6 @@ final class TasksTest {
     long arrives = story.cluster.simulation.now() / 1_000_000 + 1;
     EnqueuedTask task =
         story.enqueue("a", TaskOptions.DEFAULT.lane("l").after(Duration.ofNanos(5_500_000)));
-    assertThat(Long.parseLong(task.id(), 6, 18, 16)).isEqualTo(arrives + 7);
+    assertThat(Long.parseLong(task.id(), 11, 23, 16)).isEqualTo(arrives + 7);
   }
 }

@@ -55,7 +55,7 @@ final class WorkersTest {
     return tasks;
   }
 
-  /** No matter in how many shards there are some; and their time counts from when they begin. */
+  /** The timeout of the tasks counts from when they begin. */
   @ParameterizedTest
   @ValueSource(ints = {1, 4, 9})
   void aNodeRunsNoMoreAtATimeThanItWants(int atOnce) {
@@ -130,20 +130,5 @@ final class WorkersTest {
     story.awaitRuns(1);
     assertThat(story.cancel(task.id())).isTrue();
     assertThat(story.find(task.id()).attempt()).isEqualTo(1);
-  }
-
-  /** What it has taken ahead goes back, and costs no attempt. */
-  @Test
-  void quickTasksThatTurnSlowDoNotWaitAtOneNode() {
-    story.work(1, 8, run -> QueueStory.succeed(run).filter(any -> story.runs.size() <= 100));
-    enqueue(100, TaskOptions.DEFAULT);
-    story.awaitRuns(100);
-    for (int i = 0; i < 300; i++) {
-      story.node(0).enqueue("slow", TaskOptions.DEFAULT.attempts(1));
-    }
-    story.cluster.run(Duration.ofSeconds(1));
-    assertThat(story.runs).hasSize(108);
-    story.work(2, 64, QueueStory::succeed);
-    story.awaitRuns(400);
   }
 }

@@ -2,7 +2,6 @@ package io.kringle.sim.services;
 
 import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
-import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import io.kringle.services.TaskQueues;
@@ -22,14 +21,14 @@ import java.util.function.Consumer;
 
 /**
  * What a healed ring promises of waiting. One tenant floods a queue; the task of another one begins
- * within 15 · c hand-outs of its shard. And while a worker has room, no task that is due waits
- * longer than a takeover and a second.
+ * within 15 · c dispatches. And while a worker has room, no task that is due waits longer than a
+ * takeover and a second.
  */
 final class Flood implements TaskQueues.Performer {
   private static final String QUEUE = "flood";
   private static final String SMALL = "small";
 
-  /** More for each shard than the bound. */
+  /** More than the bound. */
   private static final int TASKS = 320;
 
   private static final int TIMERS = 8;
@@ -53,9 +52,7 @@ final class Flood implements TaskQueues.Performer {
 
   private final Map<String, Long> begun = new HashMap<>();
 
-  /** How many tasks each shard has handed out. */
-  private final Map<Character, Integer> handedOut = new HashMap<>();
-
+  private int dispatched;
   private int beforeSmall;
   private int unanswered;
 
@@ -71,7 +68,7 @@ final class Flood implements TaskQueues.Performer {
   Optional<String> wrong() {
     add(TASKS, "large", Duration.ZERO);
     add(1, SMALL, Duration.ZERO);
-    List<Long> terms = terms();
+    List<Long> terms = BacklogCheck.terms(ring);
     due.replaceAll((id, before) -> simulation.now());
     worker.tasks().work(QUEUE, TASKS, this);
     for (int i = 0; i < TIMERS; i++) {
@@ -79,7 +76,7 @@ final class Flood implements TaskQueues.Performer {
     }
     simulation.runUntil(() -> begun.size() >= due.size(), PATIENCE);
     // A new leader begins the turns anew.
-    if (beforeSmall > BOUND && terms.equals(terms())) {
+    if (beforeSmall > BOUND && terms.equals(BacklogCheck.terms(ring))) {
       return Optional.of("the only task of a tenant began after " + beforeSmall + " others");
     }
     long late =
@@ -93,13 +90,6 @@ final class Flood implements TaskQueues.Performer {
             "a task waited %d ms beside an idle worker"
                 .formatted(Duration.ofNanos(late).toMillis()))
         : Optional.empty();
-  }
-
-  private List<Long> terms() {
-    return ring.up().stream()
-        .flatMap(process -> process.node().orElseThrow().arcs().stream())
-        .map(ArcStatus::epoch)
-        .toList();
   }
 
   /** Adds tasks of one priority, and waits for the answers. */
@@ -123,7 +113,7 @@ final class Flood implements TaskQueues.Performer {
   @Override
   public void perform(Run run, Consumer<Outcome> done) {
     begun.putIfAbsent(run.id(), simulation.now());
-    int before = handedOut.merge(run.id().charAt(0), 1, Integer::sum) - 1;
+    int before = dispatched++;
     if (run.body().toUtf8().equals(SMALL)) {
       beforeSmall = before;
     }

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  */
 final class MixedReleases extends ForwardingShelves {
   /** Before all tasks of the usual priority, where a new leader looks for them. */
-  static final String NEW_KEY = "t1000";
+  static final String NEW_KEY = "t100000000";
 
   /** A record without components, of number 999. */
   private static final Bytes NEW_ITEM = Bytes.of(new byte[] {(byte) 0xe7, 7, 0});

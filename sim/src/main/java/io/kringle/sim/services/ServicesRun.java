@@ -22,6 +22,7 @@ import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackSettings;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,8 @@ import java.util.function.Consumer;
  *   <li>Healing: the nodes are one ring again, with all replicas equal.
  *   <li>Within {@link #LONGEST_HEALING} each acknowledged task has its outcome, as {@link TaskLog}
  *       says.
- *   <li>In a fourth of the runs a {@link Flood} follows.
+ *   <li>In a fourth of the runs a {@link Flood} follows, and in half of them a {@link
+ *       BacklogCheck}.
  * </ol>
  */
 final class ServicesRun {
@@ -73,6 +75,9 @@ final class ServicesRun {
   private static final double IS_FORGOTTEN = 0.02;
   private static final double IS_NEWER = 0.3;
   private static final double IS_FLOODED = 0.25;
+  private static final double HAS_BACKLOG = 0.5;
+  private static final double IS_PARTITIONED = 0.5;
+  private static final int MAX_PARTITIONS = 8;
 
   private final ServicesPlan plan;
   private final ExploreStage stage;
@@ -88,6 +93,7 @@ final class ServicesRun {
   private final Set<StackNode> working = new HashSet<>();
 
   private final Set<Long> revoked = new HashSet<>();
+  private int partitions = 1;
   private boolean isQuiet;
   private boolean isLimited;
   private QueueLimits limits = QueueLimits.NONE;
@@ -131,17 +137,46 @@ final class ServicesRun {
     Optional<String> unhealed =
         exploration
             .grow(plan.seeds().nodes())
+            .or(this::createQueue)
             .or(this::workUnderFaults)
             .or(() -> exploration.within(LONGEST_HEALING, this::unfinished))
-            .or(() -> dice.chance(IS_FLOODED) ? flood() : Optional.empty());
+            .or(() -> dice.chance(IS_FLOODED) ? flood() : Optional.empty())
+            .or(() -> dice.chance(HAS_BACKLOG) ? backlog() : Optional.empty());
     if (plan.seeds().faults().isEmpty() && log.counts().overlapping() > 0) {
       log.wrong("two attempts of a task were under way without any fault");
     }
-    int most = limits.running().orElse(Integer.MAX_VALUE);
+    int most = limits.running().map(each -> each * partitions).orElse(Integer.MAX_VALUE);
     if (plan.seeds().faults().isEmpty() && log.mostAtOnce() > most) {
       log.wrong(log.mostAtOnce() + " tasks ran at once, and the limit is " + most);
     }
     return log.wrong().or(() -> unhealed);
+  }
+
+  private Optional<String> createQueue() {
+    if (!dice.chance(IS_PARTITIONED)) {
+      return Optional.empty();
+    }
+    partitions = dice.between(2, MAX_PARTITIONS);
+    List<Result<Boolean>> results = new ArrayList<>();
+    return exploration.within(
+        LONGEST_HEALING,
+        () -> {
+          if (results.contains(Result.ok(true))) {
+            return Optional.empty();
+          }
+          dice.pick(ring.awake())
+              .node()
+              .orElseThrow()
+              .tasks()
+              .create(QUEUE, partitions, results::add);
+          return Optional.of("the queue was not created: " + results);
+        });
+  }
+
+  private Optional<String> backlog() {
+    return exploration
+        .unsettled(LONGEST_HEALING)
+        .or(() -> new BacklogCheck(stage, ring).violation());
   }
 
   private Optional<String> workUnderFaults() {

@@ -111,7 +111,7 @@ enum PlantedTaskBug {
         }
 
         private boolean isFresh(Id shelf, String key) {
-          return key.matches("t[0-3].{25}") && Long.parseLong(key, 5, 17, 16) > time(shelf);
+          return key.matches("t[0-3].{28}") && Long.parseLong(key, 10, 22, 16) > time(shelf);
         }
       };
     }
@@ -328,6 +328,7 @@ enum PlantedTaskBug {
             question instanceof TaskMessage.Enqueue each
                 ? new TaskMessage.Enqueue(
                     each.queue(),
+                    each.generation(),
                     each.session(),
                     each.number(),
                     each.tasks().stream().map(altered).toList())

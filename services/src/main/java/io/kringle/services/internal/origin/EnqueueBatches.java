@@ -7,13 +7,13 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.Shards;
+import io.kringle.services.internal.origin.QueueProducer.Pending;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
-import java.util.function.Consumer;
 
 /**
  * Tasks of this node for one shard. One question is under way at a time, and the tasks that come
@@ -21,34 +21,34 @@ import java.util.function.Consumer;
  * once for many tasks.
  */
 final class EnqueueBatches {
-  /** As many bytes of bodies as a question has, unless one task alone has more. */
+  /** The maximum size of the tasks in one request, unless a single task is larger. */
   private static final int MOST_BYTES = 256 * 1024;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final ServicesContext node;
+  private final QueueProducer producer;
   private final String queue;
   private final int shard;
   private final Id shelf;
   private final long session;
-  private final Deque<Waiting> waiting = new ArrayDeque<>();
+  private final Deque<Pending> waiting = new ArrayDeque<>();
   private long questions;
   private boolean isAsking;
   private boolean isDue;
 
-  private record Waiting(TaskMessage.NewTask task, Consumer<Result<EnqueuedTask>> done) {}
-
   /** A new session of questions. */
-  EnqueueBatches(ServicesContext node, String queue, int shard) {
+  EnqueueBatches(ServicesContext node, QueueProducer producer, String queue, int shard) {
     this.node = node;
+    this.producer = producer;
     this.queue = queue;
     this.shard = shard;
     this.shelf = Shards.shelf(queue, shard);
     this.session = node.world().random().nextLong();
   }
 
-  void add(TaskMessage.NewTask task, Consumer<Result<EnqueuedTask>> done) {
-    waiting.add(new Waiting(task, done));
+  void add(Pending task) {
+    waiting.add(task);
     if (!isAsking && !isDue) {
       isDue = true;
       node.world()
@@ -61,6 +61,10 @@ final class EnqueueBatches {
     }
   }
 
+  int unsent() {
+    return waiting.size();
+  }
+
   boolean isEmpty() {
     return waiting.isEmpty() && !isAsking;
   }
@@ -69,25 +73,43 @@ final class EnqueueBatches {
     if (isAsking || waiting.isEmpty()) {
       return;
     }
-    List<Waiting> tasks = new ArrayList<>();
+    List<Pending> tasks = new ArrayList<>();
     long bytes = 0;
     while (!waiting.isEmpty()
         && tasks.size() < TaskMessage.MOST_TASKS
-        && (tasks.isEmpty() || bytes + waiting.element().task().body().size() <= MOST_BYTES)) {
-      bytes += waiting.element().task().body().size();
+        && (tasks.isEmpty() || bytes + size(waiting.element().task()) <= MOST_BYTES)) {
+      bytes += size(waiting.element().task());
       tasks.add(waiting.remove());
     }
     isAsking = true;
     questions++;
     TaskMessage question =
         new TaskMessage.Enqueue(
-            queue, session, questions, tasks.stream().map(Waiting::task).toList());
+            queue,
+            producer.generation(),
+            session,
+            questions,
+            tasks.stream().map(Pending::task).toList());
     node.shelves().ask(shelf, question, TIMEOUT, result -> answered(tasks, result));
   }
 
-  private void answered(List<Waiting> tasks, Result<Message> result) {
+  /** Counts the names too: they take space in the request and in the change that it causes. */
+  private static int size(TaskMessage.NewTask task) {
+    int names = task.unique().orElse("").length() + task.tenant().length() + task.lane().length();
+    return task.body().size() + 3 * names;
+  }
+
+  private void answered(List<Pending> tasks, Result<Message> result) {
     isAsking = false;
+    if (result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.StaleLayout) {
+      tasks.addAll(waiting);
+      waiting.clear();
+      producer.rejected(tasks);
+      producer.requestCompleted();
+      return;
+    }
     ask();
+    producer.requestCompleted();
     for (int i = 0; i < tasks.size(); i++) {
       int place = i;
       tasks.get(i).done().accept(result.then(answer -> enqueued(answer, place, tasks.size())));

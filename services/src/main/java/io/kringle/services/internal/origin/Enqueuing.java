@@ -7,7 +7,6 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.ring.UnknownFields;
 import io.kringle.services.internal.ServicesContext;
-import io.kringle.services.internal.Shards;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,22 +17,21 @@ import java.util.function.Consumer;
 public final class Enqueuing {
   private static final int MOST = 65_536;
 
-  /** With more shards than this, those without tasks are forgotten. */
-  private static final int MANY_SHARDS = 1_024;
+  /** Above this number of producers, the idle ones are dropped. */
+  private static final int MAX_IDLE_PRODUCERS = 1_024;
 
   /** Shards count whole milliseconds, and no task may be early by a part of one. */
   private static final Duration ROUNDING_UP = Duration.ofMillis(1).minusNanos(1);
 
   private final ServicesContext node;
-  private final Map<OneShard, EnqueueBatches> shards = new HashMap<>();
-  private final Map<String, Spreading> queues = new HashMap<>();
+  private final Questions questions;
+  private final Map<String, QueueProducer> producers = new HashMap<>();
   private int underWay;
 
-  private record OneShard(String queue, int shard) {}
-
   /** No tasks yet. */
-  public Enqueuing(ServicesContext node) {
+  public Enqueuing(ServicesContext node, Questions questions) {
     this.node = node;
+    this.questions = questions;
   }
 
   /** Adds a task; the caller has checked the name and the size. */
@@ -56,29 +54,12 @@ public final class Enqueuing {
           underWay--;
           done.accept(result);
         };
-    forgetIdle();
-    options
-        .lane()
-        .or(options::unique)
-        .ifPresentOrElse(
-            name -> shard(queue, Shards.ofName(name)).add(task, ended),
-            () ->
-                queues
-                    .computeIfAbsent(
-                        queue, none -> new Spreading(node.world(), shard -> shard(queue, shard)))
-                    .add(task, ended));
-  }
-
-  private EnqueueBatches shard(String queue, int shard) {
-    return shards.computeIfAbsent(
-        new OneShard(queue, shard), none -> new EnqueueBatches(node, queue, shard));
-  }
-
-  private void forgetIdle() {
-    if (shards.size() > MANY_SHARDS) {
-      shards.values().removeIf(EnqueueBatches::isEmpty);
-      queues.values().removeIf(Spreading::isEmpty);
+    if (producers.size() > MAX_IDLE_PRODUCERS) {
+      producers.values().removeIf(QueueProducer::isIdle);
     }
+    producers
+        .computeIfAbsent(queue, none -> new QueueProducer(node, questions, queue))
+        .add(new QueueProducer.Pending(task, ended));
   }
 
   /** A task as it is told to its shard. */

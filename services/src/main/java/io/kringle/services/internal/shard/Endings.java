@@ -5,7 +5,6 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.services.internal.ServicesContext;
-import io.kringle.services.internal.Shards;
 import io.kringle.services.internal.ShelfView;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
@@ -33,7 +32,7 @@ import java.util.function.Consumer;
  */
 final class Endings {
   /** So many outcomes of a shard are kept. */
-  static final int MOST_KEPT = 1_250;
+  static final int MOST_KEPT = 10_000;
 
   /** Why a task has expired. */
   static final String LATE = "it did not begin in time";
@@ -44,7 +43,6 @@ final class Endings {
   private static final int DOUBLINGS = 10;
 
   private final Shard shard;
-  private final Allowance allowance;
 
   /** The keys of outcomes that are kept, the oldest first. */
   private final Deque<Kept> ended = new ArrayDeque<>();
@@ -54,9 +52,9 @@ final class Endings {
   /** Something that is kept until there is too much of it, and what goes with it. */
   private record Kept(String key, long at, List<String> others) {}
 
-  Endings(Shard shard, Allowance allowance) {
+  Endings(Shard shard) {
     this.shard = shard;
-    this.allowance = allowance;
+
     TreeMap<Long, Set<Kept>> byAge = new TreeMap<>();
     for (ShelfView.Found<TaskItem.Ended> each :
         shard.items.from(TaskItem.Ended.class, Places.ENDED, Places.ENDED, Integer.MAX_VALUE)) {
@@ -93,7 +91,11 @@ final class Endings {
     final Map<String, TaskItem.Waiting> waiting = new LinkedHashMap<>();
     final Set<String> over = new LinkedHashSet<>();
     final Set<String> gone = new LinkedHashSet<>();
-    final List<Long> permits = new ArrayList<>();
+
+    /** Attempts whose tasks go back to their places, the last one first. */
+    final Deque<Shard.Attempt> restored = new ArrayDeque<>();
+
+    final Limiter limiter = new Limiter(shard);
 
     /** How many tasks without an outcome there are more. */
     int open;
@@ -166,7 +168,13 @@ final class Endings {
         newlyDead.add(dead(task.id(), now));
       } else {
         long pause = pause(claim.attempt()) - waited.toMillis();
-        wait(task, place, claim.attempt(), pause > 0 ? now + pause : shard.dueAt(place), why);
+        if (pause > 0) {
+          wait(task, place, claim.attempt(), now + pause, why);
+        } else {
+          TaskItem.Waiting again = task.after(claim.attempt(), why);
+          draft.put(Places.TASK + place, again);
+          restored.push(new Shard.Attempt(again, claim));
+        }
       }
     }
 
@@ -184,8 +192,6 @@ final class Endings {
     void over(String id) {
       draft.remove(Places.CLAIM + id);
       over.add(id);
-      Optional.ofNullable(shard.attempts.get(id))
-          .ifPresent(attempt -> permits.add(attempt.claim().permit()));
     }
 
     /** Has it decided; why not, if it cannot be now. */
@@ -198,7 +204,7 @@ final class Endings {
         gone.forEach(shard.lines::remove);
         waiting.forEach(shard.lines::add);
         revived.ifPresent(key -> dead.removeIf(each -> each.key().equals(key)));
-        shard.items.whenDecided(() -> permits.forEach(allowance::ended));
+        restored.forEach(attempt -> shard.lines.restore(attempt.place(), attempt.task()));
         keep(ended, newlyEnded);
         keep(dead, newlyDead);
       }
@@ -279,12 +285,8 @@ final class Endings {
     TaskItem.Claim claim = attempt.claim();
     if (finished.isReturned()) {
       decision.over(finished.id());
-      decision.wait(
-          attempt.task(),
-          claim.place(),
-          claim.attempt() - 1,
-          shard.dueAt(claim.place()),
-          attempt.task().why());
+      decision.limiter.refund(claim, decision.draft);
+      decision.restored.push(attempt);
     } else if (finished.why().isPresent()) {
       decision.failed(attempt, finished.why().get(), Duration.ZERO);
     } else {
@@ -386,17 +388,13 @@ final class Endings {
 
   /** Why a dead task cannot begin anew: another one has its unique key by now. */
   private Optional<Failure> rival(TaskItem.Waiting task) {
-    String name =
-        task.task().lane().isEmpty() ? task.task().unique().orElse("") : task.task().lane();
     return Places.unique(task.task())
         .flatMap(key -> shard.items.find(TaskItem.Pointer.class, key))
         .map(
             other ->
                 Failure.of(
                     Failure.Kind.REFUSED,
-                    "task "
-                        + Shards.outer(Shards.ofName(name), other.to())
-                        + " has its unique key by now"));
+                    "task " + shard.outerId(other.to()) + " has its unique key by now"));
   }
 
   private void revive(Decision decision, TaskItem.Waiting task) {

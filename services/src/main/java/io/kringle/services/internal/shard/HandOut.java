@@ -31,14 +31,13 @@ final class HandOut {
   private static final int ENOUGH_BYTES = 512 * 1024;
 
   private final Shard shard;
-  private final Allowance allowance;
 
   /** The nodes that work, by their sessions. */
   private final Map<Long, Worker> workers = new LinkedHashMap<>();
 
-  HandOut(Shard shard, Allowance allowance) {
+  HandOut(Shard shard) {
     this.shard = shard;
-    this.allowance = allowance;
+
     shard
         .attempts
         .values()
@@ -96,7 +95,8 @@ final class HandOut {
     return attempt.task().task().body().size();
   }
 
-  private record Asking(int room, Set<Long> holding, Consumer<Message> answer, long until) {}
+  private record Asking(
+      int room, boolean waits, Set<Long> holding, Consumer<Message> answer, long until) {}
 
   private Worker worker(Id node, long session) {
     Worker worker = workers.computeIfAbsent(session, none -> new Worker(node, session));
@@ -108,12 +108,13 @@ final class HandOut {
   void asked(TaskMessage.Take request, Consumer<Message> answer) {
     Worker worker = worker(request.node(), request.session());
     // An earlier question was given up, or this one would not have come.
-    worker.asking.ifPresent(earlier -> earlier.answer().accept(TaskMessage.Taken.NONE));
+    worker.asking.ifPresent(this::dismiss);
     Duration hold = request.holding().isEmpty() ? ServicesContext.HOLD : WHILE_BUSY;
     worker.asking =
         Optional.of(
             new Asking(
                 request.room(),
+                request.waits(),
                 new HashSet<>(request.holding()),
                 answer,
                 worker.heardAt + hold.toNanos()));
@@ -123,8 +124,8 @@ final class HandOut {
   }
 
   /**
-   * Tells a node of attempts that it should have, and does not name; at once if it has no room. It
-   * hears of those that do not fit when it asks again.
+   * Tells a node of attempts that it should have, and does not name. It hears of those that do not
+   * fit when it asks again.
    */
   private void tellMissing(Worker worker) {
     Asking asking = worker.asking.orElseThrow();
@@ -138,7 +139,7 @@ final class HandOut {
         bytes += bytes(attempt);
       }
     }
-    if (!missing.isEmpty() || asking.room() == 0) {
+    if (!missing.isEmpty()) {
       answer(worker, missing);
     }
   }
@@ -148,12 +149,38 @@ final class HandOut {
     worker.asking = Optional.empty();
     Set<Long> revoked = new HashSet<>(asking.holding());
     shard.attempts.values().forEach(attempt -> revoked.remove(attempt.claim().token()));
-    Message taken = new TaskMessage.Taken(runs, List.copyOf(revoked));
+    Message taken = new TaskMessage.Taken(runs, List.copyOf(revoked), hasBacklog(), partitions());
     if (revoked.isEmpty()) {
       asking.answer().accept(taken);
     } else {
       shard.items.whenDecided(() -> asking.answer().accept(taken));
     }
+  }
+
+  private void dismiss(Asking asking) {
+    asking.answer().accept(new TaskMessage.Taken(List.of(), List.of(), true, partitions()));
+  }
+
+  private int partitions() {
+    return shard.tally().layout().partitions();
+  }
+
+  private boolean hasBacklog() {
+    return !shard.tally().isPaused() && shard.lines.hasDue() && new Limiter(shard).available() > 0;
+  }
+
+  /** Answers the requests that a round of dispatching left without tasks, unless they may wait. */
+  void answerRemaining() {
+    for (Worker worker : workers.values()) {
+      if (worker.promised == 0 && worker.asking.filter(asking -> !mayWait(asking)).isPresent()) {
+        answer(worker, List.of());
+      }
+    }
+  }
+
+  /** Slots must not be tied up here while other partitions may have tasks for them. */
+  private boolean mayWait(Asking asking) {
+    return asking.waits() && (asking.room() > 0 ? partitions() == 1 : !hasBacklog());
   }
 
   private static TaskMessage.Handed handed(Shard.Attempt attempt) {
@@ -178,13 +205,14 @@ final class HandOut {
     Map<Worker, List<Shard.Attempt>> given = new LinkedHashMap<>();
     ShelfView.Draft draft = shard.items.draft();
     List<String> late = new ArrayList<>();
-    int count = 0;
+    List<Shard.Attempt> dispatched = new ArrayList<>();
     int together = shard.pace.together();
+    Limiter limiter = new Limiter(shard);
+    int maxCount = Math.min(TaskMessage.MOST_TASKS, limiter.available());
     Optional<Worker> free = withMostRoom();
     while (free.isPresent()
-        && count < TaskMessage.MOST_TASKS
-        && late.size() < TaskMessage.MOST_TASKS
-        && allowance.free() > 0) {
+        && dispatched.size() < maxCount
+        && late.size() < TaskMessage.MOST_TASKS) {
       Optional<ShelfView.Found<TaskItem.Waiting>> next = shard.lines.next();
       if (next.isEmpty()) {
         break;
@@ -195,52 +223,45 @@ final class HandOut {
         continue;
       }
       Worker worker = free.get();
-      Shard.Attempt attempt = new Shard.Attempt(task, claim(next.get(), worker));
+      Shard.Attempt attempt = new Shard.Attempt(task, claim(next.get(), worker, limiter));
       draft.put(Places.CLAIM + task.id(), attempt.claim());
       given.computeIfAbsent(worker, none -> new ArrayList<>()).add(attempt);
       worker.promise(attempt);
-      count++;
-      if (count % together == 0 || worker.room() == 0) {
+      dispatched.add(attempt);
+      if (dispatched.size() % together == 0 || worker.room() == 0) {
         free = withMostRoom();
       }
     }
-    boolean isDone = draft.isEmpty() || propose(draft, given);
+    limiter.record(dispatched.size(), draft);
+    boolean isDone = draft.isEmpty() || propose(draft, dispatched, given);
     boolean areOver = late.isEmpty() || expired.test(late);
-    if (allowance.isInUse()) {
-      settle(isDone ? shard.lines.due(TaskMessage.MOST_TASKS) : 0);
-    }
     return isDone && areOver && late.isEmpty();
   }
 
-  /** Wants permits for tasks that are due, or has no use for those that are left. */
-  private void settle(int due) {
-    int room = workers.values().stream().mapToInt(Worker::room).sum();
-    if (due == 0) {
-      allowance.release();
-    } else if (room > 0) {
-      allowance.want(Math.min(due, room));
-    }
-  }
-
-  private TaskItem.Claim claim(ShelfView.Found<TaskItem.Waiting> task, Worker worker) {
+  private TaskItem.Claim claim(
+      ShelfView.Found<TaskItem.Waiting> task, Worker worker, Limiter limiter) {
     long token = shard.node.world().random().nextLong();
     return new TaskItem.Claim(
-        task.key(), token, task.item().attempt() + 1, worker.node, worker.session, allowance.use());
+        task.key(),
+        token,
+        task.item().attempt() + 1,
+        worker.node,
+        worker.session,
+        limiter.startTime());
   }
 
-  private boolean propose(ShelfView.Draft draft, Map<Worker, List<Shard.Attempt>> given) {
+  private boolean propose(
+      ShelfView.Draft draft,
+      List<Shard.Attempt> dispatched,
+      Map<Worker, List<Shard.Attempt>> given) {
     Optional<Failure> refusal = shard.change(draft, 0);
-    given.forEach(
-        (worker, attempts) -> {
-          if (refusal.isPresent()) {
-            worker.settle(attempts);
-            attempts.forEach(each -> shard.lines.add(each.place(), each.task()));
-            attempts.forEach(each -> allowance.unuse(each.claim().permit()));
-          } else {
-            attempts.forEach(shard::begun);
-          }
-        });
-    if (refusal.isEmpty()) {
+    if (refusal.isPresent()) {
+      given.forEach(Worker::settle);
+      for (int i = dispatched.size() - 1; i >= 0; i--) {
+        shard.lines.restore(dispatched.get(i).place(), dispatched.get(i).task());
+      }
+    } else {
+      dispatched.forEach(shard::begun);
       shard.items.whenDecided(() -> decided(given));
     }
     return refusal.isEmpty();
@@ -299,9 +320,9 @@ final class HandOut {
         || workers.values().stream().anyMatch(worker::isBefore);
   }
 
-  /** Whether any node waits for a task. */
-  boolean hasRoom() {
-    return withMostRoom().isPresent();
+  /** Whether any node waits for a task, or for news of one. */
+  boolean hasRequests() {
+    return workers.values().stream().anyMatch(worker -> worker.asking.isPresent());
   }
 
   /** Whether any node works on this shard. */
@@ -316,10 +337,6 @@ final class HandOut {
 
   /** The term is over: nodes ask the next leader. */
   void end() {
-    workers
-        .values()
-        .forEach(
-            worker ->
-                worker.asking.ifPresent(asking -> asking.answer().accept(TaskMessage.Taken.NONE)));
+    workers.values().forEach(worker -> worker.asking.ifPresent(this::dismiss));
   }
 }

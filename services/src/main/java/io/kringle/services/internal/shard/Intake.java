@@ -65,6 +65,11 @@ final class Intake {
                   () -> new TaskMessage.NotNow(Failure.Kind.CLOSED, "this question was answered")));
       return;
     }
+    if (request.generation() < shard.tally().layout().generation()) {
+      shard.items.whenDecided(() -> answer.accept(new TaskMessage.StaleLayout()));
+      return;
+    }
+    shard.named(request.queue());
     take(request, key, known.map(TaskItem.Session::unknown).orElse(UnknownFields.NONE), answer);
   }
 

@@ -22,6 +22,9 @@ final class Line {
   /** With fewer than this part of its share in memory, a line reads more. */
   private static final int PART = 8;
 
+  /** Bounds the memory that one read of the largest tasks takes. */
+  private static final int READ_BATCH = 32;
+
   private final TreeMap<String, TaskItem.Waiting> next = new TreeMap<>();
 
   final String name;
@@ -95,8 +98,9 @@ final class Line {
   /** The place of the first task; empty if there is none. */
   Optional<String> first() {
     int few = Math.max(1, MOST / source.lines() / PART);
-    while (next.size() < few && beyond.isPresent()) {
-      read(beyond.get(), few);
+    long maxBytes = Math.max(1, MOST_BYTES / source.lines());
+    while (next.size() < few && bytes < maxBytes && beyond.isPresent()) {
+      read(beyond.get(), Math.min(few, READ_BATCH));
     }
     return next.isEmpty() ? Optional.empty() : Optional.of(next.firstKey());
   }
@@ -120,14 +124,5 @@ final class Line {
     Map.Entry<String, TaskItem.Waiting> first = next.pollFirstEntry();
     bytes -= size(first.getValue());
     return new ShelfView.Found<>(first.getKey(), first.getValue());
-  }
-
-  /** How many are due, of those in memory; but one at least if any is. */
-  int due(int most) {
-    if (next.isEmpty() && most > 0) {
-      first();
-    }
-    return (int)
-        next.keySet().stream().limit(most).takeWhile(place -> source.untilDue(place) <= 0).count();
   }
 }

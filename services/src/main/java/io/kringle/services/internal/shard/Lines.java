@@ -49,6 +49,20 @@ final class Lines {
     enter(place, Optional.empty()).add(place, task);
   }
 
+  /** Puts back a task that never ran, together with the turn that its tenant and priority used. */
+  void restore(String place, TaskItem.Waiting task) {
+    Line line = enter(place, Optional.empty());
+    line.add(place, task);
+    int priority = Places.priority(place);
+    turns.get(priority).removeLastOccurrence(line);
+    turns.get(priority).addFirst(line);
+    left[priority] = Math.min(SHARES[priority], left[priority] + 1);
+  }
+
+  boolean contains(String line) {
+    return byName.containsKey(line);
+  }
+
   private Line enter(String place, Optional<String> first) {
     return byName.computeIfAbsent(
         Places.line(place),
@@ -114,15 +128,13 @@ final class Lines {
     return byName.size();
   }
 
-  /** How many tasks are due, as far as they are in memory; {@code most} if there are more. */
-  int due(int most) {
-    int count = 0;
-    for (Line line : byName.values()) {
-      if (line.from().filter(this::isDue).isPresent()) {
-        count += line.due(most - count);
-      }
-    }
-    return count;
+  /** Returns whether a task is due. */
+  boolean hasDue() {
+    return byName.values().stream()
+        .anyMatch(
+            line ->
+                line.from().filter(this::isDue).isPresent()
+                    && line.first().filter(this::isDue).isPresent());
   }
 
   /** In how many milliseconds the next task is due at the earliest. */

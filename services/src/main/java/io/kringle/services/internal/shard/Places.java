@@ -9,11 +9,10 @@ import java.util.Optional;
  * Where the things of a shard lie on its shelf. Tasks without an outcome lie in the order in which
  * they are due, those of each priority and tenant together:
  *
- * <pre>t priority (1 digit) tenant (3) due (12) number (6) salt (4)</pre>
+ * <pre>t priority (1 digit) tenant (8) due (12) sequence (8)</pre>
  *
  * all of them hexadecimal. Those that are due at a time of day have lines of their own, with a
- * priority that is four higher. A tenant is known by a part of its hash, so that there are never
- * more than {@value #TENANTS} lines of one priority.
+ * priority that is four higher. A tenant is identified by 32 bits of its hash.
  */
 final class Places {
   static final String TASK = "t";
@@ -30,42 +29,47 @@ final class Places {
   static final String LANE = "l";
   static final String BEHIND = "b";
   static final String STANDS = "w";
-  static final String PERMIT = "p";
-  static final String LEADERS = "k";
-  static final String BEGUN = "q";
+  static final String START_LOG = "q";
 
   /** What is added to the priority of a task that is due at a time of day. */
   private static final int BY_DATE = 4;
 
-  /** So many lines of one priority there may be. */
-  static final int TENANTS = 4_096;
+  /** The number of lines per priority that tenants share once a shard has too many lines. */
+  private static final int OVERFLOW_LINES = 256;
 
   /** Of what all tasks of one line begin with, without the {@link #TASK}. */
-  private static final int LINE = 4;
+  private static final int LINE = 9;
 
   private static final int DUE = 12;
-  private static final int NUMBER = 6;
+  private static final int SEQUENCE = 8;
   private static final long MOST_DUE = (1L << (4 * DUE)) - 1;
 
   private Places() {}
 
   /**
-   * The place of a task. It is one, whatever another node says of the task.
+   * Returns the name of the line of a task. It is valid whatever another node says of the task.
    *
-   * @param isByDate whether it is due at a time of day, and not by the clock of the arc
-   * @param due when, in milliseconds
-   * @param number for the order among those that are due at the same time
-   * @param salt that no other leader has
+   * @param isByDate whether the task is due at a time of day, and not by the clock of the arc
+   * @param overflows whether to choose among the few lines that tenants share
    */
-  static String of(TaskMessage.NewTask task, boolean isByDate, long due, long number, int salt) {
-    int tenant =
-        task.tenant().isEmpty() ? 0 : Math.floorMod(Id.ofKey(task.tenant()).hashCode(), TENANTS);
-    long priority = (long) Math.floorMod(task.priority(), BY_DATE) + (isByDate ? BY_DATE : 0);
+  static String line(TaskMessage.NewTask task, boolean isByDate, boolean overflows) {
+    int tenant = task.tenant().isEmpty() ? 0 : Id.ofKey(task.tenant()).hashCode();
+    int priority = Math.floorMod(task.priority(), BY_DATE) + (isByDate ? BY_DATE : 0);
+    return priority
+        + HexFormat.of().toHexDigits(overflows ? Math.floorMod(tenant, OVERFLOW_LINES) : tenant);
+  }
+
+  /**
+   * Returns a place in a line.
+   *
+   * @param due when, in milliseconds
+   * @param sequence orders the tasks that are due at the same time
+   */
+  static String of(String line, long due, long sequence) {
     HexFormat hex = HexFormat.of();
-    return hex.toHexDigits(priority * TENANTS + tenant, LINE)
+    return line
         + hex.toHexDigits(Math.max(0, Math.min(MOST_DUE, due)), DUE)
-        + hex.toHexDigits(number, NUMBER)
-        + hex.toHexDigits((short) salt);
+        + hex.toHexDigits(sequence, SEQUENCE);
   }
 
   /** Where it is written which task has this unique key: one of the queue, or of the lane. */

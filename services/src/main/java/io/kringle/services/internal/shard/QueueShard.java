@@ -24,10 +24,11 @@ public final class QueueShard implements LedShelves.Led {
   /** After which a shelf that could not be changed is tried again. */
   private static final Duration SOON = Duration.ofMillis(20);
 
+  private static final Message DONE = new TaskMessage.Managed(true);
+
   private final Shard shard;
   private final Intake intake;
-  private final Allowance allowance;
-  private final Permits permits;
+
   private final HandOut handOut;
   private final Endings endings;
   private final Schedules schedules;
@@ -45,12 +46,10 @@ public final class QueueShard implements LedShelves.Led {
   public QueueShard(ServicesContext node, Id shelf, Shelves.Term term, ShardClocks clocks) {
     this.term = term;
     this.shard = new Shard(node, shelf, clocks);
-    this.allowance = new Allowance(shard, this::handOut);
-    this.permits = new Permits(shard);
-    this.handOut = new HandOut(shard, allowance);
-    this.endings = new Endings(shard, allowance);
+    this.handOut = new HandOut(shard);
+    this.endings = new Endings(shard);
     this.intake = new Intake(shard, endings);
-    this.reports = new Reports(shard, allowance, handOut, endings);
+    this.reports = new Reports(shard, handOut, endings);
     this.schedules = new Schedules(shard, reports, endings);
     lookLater();
   }
@@ -71,7 +70,6 @@ public final class QueueShard implements LedShelves.Led {
     return !isInUse()
         && shard.tally().open() == 0
         && endings.dead() == 0
-        && permits.isIdle()
         && shard.items.isSettled();
   }
 
@@ -87,7 +85,7 @@ public final class QueueShard implements LedShelves.Led {
   /** Answers a question, now or later. */
   public void asked(TaskMessage question, Consumer<Message> answer) {
     if (question instanceof TaskMessage.Enqueue enqueue) {
-      shard.named(enqueue.queue());
+
       intake.add(enqueue, answer);
       handOut();
     } else if (question instanceof TaskMessage.Take take) {
@@ -110,15 +108,25 @@ public final class QueueShard implements LedShelves.Led {
       schedules.put(put, answer);
     } else if (question instanceof TaskMessage.ManageSchedule manage) {
       schedules.manage(manage, answer);
-    } else if (question instanceof TaskMessage.FindSchedules find) {
+    } else if (question instanceof TaskMessage.FindSchedule find) {
       schedules.find(find, answer);
+    } else if (question instanceof TaskMessage.ListSchedules list) {
+      schedules.list(list, answer);
     } else if (question instanceof TaskMessage.Pause pause) {
-      change(shard.tally().named(pause.queue()).pausing(pause.isPaused()), answer);
+      change(shard.tally().named(pause.queue()).pausing(pause.isPaused()), DONE, answer);
     } else if (question instanceof TaskMessage.Limit limit) {
-      change(shard.tally().named(limit.queue()).limited(limit.limits()), answer);
-      permits.give();
-    } else if (question instanceof TaskMessage.AskPermits ask) {
-      permits.asked(ask, answer);
+      change(shard.tally().named(limit.queue()).limited(limit.limits()), DONE, answer);
+
+    } else if (question instanceof TaskMessage.CreateQueue create && queue().isEmpty()) {
+      TaskItem.Layout layout = shard.tally().layout().next(create.partitions());
+      change(
+          shard.tally().named(create.queue()).withLayout(layout),
+          new TaskMessage.CurrentLayout(layout),
+          answer);
+    } else if (question instanceof TaskMessage.CreateQueue
+        || question instanceof TaskMessage.GetLayout) {
+      Message layout = new TaskMessage.CurrentLayout(shard.tally().layout());
+      shard.items.whenDecided(() -> answer.accept(layout));
     } else if (question instanceof TaskMessage.CountTasks) {
       Message survey = survey();
       shard.items.whenDecided(() -> answer.accept(survey));
@@ -126,12 +134,12 @@ public final class QueueShard implements LedShelves.Led {
     lookLater();
   }
 
-  private void change(TaskItem.Tally tally, Consumer<Message> answer) {
+  private void change(TaskItem.Tally tally, Message response, Consumer<Message> answer) {
     shard
         .change(shard.items.draft(), tally)
         .ifPresentOrElse(
             refusal -> answer.accept(new TaskMessage.NotNow(refusal.kind(), refusal.message())),
-            () -> shard.items.whenDecided(() -> answer.accept(new TaskMessage.Managed(true))));
+            () -> shard.items.whenDecided(() -> answer.accept(response)));
     handOut();
   }
 
@@ -146,16 +154,19 @@ public final class QueueShard implements LedShelves.Led {
   }
 
   private void handOut() {
-    boolean mayBegin = !isOver && !shard.tally().isPaused() && handOut.hasWorkers();
-    if (!isOver && !mayBegin) {
-      allowance.release();
+    if (isOver || !handOut.hasWorkers()) {
+      return;
     }
+    boolean mayBegin = !shard.tally().isPaused();
     if (mayBegin && !handOut.handOut(endings::expired)) {
+      // Requests stay unanswered until then, or workers would ask again without a pause.
       handOutIn(SOON);
-    } else if (mayBegin && handOut.hasRoom()) {
-      shard
-          .lines
-          .untilDue()
+      return;
+    }
+    handOut.answerRemaining();
+    if (mayBegin && handOut.hasRequests()) {
+      Limiter limiter = new Limiter(shard);
+      (limiter.available() > 0 ? shard.lines.untilDue() : limiter.untilRefill())
           .filter(millis -> millis >= 0 && millis < LOOK_EVERY.toMillis())
           .ifPresent(millis -> handOutIn(Duration.ofMillis(Math.max(1, millis))));
     }
@@ -177,7 +188,7 @@ public final class QueueShard implements LedShelves.Led {
   }
 
   private boolean isInUse() {
-    return handOut.hasWorkers() || !schedules.isEmpty() || allowance.isInUse();
+    return handOut.hasWorkers() || !schedules.isEmpty();
   }
 
   /** There is something to look after while nodes work here, or it may be time for a task. */
@@ -202,7 +213,7 @@ public final class QueueShard implements LedShelves.Led {
     }
     shard.keepTime();
     schedules.look();
-    allowance.look();
+
     List<Shard.Attempt> lost = handOut.look();
     if (!lost.isEmpty()) {
       endings.lost(lost);

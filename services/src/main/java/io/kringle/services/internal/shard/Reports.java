@@ -20,13 +20,13 @@ final class Reports {
   private static final String NEXT = "0";
 
   private final Shard shard;
-  private final Allowance allowance;
+
   private final HandOut handOut;
   private final Endings endings;
 
-  Reports(Shard shard, Allowance allowance, HandOut handOut, Endings endings) {
+  Reports(Shard shard, HandOut handOut, Endings endings) {
     this.shard = shard;
-    this.allowance = allowance;
+
     this.handOut = handOut;
     this.endings = endings;
   }
@@ -41,7 +41,8 @@ final class Reports {
         Math.max(0, -shard.lines.untilDue().orElse(0L)),
         shard.tally().isPaused(),
         shard.tally().limits(),
-        allowance.isWanting());
+        isLimited(),
+        shard.tally().layout().partitions());
   }
 
   /** Tasks of a kind, in the order in which they lie here; none behind what is no task's id. */
@@ -130,7 +131,7 @@ final class Reports {
   }
 
   private TaskMessage.Described behind(TaskItem.Waiting task) {
-    String first = Shards.outer(Shards.ofName(task.task().lane()), shard.lanes.first(task));
+    String first = shard.outerId(shard.lanes.first(task));
     String why = "in lane '" + task.task().lane() + "' it comes after " + first;
     return told(task, TaskState.WAITING, task.attempt(), why);
   }
@@ -167,13 +168,17 @@ final class Reports {
                 "%s until task %s has its outcome: %s"
                     .formatted(
                         untilNext <= 0 ? "the next time waits" : "times are left out",
-                        Shards.outer(Shards.ofName(schedule.name()), last),
+                        shard.outerId(last),
                         task.why()))
         .orElseGet(() -> "it is due in " + brief(Duration.ofMillis(Math.max(0, untilNext))));
   }
 
+  private boolean isLimited() {
+    return new Limiter(shard).available() == 0;
+  }
+
   private String whyNotRun() {
-    return allowance.isWanting()
+    return isLimited()
         ? "as many have begun as the limits of the queue allow"
         : "all workers are busy, or their nodes lack capacity";
   }

@@ -10,22 +10,26 @@ import io.kringle.services.internal.ShelfView;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Adds tasks when it is time for them. That a task is there, and that its schedule waits for the
  * next time, is decided together: so no time is lost, and none comes twice, whatever dies.
  */
 final class Schedules {
-  private static final int MOST = 500;
+  private static final int MOST = 4_000;
+
+  /** A page of this many schedules with the longest names fits one message. */
+  private static final int PAGE_SIZE = 200;
 
   /** A time is missed if it was noticed so much later. */
   private static final long LATE = Duration.ofMinutes(1).toMillis();
@@ -38,7 +42,7 @@ final class Schedules {
   private final Shard shard;
   private final Reports reports;
   private final Endings endings;
-  private final Map<String, Known> byName = new TreeMap<>();
+  private final NavigableMap<String, Known> byName = new TreeMap<>();
 
   /** The schedules that are due, and wait for their previous tasks, as of the last look. */
   private final Set<String> held = new TreeSet<>();
@@ -252,7 +256,8 @@ final class Schedules {
     if (before.isEmpty() && byName.size() >= MOST) {
       answer.accept(
           new TaskMessage.NotNow(
-              Failure.Kind.OVERLOADED, "this part of the queue has " + MOST + " schedules"));
+              Failure.Kind.OVERLOADED,
+              "the queue already has the maximum of " + MOST + " schedules"));
       return;
     }
 
@@ -318,16 +323,18 @@ final class Schedules {
     }
   }
 
-  /** Tells of one, or of all if the name is empty. */
-  void find(TaskMessage.FindSchedules request, Consumer<Message> answer) {
-    List<TaskMessage.KnownSchedule> found = new ArrayList<>();
-    byName.forEach(
-        (name, known) -> {
-          if (request.name().isEmpty() || request.name().equals(name)) {
-            found.add(told(known.item(), known.times()));
-          }
-        });
-    Message told = new TaskMessage.Schedules(found);
+  void find(TaskMessage.FindSchedule request, Consumer<Message> answer) {
+    describe(Stream.ofNullable(byName.get(request.name())), answer);
+  }
+
+  void list(TaskMessage.ListSchedules request, Consumer<Message> answer) {
+    describe(byName.tailMap(request.after(), false).values().stream().limit(PAGE_SIZE), answer);
+  }
+
+  private void describe(Stream<Known> schedules, Consumer<Message> answer) {
+    Message told =
+        new TaskMessage.Schedules(
+            schedules.map(known -> told(known.item(), known.times())).toList());
     shard.items.whenDecided(() -> answer.accept(told));
   }
 

@@ -4,6 +4,7 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.services.internal.Pace;
 import io.kringle.services.internal.ServicesContext;
+import io.kringle.services.internal.Shards;
 import io.kringle.services.internal.ShelfView;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
@@ -22,6 +23,9 @@ import java.util.TreeSet;
  * waits in a line, and never both. Only one that stands behind another in its lane does neither.
  */
 final class Shard implements Line.Source {
+  /** Beyond this number of lines in memory, further tenants share lines and so their turns. */
+  private static final int MAX_LINES = 16_384;
+
   final ServicesContext node;
   final Id shelf;
   final ShelfView items;
@@ -34,10 +38,7 @@ final class Shard implements Line.Source {
 
   private final Set<String> claimed = new TreeSet<>();
 
-  /** Distinguishes the places that this leader gives from those of others. */
-  private final int salt;
-
-  private long places;
+  private long sequence;
   private TaskItem.Tally tally;
 
   private final ShardClocks.Clock clock;
@@ -55,7 +56,7 @@ final class Shard implements Line.Source {
     this.shelf = shelf;
     this.items = new ShelfView(node, shelf);
     this.lanes = new Lanes(items);
-    this.salt = node.world().random().nextInt();
+
     for (ShelfView.Found<TaskItem.Claim> found :
         items.from(TaskItem.Claim.class, Places.CLAIM, Places.CLAIM, Integer.MAX_VALUE)) {
       TaskItem.Claim claim = found.item();
@@ -65,6 +66,7 @@ final class Shard implements Line.Source {
     }
     discoverLines();
     this.tally = items.find(TaskItem.Tally.class, Places.TALLY).orElse(TaskItem.Tally.NONE);
+    this.sequence = tally.sequence();
     this.clock = clocks.begin(shelf, tally);
   }
 
@@ -124,7 +126,7 @@ final class Shard implements Line.Source {
 
   /** The same, with another tally. */
   Optional<Failure> change(ShelfView.Draft draft, TaskItem.Tally changed) {
-    TaskItem.Tally next = clock.stamp(changed);
+    TaskItem.Tally next = clock.stamp(changed.withSequence(sequence));
     if (!next.equals(clock.stored())) {
       draft.put(Places.TALLY, next);
     }
@@ -156,15 +158,18 @@ final class Shard implements Line.Source {
 
   /** A place that no other task has had, due by the clock of the arc. */
   String newPlace(TaskMessage.NewTask task, long due) {
-    return Places.of(task, false, due, places++, salt);
+    return place(task, false, due);
   }
 
-  /**
-   * For when a task is due that comes back to its line without a fault of its own: as it was, so
-   * that it does not wait behind those that came while it was away.
-   */
-  long dueAt(String place) {
-    return Places.isByDate(place) ? now() : Places.due(place);
+  private String place(TaskMessage.NewTask task, boolean isByDate, long due) {
+    String own = Places.line(task, isByDate, false);
+    boolean overflows = lines.size() >= MAX_LINES && !lines.contains(own);
+    return Places.of(overflows ? Places.line(task, isByDate, true) : own, due, sequence++);
+  }
+
+  /** Returns the id by which callers know a task of this shard. */
+  String outerId(String id) {
+    return Shards.outer(Shards.ofShelf(tally.queue(), shelf), id);
   }
 
   /**
@@ -175,7 +180,7 @@ final class Shard implements Line.Source {
   String firstPlace(TaskMessage.NewTask task) {
     return task.at() == 0
         ? newPlace(task, now() + task.delay() + Long.signum(task.delay()))
-        : Places.of(task, true, task.at(), places++, salt);
+        : place(task, true, task.at());
   }
 
   /** Whether a task has not begun in time, by the clock that it is due by. */

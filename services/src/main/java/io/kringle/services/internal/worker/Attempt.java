@@ -3,7 +3,6 @@ package io.kringle.services.internal.worker;
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.services.TaskQueues;
-import java.time.Duration;
 import java.util.function.BiConsumer;
 
 /**
@@ -38,11 +37,6 @@ final class Attempt {
     this.ended = ended;
   }
 
-  /** Gives it back if there is no room for it by then. */
-  void waitFor(Duration patience) {
-    timer = world.after(patience, this::giveBack);
-  }
-
   /** It is for another node, and costs no attempt. */
   void giveBack() {
     end(new TaskQueues.Outcome.Returned());
@@ -51,7 +45,6 @@ final class Attempt {
   void begin() {
     state = State.RUNNING;
     begunAt = world.clock();
-    timer.cancel();
     timer = world.after(run.within(), this::timeUp);
     work.performer.perform(run, this::end);
   }

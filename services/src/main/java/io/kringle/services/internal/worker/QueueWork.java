@@ -1,93 +1,130 @@
 package io.kringle.services.internal.worker;
 
+import io.kringle.ring.Timer;
 import io.kringle.services.TaskQueues;
-import io.kringle.services.internal.Pace;
 import io.kringle.services.internal.ServicesContext;
-import io.kringle.services.internal.Shards;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 
 /**
- * This node's work on one queue: so many tasks at a time. Which shard has some is not known, so
- * each may hand out one at least while there is any room. Those that came too many wait a moment,
- * and go back if there is no room for them by then: another node may have some. Quick tasks make
- * room as fast as they come, so of these each shard may fill all that is free.
+ * One worker of a queue on this node. It requests a task only for a free slot and never prefetches,
+ * so tasks start in the order in which the leader dispatches them. Of several partitions with due
+ * tasks, the one that was served least recently gets the next slots, so none starves.
  *
- * <p>Invariant: at most {@link #atOnce} are being run, and {@value Shards#COUNT} times as many wait
- * at the most, as each shard may still answer by the room that there was when it was asked.
+ * <p>Invariants: at most {@code concurrency} attempts run, and requests in flight offer only slots
+ * that are free. An attempt waits here only if the node lacks capacity or its response was lost.
+ * Waiting attempts return to the queue together, so that none overtakes another.
  */
 public final class QueueWork implements TaskQueues.Work {
-  private static final Duration PATIENCE = Duration.ofMillis(100);
+  /** After this time a waiting attempt is returned, because another node may be able to run it. */
+  private static final Duration MAX_WAIT = Duration.ofMillis(100);
 
   final String queue;
   final TaskQueues.Performer performer;
-  private final int atOnce;
-  private final List<ShardTaker> takers = new ArrayList<>();
-  private final Deque<Attempt> waiting = new ArrayDeque<>();
-  private final Pace pace = new Pace();
+  private final ServicesContext node;
+  private final int concurrency;
+  private final long session;
   private final AttemptCounts counts;
+
+  /** By partition. Those from {@link #partitions} on belong to a deleted queue, and only drain. */
+  private final List<ShardTaker> takers = new ArrayList<>();
+
+  private final Deque<Attempt> waiting = new ArrayDeque<>();
+  private Timer waitTimeout = () -> {};
+  private int partitions;
   private int running;
+  private long requests;
   private boolean isStopped;
 
-  /** Whether other work has what a task needs of this node; no more tasks are asked for then. */
+  /** Whether other work holds the capacity that a task needs; no task is requested meanwhile. */
   private boolean isReserving;
 
   /**
-   * Begins to take tasks.
+   * Starts to request tasks.
    *
    * @param session as of {@link TaskMessage.Take}
    */
   public QueueWork(
       ServicesContext node,
       String queue,
-      int atOnce,
+      int concurrency,
       TaskQueues.Performer performer,
       long session,
       AttemptCounts counts) {
+    this.node = node;
     this.counts = counts;
     this.queue = queue;
-    this.atOnce = atOnce;
+    this.concurrency = concurrency;
     this.performer = performer;
-    for (int shard = 0; shard < Shards.COUNT; shard++) {
-      takers.add(new ShardTaker(node, this, shard, session));
+    this.session = session;
+    partitions(1);
+    poll();
+  }
+
+  /** Sets the number of partitions, which the first partition reports with each response. */
+  void partitions(int count) {
+    partitions = count;
+    while (takers.size() < count) {
+      takers.add(new ShardTaker(node, this, takers.size(), session));
     }
-    hasRoom();
   }
 
-  /** How many more tasks one shard may hand to this node. */
-  int roomOfShard() {
-    int free = atOnce - running - waiting.size();
-    long ahead = (long) free * Math.min(Shards.COUNT, pace.together());
-    int share = (int) Math.min(TaskMessage.MOST_TASKS, Math.max(1, ahead / Shards.COUNT));
-    return isStopped || isReserving || free <= 0 ? 0 : share;
+  /** Returns whether this worker takes new tasks from a partition. */
+  boolean uses(int partition) {
+    return !isStopped && partition < partitions;
   }
 
-  /** There may be room that there was not. */
-  void hasRoom() {
-    takers.forEach(ShardTaker::take);
+  /** Offers the free slots to partitions that may have tasks, and watches the other partitions. */
+  void poll() {
+    if (isStopped) {
+      return;
+    }
+    int free = isReserving ? 0 : concurrency - running - waiting.size();
+    List<ShardTaker> candidates = new ArrayList<>();
+    for (ShardTaker taker : takers) {
+      free -= taker.offeredSlots();
+      if (uses(taker.shard) && taker.isReady()) {
+        if (partitions == 1 || taker.hasBacklog()) {
+          candidates.add(taker);
+        } else {
+          taker.watch();
+        }
+      }
+    }
+    candidates.sort(Comparator.comparingLong(ShardTaker::lastServed));
+    for (int i = 0; i < candidates.size() && free > 0; i++) {
+      int share = Math.min(TaskMessage.MOST_TASKS, 1 + (free - 1) / (candidates.size() - i));
+      free -= share;
+      candidates.get(i).request(share, partitions == 1, ++requests);
+    }
   }
 
-  /** A shard has handed out a task. */
+  /** Starts an attempt that a partition has dispatched, or holds it for a moment. */
   void arrived(Attempt attempt) {
     waiting.add(attempt);
     beginSome();
-    if (!waiting.isEmpty()) {
-      attempt.waitFor(isStopped ? Duration.ZERO : PATIENCE);
+    if (waiting.size() == 1) {
+      waitTimeout.cancel();
+      waitTimeout = node.world().after(isStopped ? Duration.ZERO : MAX_WAIT, this::returnWaiting);
     }
   }
 
-  /** An attempt has come to this, in so many microseconds. */
-  void ended(TaskQueues.Outcome outcome, long micros) {
-    counts.add(outcome);
-    // Tasks go back if those before them were not as quick as was thought.
-    pace.took(outcome instanceof TaskQueues.Outcome.Returned ? PATIENCE.toNanos() / 1_000 : micros);
+  private void returnWaiting() {
+    List<Attempt> returned = List.copyOf(waiting);
+    waiting.clear();
+    returned.forEach(Attempt::giveBack);
   }
 
-  /** An attempt is over, or will not be made. */
+  void ended(TaskQueues.Outcome outcome) {
+    counts.add(outcome);
+  }
+
+  /** Frees the slot of an attempt that is over, or will not be made. */
   void left(Attempt attempt, boolean hadBegun) {
     if (hadBegun) {
       running--;
@@ -98,7 +135,7 @@ public final class QueueWork implements TaskQueues.Work {
   }
 
   private void beginSome() {
-    while (!isStopped && running < atOnce && !waiting.isEmpty() && reserve()) {
+    while (!isStopped && running < concurrency && !waiting.isEmpty() && reserve()) {
       running++;
       waiting.remove().begin();
     }
@@ -112,7 +149,7 @@ public final class QueueWork implements TaskQueues.Work {
   private void reserved() {
     isReserving = false;
     beginSome();
-    hasRoom();
+    poll();
   }
 
   @Override
@@ -124,13 +161,9 @@ public final class QueueWork implements TaskQueues.Work {
   public void stop() {
     if (!isStopped) {
       isStopped = true;
-      List.copyOf(waiting).forEach(Attempt::giveBack);
+      returnWaiting();
       takers.forEach(ShardTaker::stop);
     }
-  }
-
-  boolean isStopped() {
-    return isStopped;
   }
 
   /** Whether it was stopped, and the queue knows what came of all tasks that it has handed out. */

@@ -40,7 +40,7 @@ final class ShardTaker {
 
   private final ServicesContext node;
   private final QueueWork work;
-  private final int shard;
+  final int shard;
   private final Id shelf;
   private final long session;
   private final Map<Long, Attempt> held = new LinkedHashMap<>();
@@ -49,6 +49,17 @@ final class ShardTaker {
   /** Questions for tasks that are not answered yet. */
   private int taking;
 
+  /** The slots that requests in flight have offered. */
+  private int offeredSlots;
+
+  /** The number of the worker's request that last offered slots to this partition. */
+  private long lastServed;
+
+  /** Returned attempts that the leader has not acknowledged; they must not be overtaken. */
+  private int returning;
+
+  private boolean hasBacklog;
+  private boolean isBackingOff;
   private boolean isFinishing;
 
   /** How many of those that are held have no outcome yet. */
@@ -67,17 +78,42 @@ final class ShardTaker {
     this.session = session;
   }
 
-  /** Asks for tasks, if there is room. */
-  void take() {
-    if (taking == 0 && work.roomOfShard() > 0) {
-      ask();
-    }
+  /** Returns whether a request may be sent now. */
+  boolean isReady() {
+    return taking == 0 && returning == 0 && !isBackingOff;
+  }
+
+  boolean hasBacklog() {
+    return hasBacklog;
+  }
+
+  int offeredSlots() {
+    return offeredSlots;
+  }
+
+  long lastServed() {
+    return lastServed;
+  }
+
+  /**
+   * Requests tasks for free slots.
+   *
+   * @param waits whether the leader may hold the request, and so the slots, until it has a task
+   */
+  void request(int slots, boolean waits, long number) {
+    lastServed = number;
+    ask(slots, waits);
+  }
+
+  /** Waits for the partition to report a backlog, without tying up a slot. */
+  void watch() {
+    ask(0, true);
   }
 
   /** There is no room from now on: the shard is not to answer an earlier question by tasks. */
   void stop() {
     if (taking > 0) {
-      ask();
+      ask(0, false);
     }
   }
 
@@ -86,44 +122,44 @@ final class ShardTaker {
     return taking == 0 && held.isEmpty();
   }
 
-  private void ask() {
+  private void ask(int slots, boolean waits) {
     again.cancel();
     taking++;
-    int room = work.roomOfShard();
+    offeredSlots += slots;
     TaskMessage question =
         new TaskMessage.Take(
-            work.queue, node.ring().self().id(), session, room, List.copyOf(held.keySet()));
-    node.shelves().askHeld(shelf, question, TIMEOUT, this::taken);
+            work.queue, node.ring().self().id(), session, slots, waits, List.copyOf(held.keySet()));
+    node.shelves().askHeld(shelf, question, TIMEOUT, result -> taken(slots, result));
   }
 
-  private void taken(Result<Message> result) {
-    taking--;
+  private void taken(int slots, Result<Message> result) {
     if (result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.Taken taken) {
+      hasBacklog = taken.hasBacklog();
+      if (shard == 0) {
+        work.partitions(taken.partitions());
+      }
       taken.revoked().forEach(this::revoke);
       taken.runs().forEach(this::arrived);
-      take();
-      askIn(SIGN_OF_LIFE);
     } else {
-      askIn(PAUSE);
+      // An unreachable partition must not keep slots from the others.
+      hasBacklog = false;
+      isBackingOff = true;
+    }
+    taking--;
+    offeredSlots -= slots;
+    work.poll();
+    if (taking == 0) {
+      again.cancel();
+      again = node.world().after(isBackingOff ? PAUSE : SIGN_OF_LIFE, this::heartbeat);
     }
   }
 
-  /**
-   * Asks after a while, if that did not happen before: a node without room says that it lives, and
-   * is told what was revoked.
-   */
-  private void askIn(Duration pause) {
-    if (taking == 0) {
-      again.cancel();
-      again =
-          node.world()
-              .after(
-                  pause,
-                  () -> {
-                    if (taking == 0 && !(work.isStopped() && held.isEmpty())) {
-                      ask();
-                    }
-                  });
+  /** A worker without free slots renews its claims, and learns which of them were revoked. */
+  private void heartbeat() {
+    isBackingOff = false;
+    work.poll();
+    if (taking == 0 && (work.uses(shard) || !held.isEmpty())) {
+      ask(0, false);
     }
   }
 
@@ -133,7 +169,6 @@ final class ShardTaker {
       held.remove(token);
       running--;
       revoked.revoke();
-      work.hasRoom();
     }
   }
 
@@ -156,11 +191,16 @@ final class ShardTaker {
         new Attempt(node.world(), work, run, (outcome, micros) -> ended(task, outcome, micros));
     held.put(task.token(), attempt);
     running++;
-    work.arrived(attempt);
+    if (returning > 0) {
+      attempt.giveBack();
+    } else {
+      work.arrived(attempt);
+    }
   }
 
   private void ended(TaskMessage.Handed task, TaskQueues.Outcome outcome, long micros) {
-    work.ended(outcome, micros);
+    work.ended(outcome);
+    returning += outcome instanceof TaskQueues.Outcome.Returned ? 1 : 0;
     finished.add(finished(task, outcome, micros));
     running--;
     finishSoon();
@@ -185,6 +225,7 @@ final class ShardTaker {
                     isDue = false;
                     isWaiting = false;
                     finish();
+                    work.poll();
                   });
     }
   }
@@ -222,15 +263,15 @@ final class ShardTaker {
             new TaskMessage.Finish(work.queue, told),
             TIMEOUT,
             result -> noted(told, result));
-    work.hasRoom();
   }
 
   private void noted(List<TaskMessage.Finished> told, Result<Message> result) {
     isFinishing = false;
     if (result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.FinishNoted) {
       told.forEach(each -> held.remove(each.token()));
+      returning -= (int) told.stream().filter(TaskMessage.Finished::isReturned).count();
       finish();
-      work.hasRoom();
+      work.poll();
     } else {
       finished.addAll(0, told);
       node.world().after(PAUSE, this::finish);

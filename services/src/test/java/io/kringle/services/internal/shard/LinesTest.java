@@ -28,6 +28,7 @@ final class LinesTest {
     final TreeMap<String, TaskItem.Waiting> tasks = new TreeMap<>();
     Lines lines = new Lines(this);
     int reads;
+    int tasksRead;
 
     @Override
     public List<ShelfView.Found<TaskItem.Waiting>> read(String from, int most) {
@@ -38,6 +39,7 @@ final class LinesTest {
         if (found.size() == most || !Places.line(each.getKey()).equals(Places.line(from))) {
           return found;
         }
+        tasksRead++;
         found.add(new ShelfView.Found<>(each.getKey(), each.getValue()));
       }
       return found;
@@ -79,7 +81,7 @@ final class LinesTest {
   private void fill() {
     for (int i = 0; i < TENANTS * EACH; i++) {
       TaskItem.Waiting task = task(i % TENANTS);
-      String place = Places.of(task.task(), false, i, i, 0);
+      String place = Places.of(Places.line(task.task(), false, false), i, i);
       shelf.tasks.put(place, task);
       shelf.lines.add(place, task);
     }
@@ -88,7 +90,7 @@ final class LinesTest {
   @Test
   void allLinesShareTheMemoryAndNoTaskIsForgotten() {
     fill();
-    assertThat(shelf.lines.due(Integer.MAX_VALUE)).isLessThanOrEqualTo(Line.MOST);
+
     Set<String> begun = new HashSet<>();
     for (int i = 0; i < TENANTS * EACH; i++) {
       String place = shelf.lines.next().orElseThrow().key();
@@ -96,6 +98,8 @@ final class LinesTest {
       assertThat(begun.add(place)).isTrue();
     }
     assertThat(shelf.lines.next()).isEmpty();
+    // Whatever did not fit the memory had to be read.
+    assertThat(shelf.tasksRead).isGreaterThanOrEqualTo(TENANTS * EACH - Line.MOST);
   }
 
   @Test
