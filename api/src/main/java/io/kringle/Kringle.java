@@ -144,8 +144,9 @@ public interface Kringle extends AutoCloseable {
    *
    * <p>The node begins no more handlers, and waits for those that run, also at clients of its HTTP
    * server; after half of {@code kringle.stop-timeout} it interrupts them. Then it stops that
-   * server. Requests to services that have not begun go to the next owner of their key. Last, other
-   * nodes take over the arcs that this node leads.
+   * server. New requests to its services go to the next owner of their key at once, and the node
+   * waits as long for the answers to the service calls that it has made. Last, other nodes take
+   * over the arcs that this node leads.
    *
    * @return completes when the node has stopped, at the latest after one and a half times {@code
    *     kringle.stop-timeout} and a few seconds. A second call only returns such a stage

@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /**
  * Takes the settings of a node, and starts it. Not thread-safe.
@@ -129,6 +130,24 @@ public interface KringleBuilder {
    *     the node
    */
   KringleBuilder callbackExecutor(Executor executor);
+
+  /**
+   * Adds code that registers handlers before the node joins its ring. A node owns keys from the
+   * moment it has joined, so a service that is registered after {@link #start} misses its first
+   * requests with {@code NO_SERVICE}.
+   *
+   * <pre>{@code
+   * Kringle.builder()
+   *     .beforeJoin(node -> node.services().registerFunction("echo", request -> request))
+   *     .startAndWait();
+   * }</pre>
+   *
+   * @param setup runs once, on a thread of the node, after those that were added earlier. Services
+   *     and listeners are in place when it returns. Its other calls, such as subscriptions, begin
+   *     when the node has joined; waiting for their stages throws {@link IllegalStateException}. If
+   *     it throws, the start fails with {@code CANNOT_START} and that cause
+   */
+  KringleBuilder beforeJoin(Consumer<Kringle> setup);
 
   /**
    * Starts the node.

@@ -19,6 +19,7 @@ import java.util.function.UnaryOperator;
  *       class and the root cause. If the service ran in this JVM, {@code getCause()} is the
  *       exception.
  *   <li>{@code OVERLOADED}: the owner, or this node, has too many requests under way.
+ *   <li>{@code UNAVAILABLE}: the owner is stopping, and no other node takes its place.
  *   <li>{@code CLOSED}: this node is closed.
  * </ul>
  *
@@ -45,9 +46,9 @@ public interface KringleServices {
   <Q, A> KringleService<Q, A> service(String name, Class<Q> request, Class<A> answer);
 
   /**
-   * Adds a service to this node. While too many of its requests are without an answer, the node
-   * refuses more with {@code OVERLOADED}; see {@code kringle.handlers.requests} and {@code
-   * request-bytes}.
+   * Adds a service to this node; do so in {@link KringleBuilder#beforeJoin}, or its first requests
+   * fail. While too many of its requests are without an answer, the node refuses more with {@code
+   * OVERLOADED}; see {@code kringle.handlers.requests} and {@code request-bytes}.
    *
    * @return removes the service when closed
    * @throws IllegalArgumentException if this node has a service of that name

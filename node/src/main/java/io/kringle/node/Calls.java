@@ -53,6 +53,12 @@ public final class Calls {
    */
   private final List<Call<?>> entered = new ArrayList<>();
 
+  /** Calls of the application's setup. They wait here until the node has joined its ring. */
+  private final Queue<Entrant> deferred = new ConcurrentLinkedQueue<>();
+
+  /** The thread that runs the setup; null before and after. */
+  private volatile @Nullable Thread deferring;
+
   private volatile @Nullable Mailbox node;
   private volatile boolean closed;
 
@@ -102,7 +108,42 @@ public final class Calls {
 
   /** Returns an incomplete stage for a method of the Java API. */
   <T> NodeFuture<T> newFuture() {
-    return new NodeFuture<>(checkMayBlock);
+    return new NodeFuture<>(this::checkMayBlock);
+  }
+
+  /** Throws {@link IllegalStateException} if the current thread must not wait for a stage. */
+  void checkMayBlock() {
+    if (Thread.currentThread() == deferring) {
+      throw new IllegalStateException(
+          "cannot wait in beforeJoin, because the node joins its ring only after that has"
+              + " returned");
+    }
+    checkMayBlock.run();
+  }
+
+  /** Runs the application's setup, and holds its calls back until {@link #releaseDeferred}. */
+  void defer(Runnable setup) {
+    deferring = Thread.currentThread();
+    try {
+      setup.run();
+    } finally {
+      deferring = null;
+    }
+  }
+
+  /** Lets the calls of the setup enter the node, in their order. */
+  void releaseDeferred() {
+    for (Entrant next = deferred.poll(); next != null; next = deferred.poll()) {
+      submit(next);
+    }
+  }
+
+  private void submit(Entrant call) {
+    arriving.add(call);
+    expect();
+    if (closed) {
+      failArriving();
+    }
   }
 
   /** Returns a stage for a method of the Java API, with the outcome of another stage. */
@@ -153,10 +194,10 @@ public final class Calls {
           KringleException.Kind.OVERLOADED, most + " calls are waiting for an answer already");
       return call.future;
     }
-    arriving.add(call);
-    expect();
-    if (closed) {
-      failArriving();
+    if (Thread.currentThread() == deferring) {
+      deferred.add(call);
+    } else {
+      submit(call);
     }
     return call.future;
   }
@@ -227,6 +268,7 @@ public final class Calls {
   /** Fails all calls that wait, and all that follow. */
   public void close() {
     closed = true;
+    releaseDeferred();
     failArriving();
     loop.execute(() -> failEntered(KringleException.Kind.CLOSED, "the node was closed meanwhile"));
   }

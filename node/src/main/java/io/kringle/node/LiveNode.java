@@ -29,6 +29,8 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -53,11 +55,14 @@ public final class LiveNode implements Kringle {
   private final LiveTopics topics;
   private final LiveBroadcasts broadcasts;
   private final LiveTasks tasks;
-  private final KringleServices services;
+  private final LiveServices services;
   private final ServiceDispatcher dispatcher;
   private final LeaveOperation leaving;
 
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+  /** The application's setup, until the first instance of the node has run it. */
+  private final AtomicReference<@Nullable Consumer<Kringle>> setup = new AtomicReference<>();
 
   private volatile HttpServerProvider.@Nullable Server http;
 
@@ -102,6 +107,7 @@ public final class LiveNode implements Kringle {
                     broadcasts.attach(stack);
                     leaving.interrupted("the node has started again, and stays");
                   });
+              runSetup();
               serveHttp();
             },
             () -> {
@@ -111,10 +117,24 @@ public final class LiveNode implements Kringle {
             });
   }
 
-  public CompletionStage<Kringle> begin() {
+  /**
+   * Starts the node.
+   *
+   * @param beforeJoin as for {@link io.kringle.KringleBuilder#beforeJoin}
+   */
+  public CompletionStage<Kringle> begin(Consumer<Kringle> beforeJoin) {
+    setup.set(beforeJoin);
     supervisor.ended().whenComplete((ended, failure) -> release(failure));
     return calls
         .expose(supervisor.start())
+        .whenComplete(
+            (joined, failure) -> {
+              if (failure == null) {
+                calls.releaseDeferred();
+              } else {
+                calls.close();
+              }
+            })
         .handle(
             (joined, failure) ->
                 failure == null
@@ -125,6 +145,19 @@ public final class LiveNode implements Kringle {
                               throw explain(failure);
                             }))
         .thenCompose(outcome -> outcome);
+  }
+
+  // Justification for the broad catch: any failure of the setup is the reason of a failed start.
+  @SuppressWarnings("IllegalCatch")
+  private void runSetup() {
+    Consumer<Kringle> beforeJoin = setup.getAndSet(null);
+    if (beforeJoin != null) {
+      try {
+        calls.defer(() -> beforeJoin.accept(this));
+      } catch (Throwable thrown) {
+        throw ApiFailures.cannotStart("beforeJoin threw " + ApiFailures.why(thrown), thrown);
+      }
+    }
   }
 
   private static KringleException explain(Throwable failure) {
@@ -335,7 +368,7 @@ public final class LiveNode implements Kringle {
   @Override
   public void close() {
     if (!stopped.isDone()) {
-      platform.checkMayBlock();
+      calls.checkMayBlock();
       stop().exceptionally(failure -> null).toCompletableFuture().join();
     }
   }
@@ -348,7 +381,7 @@ public final class LiveNode implements Kringle {
   }
 
   private CompletionStage<Void> quiesce() {
-    return platform.quiesce(dispatcher.stop().runAfterBoth(tasks.stop(), () -> {}));
+    return platform.quiesce(services.stop().runAfterBoth(tasks.stop(), () -> {}));
   }
 
   private CompletionStage<Void> leaveTopics() {

@@ -23,8 +23,21 @@ final class LiveServices implements KringleServices {
   private final Handlers handlers;
   private final ServiceCalls outgoing;
 
+  /** The calls of this node's application that a stop waits for. */
+  private final OwedAnswers inFlight;
+
   LiveServices(
       Calls calls, ServiceDispatcher dispatcher, Handlers handlers, ServiceCalls outgoing) {
+    this(calls, dispatcher, handlers, outgoing, new OwedAnswers());
+  }
+
+  private LiveServices(
+      Calls calls,
+      ServiceDispatcher dispatcher,
+      Handlers handlers,
+      ServiceCalls outgoing,
+      OwedAnswers inFlight) {
+    this.inFlight = inFlight;
     this.calls = calls;
     this.dispatcher = dispatcher;
     this.handlers = handlers;
@@ -33,7 +46,16 @@ final class LiveServices implements KringleServices {
 
   @Override
   public KringleServices onLoop() {
-    return new LiveServices(calls, dispatcher, handlers.onLoop(), outgoing);
+    return new LiveServices(calls, dispatcher, handlers.onLoop(), outgoing, inFlight);
+  }
+
+  /**
+   * Sends further requests on to other nodes, because this one is about to stop.
+   *
+   * @return completes when all earlier requests, to this node and from it, are answered
+   */
+  CompletionStage<Void> stop() {
+    return dispatcher.stop().runAfterBoth(inFlight.stop(), () -> {});
   }
 
   @Override
@@ -103,27 +125,32 @@ final class LiveServices implements KringleServices {
       Function<byte[], A> answer) {
     Duration within = Checks.timeout(timeout);
     FailureDetails details = new FailureDetails();
-    return calls.<A>ask(
-        "ask",
-        details::exception,
-        (stack, done) -> {
-          NodeMessage.ServiceRequest request = message.apply(stack);
-          outgoing.call(
-              stack,
-              id,
-              request,
-              within,
-              details::setRetryAfter,
-              reply -> {
-                if (reply instanceof Result.Failed<Message> failed) {
-                  Id self = stack.ring().self().id();
-                  LocalCauses.get(
-                          new LocalCauses.FailedCall(self, request, failed.failure().message()))
-                      .ifPresent(details::setCause);
-                }
-                done.accept(reply.then(each -> read(each, answer)));
-              });
-        });
+    CompletionStage<A> answered =
+        calls.<A>ask(
+            "ask",
+            details::exception,
+            (stack, done) -> {
+              NodeMessage.ServiceRequest request = message.apply(stack);
+              outgoing.call(
+                  stack,
+                  id,
+                  request,
+                  within,
+                  details::setRetryAfter,
+                  reply -> {
+                    if (reply instanceof Result.Failed<Message> failed) {
+                      Id self = stack.ring().self().id();
+                      LocalCauses.get(
+                              new LocalCauses.FailedCall(self, request, failed.failure().message()))
+                          .ifPresent(details::setCause);
+                    }
+                    done.accept(reply.then(each -> read(each, answer)));
+                  });
+            });
+    if (inFlight.owe()) {
+      answered.whenComplete((value, failure) -> inFlight.sent());
+    }
+    return answered;
   }
 
   private static <A> Result<A> read(Message reply, Function<byte[], A> answer) {

@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.function.Consumer;
 
 /** The {@link KringleBuilder} for nodes in this process. */
 public final class NodeBuilder implements KringleBuilder {
@@ -24,6 +25,8 @@ public final class NodeBuilder implements KringleBuilder {
   private Optional<Path> file = Optional.empty();
 
   private Optional<Executor> callbacks = Optional.empty();
+
+  private Consumer<Kringle> beforeJoin = node -> {};
 
   @Override
   public KringleBuilder set(String name, Object value) {
@@ -50,8 +53,14 @@ public final class NodeBuilder implements KringleBuilder {
   }
 
   @Override
+  public KringleBuilder beforeJoin(Consumer<Kringle> setup) {
+    beforeJoin = beforeJoin.andThen(setup);
+    return this;
+  }
+
+  @Override
   public CompletionStage<Kringle> start() {
-    return start(read().config(), callbacks);
+    return start(read().config(), callbacks, beforeJoin);
   }
 
   /** Checks first, so that a refused wait leaves no node running. */
@@ -73,10 +82,15 @@ public final class NodeBuilder implements KringleBuilder {
 
   /** Starts a node with settings that have been read already. */
   public static CompletionStage<Kringle> start(NodeConfig config, Optional<Executor> callbacks) {
+    return start(config, callbacks, node -> {});
+  }
+
+  private static CompletionStage<Kringle> start(
+      NodeConfig config, Optional<Executor> callbacks, Consumer<Kringle> beforeJoin) {
     try {
       // Leaves the supervisor's thread, on which a callback that closes the node would deadlock.
       return new LiveNode(config, new ProcessPlatform(config, callbacks))
-          .begin()
+          .begin(beforeJoin)
           .whenCompleteAsync((node, failure) -> {}, HandlerThreads.start());
     } catch (KringleException refused) {
       return new NodeFuture<Kringle>(EventLoopThread::checkMayBlock)

@@ -66,6 +66,18 @@ sealed interface NodeMessage extends Message {
   /** A request has reached another life than its addressee, which has not handled it. */
   record Misdirected(Peer reached, long life) implements NodeMessage {}
 
+  /**
+   * A node is stopping, and has not handled a request.
+   *
+   * @param life of that node, see {@link Addressees}
+   * @param nextOwners the nodes that own the request's key after it, in that order
+   */
+  record ServiceStopping(Peer by, long life, List<Peer> nextOwners) implements NodeMessage {
+    public ServiceStopping {
+      nextOwners = List.copyOf(nextOwners);
+    }
+  }
+
   /** Asks a node for its {@link NodeDescription}. */
   record DescribeNode() implements NodeMessage {}
 

@@ -15,6 +15,7 @@ final class NodeWireNumbers {
         .addCarried(255, NodeMessage.CountHops.class)
         .addCarried(256, NodeMessage.HopCount.class)
         .addCarried(257, NodeMessage.ServiceRefused.class)
-        .addCarried(258, NodeMessage.Misdirected.class);
+        .addCarried(258, NodeMessage.Misdirected.class)
+        .addCarried(259, NodeMessage.ServiceStopping.class);
   }
 }

@@ -20,6 +20,10 @@ final class OwedAnswers {
     return !isStopping;
   }
 
+  synchronized boolean isStopping() {
+    return isStopping;
+  }
+
   /** One was sent. */
   void sent() {
     change(() -> owed--);

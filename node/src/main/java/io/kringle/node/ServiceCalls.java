@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.node.NodeMessage.Misdirected;
 import io.kringle.node.NodeMessage.ServiceRefused;
 import io.kringle.node.NodeMessage.ServiceRequest;
+import io.kringle.node.NodeMessage.ServiceStopping;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -21,18 +22,22 @@ import java.util.function.LongSupplier;
 /**
  * Sends the requests of this node to services: to the owner of the key, unless {@link Refusals}
  * speak against it. Then a node near the key stands in, if the service allows that, or the request
- * is refused here. Used in steps of the node.
+ * is refused here. A node that is stopping names the next owners of the key, and the first of them
+ * that is not stopping too takes its place. Used in steps of the node.
  *
- * <p>Invariants: a request goes to the owner and to three others at the most, to each once; to the
- * next only when the last has said that it did nothing, and {@link RetryBudget} pays. A call to a
- * service with needs fails as {@code OVERLOADED} only if each of its {@link Addressees} has refused
- * it.
+ * <p>Invariants: apart from nodes that are stopping, a request goes to the owner and to three
+ * others at the most, to each once; to the next only when the last has said that it did nothing,
+ * and {@link RetryBudget} pays. A call to a service with needs fails as {@code OVERLOADED} only if
+ * each of its {@link Addressees} has refused it.
  */
 final class ServiceCalls {
   private static final int MOST_OTHERS = 3;
 
   /** Twice as many as a call takes that meets each of its nodes for the first time. */
   private static final int MOST_MISDIRECTED = 2 * (1 + MOST_OTHERS);
+
+  /** Bounds the detours of one call while many nodes stop at once. */
+  private static final int MAX_DETOURS = 8;
 
   private final LongSupplier nanos;
   private final Refusals refusals;
@@ -80,6 +85,14 @@ final class ServiceCalls {
     private long addressee;
 
     private int misdirected;
+
+    /** Nodes that are stopping or could not be reached: no detour leads to them. */
+    private final List<Peer> unavailable = new ArrayList<>();
+
+    private int detours;
+
+    /** Whether a next owner was lost after it may have received the request. */
+    private boolean isPossiblyHandled;
 
     /** The last refusal by the owner, remembered or new. Only the first fills {@code untried}. */
     private Optional<Refusals.Refused> ofOwner = Optional.empty();
@@ -144,14 +157,12 @@ final class ServiceCalls {
     }
 
     private void askStandIn(Peer node, Duration left) {
+      askDirectly(node, left, result -> standInAnswered(node, result));
+    }
+
+    private void askDirectly(Peer node, Duration left, Consumer<Result<Message>> answered) {
       addressee = addressees.of(node);
-      stack
-          .routing()
-          .ask(
-              node,
-              request.to(addressee, left),
-              AskOptions.within(left),
-              result -> standInAnswered(node, result));
+      stack.routing().ask(node, request.to(addressee, left), AskOptions.within(left), answered);
     }
 
     private void askOwner(Optional<Peer> owner, Duration left) {
@@ -177,8 +188,68 @@ final class ServiceCalls {
       } else if (result instanceof Result.Ok<Message> ok
           && ok.value() instanceof Misdirected other) {
         redirect(other, left -> askOwner(Optional.of(other.reached()), left));
+      } else if (result instanceof Result.Ok<Message> ok
+          && ok.value() instanceof ServiceStopping stopping) {
+        bypass(stopping);
       } else {
         end(result);
+      }
+    }
+
+    private void bypass(ServiceStopping stopping) {
+      noteStopping(stopping);
+      Optional<Peer> next =
+          stopping.nextOwners().stream().filter(node -> !unavailable.contains(node)).findFirst();
+      if (next.isPresent()) {
+        detour(left -> askNextOwner(next.get(), left));
+      } else {
+        endUnserved("node " + stopping.by() + " is stopping, and no other node takes its place");
+      }
+    }
+
+    private void noteStopping(ServiceStopping stopping) {
+      unavailable.add(stopping.by());
+      if (addressee != stopping.life()) {
+        noteUnheard();
+      }
+    }
+
+    private void detour(Consumer<Duration> askAgain) {
+      Duration left = left();
+      if (left.toMillis() <= 0) {
+        endTimedOut();
+      } else if (++detours > MAX_DETOURS) {
+        endUnserved("the nodes near its key are stopping");
+      } else {
+        askAgain.accept(left);
+      }
+    }
+
+    private void askNextOwner(Peer node, Duration left) {
+      askDirectly(node, left, result -> nextOwnerAnswered(node, result));
+    }
+
+    /** The loss of the next owner is that of an owner: the request goes to the key again. */
+    private void nextOwnerAnswered(Peer node, Result<Message> result) {
+      if (result instanceof Result.Ok<Message> ok && ok.value() instanceof Misdirected other) {
+        redirect(other, left -> askNextOwner(node, left));
+      } else if (result instanceof Result.Failed<Message> failed
+          && failed.failure().kind() == Failure.Kind.UNAVAILABLE) {
+        unavailable.add(node);
+        isPossiblyHandled = true;
+        noteUnheard();
+        detour(left -> askOwner(nearOwner(), left));
+      } else {
+        ownerAnswered(result);
+      }
+    }
+
+    private void endUnserved(String why) {
+      if (isPossiblyHandled || !unheard.isEmpty()) {
+        endInDoubt(why);
+      } else {
+        boolean isClosing = unavailable.contains(stack.ring().self());
+        end(Result.failed(isClosing ? Failure.Kind.CLOSED : Failure.Kind.UNAVAILABLE, why));
       }
     }
 
@@ -193,7 +264,7 @@ final class ServiceCalls {
       addressees.learn(other);
       Duration left = left();
       if (left.toMillis() <= 0) {
-        end(Result.failed(Failure.Kind.TIMEOUT, "no answer within " + timeout.toMillis() + " ms"));
+        endTimedOut();
       } else if (unheard.contains(other.life()) || ++misdirected > MOST_MISDIRECTED) {
         endInDoubt("the owner of its key keeps changing");
       } else {
@@ -208,6 +279,10 @@ final class ServiceCalls {
       } else if (result instanceof Result.Ok<Message> ok
           && ok.value() instanceof Misdirected other) {
         redirect(other, left -> askStandIn(node, left));
+      } else if (result instanceof Result.Ok<Message> ok
+          && ok.value() instanceof ServiceStopping stopping) {
+        noteStopping(stopping);
+        goOn();
       } else if (result instanceof Result.Failed<Message> failed) {
         standInFailed(node, failed.failure());
       } else {
@@ -274,6 +349,10 @@ final class ServiceCalls {
       } else {
         done.accept(result);
       }
+    }
+
+    private void endTimedOut() {
+      end(Result.failed(Failure.Kind.TIMEOUT, "no answer within " + timeout.toMillis() + " ms"));
     }
 
     private void endInDoubt(String why) {

@@ -11,7 +11,6 @@ import io.kringle.routing.Delivery;
 import io.kringle.routing.Responder;
 import io.kringle.services.Replies;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -116,8 +115,8 @@ final class ServiceDispatcher {
   }
 
   /**
-   * Ignores further requests, because the node is about to stop. When the senders repeat them, the
-   * next owner of the key gets them.
+   * Refers further requests to the next owners of their keys, because the node is about to stop. So
+   * callers do not wait while it finishes its work and hands over its arcs.
    *
    * @return completes when all earlier requests are answered
    */
@@ -144,7 +143,9 @@ final class ServiceDispatcher {
       NodeMessage.ServiceRequest request,
       Responder responder) {
     Service service = services.get(request.service());
-    if (service == null) {
+    if (owed.isStopping()) {
+      responder.reply(stopping(stack, delivery.key()));
+    } else if (service == null) {
       responder.fail(
           Failure.of(
               Failure.Kind.NO_SERVICE,
@@ -158,7 +159,21 @@ final class ServiceDispatcher {
       responder.reply(new NodeMessage.Misdirected(stack.ring().self(), life));
     } else if (owed.owe()) {
       accept(stack, delivery, service, request, responder);
+    } else {
+      responder.reply(stopping(stack, delivery.key()));
     }
+  }
+
+  private NodeMessage.ServiceStopping stopping(ProtocolStack stack, Id key) {
+    return new NodeMessage.ServiceStopping(stack.ring().self(), life, others(stack, key));
+  }
+
+  /** Returns the other nodes that are closest to a key, the closest first. */
+  private static List<Peer> others(ProtocolStack stack, Id key) {
+    return stack.ring().leafSet().closest(key, OTHERS + 1).stream()
+        .filter(node -> !node.equals(stack.ring().self()))
+        .limit(OTHERS)
+        .toList();
   }
 
   private boolean isAddressee(ProtocolStack stack, NodeMessage.ServiceRequest request) {
@@ -260,17 +275,11 @@ final class ServiceDispatcher {
 
   private static void refuse(Job job, Admission.Refusal refusal, Consumer<Result<Bytes>> given) {
     Peer self = job.stack().ring().self();
-    List<Peer> others = new ArrayList<>();
-    if (job.service().terms().isAnywhere()) {
-      others.addAll(job.stack().ring().leafSet().closest(job.key(), OTHERS + 1));
-      others.remove(self);
-    }
+    List<Peer> others =
+        job.service().terms().isAnywhere() ? others(job.stack(), job.key()) : List.of();
     job.answer().refusal =
         new NodeMessage.ServiceRefused(
-            self,
-            refusal.why(),
-            Math.max(1, refusal.retryAfter().toMillis()),
-            others.subList(0, Math.min(OTHERS, others.size())));
+            self, refusal.why(), Math.max(1, refusal.retryAfter().toMillis()), others);
     given.accept(Result.failed(Failure.Kind.OVERLOADED, refusal.why()));
   }
 

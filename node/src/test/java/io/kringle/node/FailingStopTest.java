@@ -40,7 +40,7 @@ final class FailingStopTest {
                     method.getName().equals(replaced)
                         ? result.get()
                         : method.invoke(real, arguments));
-    return Patience.join(new LiveNode(config, platform).begin());
+    return Patience.join(new LiveNode(config, platform).begin(node -> {}));
   }
 
   private static void assertStops(Kringle node) {

@@ -1,5 +1,6 @@
 package io.kringle.testing;
 
+import io.kringle.Kringle;
 import io.kringle.node.NodeConfig;
 import io.kringle.node.Schemas;
 import io.kringle.ring.Endpoint;
@@ -7,6 +8,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.testkit.Simulation;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Where nodes of the Java API run in a simulation: one thread, virtual time, one seed. The nodes
@@ -15,6 +17,7 @@ import java.util.List;
 final class SimulatedHost {
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final NodeConfig config;
+  private final Consumer<Kringle> beforeJoin;
   private final Simulation simulation;
 
   /**
@@ -24,6 +27,11 @@ final class SimulatedHost {
    *     nothing here
    */
   public SimulatedHost(long seed, NodeConfig config) {
+    this(seed, config, node -> {});
+  }
+
+  SimulatedHost(long seed, NodeConfig config, Consumer<Kringle> beforeJoin) {
+    this.beforeJoin = beforeJoin;
     this.config = config;
     simulation = new Simulation(seed, this::throughBytes);
   }
@@ -47,6 +55,6 @@ final class SimulatedHost {
    */
   public SimulatedInstance start(
       Endpoint at, SimulatedDirectory directory, List<Endpoint> seeds, NodeLog log) {
-    return new SimulatedInstance(simulation, codec, config, at, directory, seeds, log);
+    return new SimulatedInstance(simulation, codec, config, at, directory, seeds, log, beforeJoin);
   }
 }

@@ -48,7 +48,8 @@ final class SimulatedInstance {
       Endpoint at,
       SimulatedDirectory directory,
       List<Endpoint> seeds,
-      NodeLog log) {
+      NodeLog log,
+      Consumer<Kringle> beforeJoin) {
     this.simulation = simulation;
     this.config = config;
     this.directory = directory;
@@ -70,7 +71,7 @@ final class SimulatedInstance {
             });
     parts = assembled.join();
     kringle = new LiveNode(config, new SimulatedPlatform(this));
-    entered = kringle.begin();
+    entered = kringle.begin(beforeJoin);
   }
 
   /** Whether it has neither crashed nor stopped. */

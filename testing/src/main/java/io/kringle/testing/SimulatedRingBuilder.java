@@ -18,6 +18,7 @@ public final class SimulatedRingBuilder<S> {
   private final Function<Kringle, S> service;
   private int nodes = 5;
   private long seed = 1;
+  private Consumer<Kringle> beforeJoin = node -> {};
 
   private SimulatedRingBuilder(Map<String, Object> settings, Function<Kringle, S> service) {
     this.settings = settings;
@@ -62,7 +63,19 @@ public final class SimulatedRingBuilder<S> {
    * but {@link Kringle#clock}.
    */
   public <T> SimulatedRingBuilder<T> service(Function<Kringle, T> application) {
-    return new SimulatedRingBuilder<>(settings, application).nodes(nodes).seed(seed);
+    return new SimulatedRingBuilder<>(settings, application)
+        .nodes(nodes)
+        .seed(seed)
+        .beforeJoin(beforeJoin);
+  }
+
+  /**
+   * Adds code that runs at each start of each node, before the node joins the ring, as {@link
+   * io.kringle.KringleBuilder#beforeJoin} does. An exception in it reaches the test.
+   */
+  public SimulatedRingBuilder<S> beforeJoin(Consumer<Kringle> setup) {
+    beforeJoin = beforeJoin.andThen(setup);
+    return this;
   }
 
   /**
@@ -72,7 +85,8 @@ public final class SimulatedRingBuilder<S> {
    */
   public SimulatedRing<S> start() {
     NodeConfig config = NodeConfig.load(Optional.empty(), settings);
-    SimulatedRing<S> ring = new SimulatedRing<>(new SimulatedHost(seed, config), service);
+    SimulatedRing<S> ring =
+        new SimulatedRing<>(new SimulatedHost(seed, config, beforeJoin), service);
     ring.form(nodes);
     return ring;
   }

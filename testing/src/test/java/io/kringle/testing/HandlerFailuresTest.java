@@ -47,6 +47,7 @@ final class HandlerFailuresTest {
   @BeforeEach
   void captureLog() {
     log.start();
+    logger.setLevel(Level.TRACE);
     logger.addAppender(log);
     logger.setAdditive(false);
   }
@@ -54,6 +55,7 @@ final class HandlerFailuresTest {
   @AfterEach
   void releaseLog() {
     logger.detachAppender(log);
+    logger.setLevel(null);
     logger.setAdditive(true);
   }
 

@@ -1,0 +1,71 @@
+package io.kringle.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.Kringle;
+import io.kringle.KringleException;
+import io.kringle.TopicMessage;
+import io.kringle.testkit.Patience;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import org.junit.jupiter.api.Test;
+
+/** The setup of a real node runs before the node joins its ring. */
+final class BeforeJoinTest {
+  private final List<CompletionStage<?>> stages = new CopyOnWriteArrayList<>();
+
+  @Test
+  void handlersOfEveryKindWorkOnceTheNodeHasJoined() throws InterruptedException {
+    BlockingQueue<TopicMessage> messages = new LinkedBlockingQueue<>();
+    BlockingQueue<String> tasks = new LinkedBlockingQueue<>();
+    try (Kringle first = Kringle.builder().replicas(1).startAndWait();
+        Kringle second =
+            Kringle.builder()
+                .seeds(first.endpoint())
+                .replicas(1)
+                .set("stop-timeout", "1s")
+                .beforeJoin(
+                    node -> {
+                      assertThat(Patience.join(first.nodes(Patience.LIMIT)).nodes()).hasSize(1);
+                      String id = node.id();
+                      node.services().registerFunction("echo", request -> request);
+                      node.tasks().queue("q", String.class).work(task -> tasks.add(task + id));
+                    })
+                .beforeJoin(node -> stages.add(node.topics().subscribe("news", messages::add)))
+                .startAndWait()) {
+      assertThat(
+              Patience.join(
+                  first.services().askId(second.id(), "echo", new byte[3], Patience.LIMIT)))
+          .hasSize(3);
+      Patience.join(stages.get(0));
+      Patience.join(first.topics().publish("news", "hello"));
+      assertThat(Patience.next(messages).sequence()).isEqualTo(1);
+      Patience.join(first.tasks().queue("q", String.class).enqueue("at "));
+      assertThat(Patience.next(tasks)).isEqualTo("at " + second.id());
+    }
+  }
+
+  @Test
+  void aSetupThatWaitsForItsNodeFailsTheStartAndItsCalls() {
+    assertThatThrownBy(
+            () ->
+                Kringle.builder()
+                    .beforeJoin(
+                        node -> {
+                          stages.add(node.store().get("key"));
+                          stages.get(0).toCompletableFuture().join();
+                        })
+                    .startAndWait())
+        .isInstanceOfSatisfying(
+            KringleException.class,
+            failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.CANNOT_START))
+        .cause()
+        .isInstanceOf(IllegalStateException.class)
+        .hasMessageContaining("cannot wait in beforeJoin");
+    assertThatThrownBy(() -> Patience.join(stages.get(0))).hasMessageContaining("closed");
+  }
+}
