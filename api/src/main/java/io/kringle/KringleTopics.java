@@ -18,6 +18,8 @@ import java.util.concurrent.Flow;
  * KringleStore}.
  */
 public interface KringleTopics {
+  /** The prefix of the names that {@link #deadLetterTopic} returns. */
+  String DEAD_LETTER_PREFIX = "dead-letters/";
 
   /** The largest message that can be published: 16 MiB. An anycast can have 900 KiB. */
   int MAX_MESSAGE_BYTES = 16 << 20;

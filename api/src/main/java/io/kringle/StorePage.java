@@ -12,7 +12,8 @@ import java.util.Optional;
  * if the next keys could not be read in time.
  *
  * @param entries the entries in the order of their ids, each with a value; up to the limit or 4 MiB
- * @param next the argument for the next page; empty if this is the last
+ * @param next the argument for the next page; empty if this is the last. It reveals no key outside
+ *     the prefix of the scan
  */
 public record StorePage(List<StoreEntry> entries, Optional<String> next) {
   /** Copies the list. */

@@ -40,7 +40,7 @@ final class LoadRun {
    */
   int load(Rows rows, BooleanSupplier isWorthTelling) throws IOException, InterruptedException {
     HttpNode http = node.connect();
-    http.getJson("/v1/ring");
+    http.getJson("/livez");
     // What is read and not stored yet is not done.
     Progress progress =
         Progress.onStandardError("loaded", stored -> source.share() * counts.share());

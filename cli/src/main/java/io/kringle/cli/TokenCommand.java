@@ -60,15 +60,13 @@ final class TokenCommand implements Runnable {
 
     @Option(
         names = "--keys",
-        paramLabel = "PREFIX",
-        split = ",",
+        paramLabel = "PREFIX[,PREFIX...]",
         description = "It is for records whose keys begin like this (default: all).")
     private List<String> keys = List.of();
 
     @Option(
         names = "--topics",
-        paramLabel = "PREFIX",
-        split = ",",
+        paramLabel = "PREFIX[,PREFIX...]",
         description =
             "It is for topics, queues and services whose names begin like this (default: all).")
     private List<String> topics = List.of();
@@ -76,15 +74,16 @@ final class TokenCommand implements Runnable {
     @Option(
         names = "--expires",
         paramLabel = "TIME",
-        description = "It is valid for so long, such as 90d (default: until it is revoked).")
+        description =
+            "Its lifetime, such as 90d. The default and the maximum is that of the calling token.")
     private Optional<String> life = Optional.empty();
 
     @Override
     public Integer call() throws InterruptedException {
       ObjectNode wanted = CommandJson.MAPPER.createObjectNode().put("name", name);
       roles.forEach(wanted.putArray("roles")::add);
-      keys.forEach(wanted.putArray("keys")::add);
-      topics.forEach(wanted.putArray("topics")::add);
+      addPrefixes(wanted, "keys", keys);
+      addPrefixes(wanted, "topics", topics);
       life.ifPresent(time -> wanted.put("expires", time));
       HttpNode http = node.connect();
       HttpRequest request =
@@ -94,6 +93,15 @@ final class TokenCommand implements Runnable {
       JsonNode made = HttpNode.json(HttpNode.expect(http.send(request), 201));
       System.out.println(node.json() ? made.toString() : made.path("token").asText());
       return Exit.DONE;
+    }
+
+    /** Keeps empty prefixes, which picocli's split would drop, so that the node rejects them. */
+    private static void addPrefixes(ObjectNode request, String field, List<String> arguments) {
+      for (String argument : arguments) {
+        for (String prefix : argument.split(",", -1)) {
+          request.withArray(field).add(prefix);
+        }
+      }
     }
   }
 

@@ -9,8 +9,10 @@ import io.kringle.QueueStatus;
 import io.kringle.TaskKind;
 import io.kringle.TaskOptions;
 import io.kringle.TaskStatus;
+import io.kringle.http.access.Role;
 import io.kringle.http.server.Response;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -117,9 +119,16 @@ final class QueueResource {
         .thenApply(
             queues -> {
               ArrayNode listed = Json.array();
-              queues.forEach(each -> listed.add(json(each)));
+              visible(request, queues).forEach(each -> listed.add(json(each)));
               return Json.response(200, Json.object().set("queues", listed));
             });
+  }
+
+  /** Returns the queues within the prefixes of the caller's token. */
+  static List<QueueStatus> visible(Request request, List<QueueStatus> queues) {
+    return queues.stream()
+        .filter(queue -> request.caller().whyNotName(Role.MONITOR, queue.name()).isEmpty())
+        .toList();
   }
 
   CompletionStage<Response> status(Request request, String queue) {

@@ -54,6 +54,9 @@ final class RouteBuilder {
 
   /** Where the node needs tokens: one with a role, and for the names that the call is about. */
   RouteBuilder needs(Scope scope, Role... oneOf) {
+    if (Scope.requiredBy(path).filter(required -> required != scope).isPresent()) {
+      throw new IllegalArgumentException(path + " must check the name in its path, not " + scope);
+    }
     need = Optional.of(new Permission(List.of(oneOf), scope));
     return this;
   }

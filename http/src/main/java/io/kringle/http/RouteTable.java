@@ -48,7 +48,7 @@ final class RouteTable {
               .by(Resources::keys, KeyResource::delete),
           post("/v1/kv:batch")
               .does("reads, writes and deletes [many records](#batches)")
-              .needs(Scope.BODY, Role.READ, Role.WRITE)
+              .needs(Scope.HANDLER, Role.READ, Role.WRITE)
               .answers(200, 413, 415)
               .by(Resources::batches, BatchResource::carryOut),
           stream("/v1/watch")
@@ -125,7 +125,7 @@ final class RouteTable {
               .by(Resources::work, WorkStreams::serve),
           get("/v1/queues")
               .does("lists the [queues](#queues) of the ring, and why tasks wait")
-              .needs(Scope.NONE, Role.MONITOR)
+              .needs(Scope.HANDLER, Role.MONITOR)
               .answers(200)
               .by(Resources::queues, QueueResource::all),
           get("/v1/queues/{queue}")
@@ -207,7 +207,7 @@ final class RouteTable {
               .by(Resources::queues, QueueResource::retry),
           get("/v1/schedules")
               .does("lists the [schedules](#schedules) of all queues")
-              .needs(Scope.NONE, Role.MONITOR)
+              .needs(Scope.HANDLER, Role.MONITOR)
               .answers(200)
               .by(Resources::schedules, ScheduleResource::ofAllQueues),
           get("/v1/queues/{queue}/schedules")
@@ -260,13 +260,13 @@ final class RouteTable {
               .by(Resources::work, WorkStreams::work),
           post("/v1/work/{stream}/{number}")
               .does("answers a request, or says what came of a task, of an open stream")
-              .needs(Scope.NONE, Role.WORK)
+              .needs(Scope.HANDLER, Role.WORK)
               .parameters("failed", "returned")
               .answers(204, 404, 413, 415)
               .by(Resources::work, WorkStreams::answer),
           delete("/v1/work/{stream}")
               .does("has a stream [end in order](#serving)")
-              .needs(Scope.NONE, Role.WORK)
+              .needs(Scope.HANDLER, Role.WORK)
               .answers(204, 404)
               .by(Resources::work, WorkStreams::retire),
           post("/v1/broadcast")
@@ -282,17 +282,17 @@ final class RouteTable {
               .by(Resources::ring, RingResource::locate),
           get("/v1/ring")
               .does("describes this node")
-              .needs(Scope.NONE, Role.MONITOR)
+              .needs(Scope.RING, Role.MONITOR)
               .answers(200)
               .by(Resources::ring, RingResource::describe),
           get("/v1/ring/nodes")
               .does("lists [all nodes and arcs](#the-ring)")
-              .needs(Scope.NONE, Role.MONITOR)
+              .needs(Scope.RING, Role.MONITOR)
               .answers(200)
               .by(Resources::ring, RingResource::nodes),
           get("/v1/leave")
               .does("tells how far this node is with [leaving](#leaving)")
-              .needs(Scope.NONE, Role.MONITOR)
+              .needs(Scope.RING, Role.MONITOR)
               .answers(200)
               .by(Resources::leave, LeaveResource::progress),
           post("/v1/leave")
@@ -328,7 +328,7 @@ final class RouteTable {
               .by(Resources::tokens, TokenResource::revoke),
           get("/metrics")
               .does("metrics for Prometheus")
-              .needs(Scope.NONE, Role.MONITOR)
+              .needs(Scope.RING, Role.MONITOR)
               .answers(200)
               .by(Resources::monitoring, MonitoringResource::metrics),
           get("/livez")
@@ -343,7 +343,7 @@ final class RouteTable {
               .by(Resources::monitoring, MonitoringResource::ready),
           get("/healthz")
               .does("all that is wrong with the node")
-              .needs(Scope.NONE, Role.MONITOR)
+              .needs(Scope.RING, Role.MONITOR)
               .answers(200)
               .by(Resources::monitoring, MonitoringResource::health));
 

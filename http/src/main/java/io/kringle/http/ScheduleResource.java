@@ -69,7 +69,12 @@ final class ScheduleResource {
   CompletionStage<Response> ofAllQueues(Request request) {
     return tasks
         .queues()
-        .thenCompose(queues -> list(queues.stream().map(QueueStatus::name).toList()));
+        .thenCompose(
+            queues ->
+                list(
+                    QueueResource.visible(request, queues).stream()
+                        .map(QueueStatus::name)
+                        .toList()));
   }
 
   /** Asks one queue after the other, as there may be thousands. */

@@ -18,11 +18,14 @@ enum Scope {
     @Override
     Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path) {
       Parameters query = request.query();
-      return caller.whyNotKey(role, query.text("key").or(() -> query.text("prefix")).orElse(""));
+      Optional<String> key = query.text("key");
+      return caller
+          .whyNotKey(role, query.text("prefix").or(() -> key).orElse(""))
+          .or(() -> key.flatMap(named -> caller.whyNotKey(role, named)));
     }
   },
-  /** Records that the body names: its reader asks for each. */
-  BODY {
+  /** Names that only the handler knows, in a body, a list or an open stream: it checks each. */
+  HANDLER {
     @Override
     Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path) {
       return caller.whyNot(role);
@@ -32,23 +35,40 @@ enum Scope {
   TOPIC {
     @Override
     Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path) {
-      return caller.whyNotTopic(role, path.name(0, request.path()));
+      String name = path.name(0, request.path());
+      return path.segments().contains("{topic}")
+          ? caller.whyNotTopic(role, name)
+          : caller.whyNotName(role, name);
     }
   },
-  /** The whole ring, or a node: this needs a token without prefixes. */
+  /** The whole ring, or a node: this needs a token without prefixes, also to read counts. */
   RING {
     @Override
     Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path) {
       return caller.whyNotRing(role);
     }
   },
-  /** None, so that prefixes do not matter. */
+  /** None: only for what reveals no name and no count, so that prefixes do not matter. */
   NONE {
     @Override
     Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path) {
       return caller.whyNot(role);
     }
   };
+
+  /** Returns the scope that the names in a path require; empty if it names no user data. */
+  static Optional<Scope> requiredBy(PathTemplate path) {
+    return path.segments().stream()
+        .filter(PathTemplate::isName)
+        .findFirst()
+        .flatMap(
+            name ->
+                switch (name) {
+                  case "{key...}" -> Optional.of(KEY);
+                  case "{topic}", "{queue}", "{service}" -> Optional.of(TOPIC);
+                  default -> Optional.empty();
+                });
+  }
 
   /** Why the caller may not do this in a role, in one line; empty if it may. */
   abstract Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path);

@@ -10,6 +10,7 @@ import io.kringle.http.access.Role;
 import io.kringle.http.access.Tokens;
 import io.kringle.http.server.Response;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -17,7 +18,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 
-/** {@code /v1/tokens}: makes, lists and revokes the tokens of the ring. */
+/**
+ * {@code /v1/tokens}: makes, lists and revokes the tokens of the ring. These routes require an
+ * administrator without prefixes, so a new token can exceed its creator in nothing but lifetime,
+ * which {@link #expiry} prevents.
+ */
 final class TokenResource {
   private static final List<String> FIELDS = List.of("name", "roles", "keys", "topics", "expires");
 
@@ -41,7 +46,9 @@ final class TokenResource {
         body -> {
           JsonNode json = Json.parse(body);
           json.fieldNames().forEachRemaining(TokenResource::requireKnown);
-          return tokens.issue(grant(json), life(json)).thenApply(TokenResource::made);
+          Instant now = Instant.now();
+          Optional<Instant> expires = expiry(request.caller(), life(json), now);
+          return tokens.issue(grant(json, expires), now).thenApply(TokenResource::made);
         });
   }
 
@@ -62,9 +69,9 @@ final class TokenResource {
   /**
    * What a token is to allow. One that has prefixes of one kind only is for nothing of the other.
    */
-  private static Grant grant(JsonNode json) {
+  private static Grant grant(JsonNode json, Optional<Instant> expires) {
     String name = json.path("name").asText();
-    if (!name.matches(NAME)) {
+    if (!json.path("name").isTextual() || !name.matches(NAME)) {
       throw new Problem.Refusal(
           400, "name has 1 to 64 letters, digits, or characters of . _ @ : / -");
     }
@@ -80,31 +87,63 @@ final class TokenResource {
     if (roles.isEmpty()) {
       throw new Problem.Refusal(400, "roles has one or more of " + Role.words());
     }
-    List<String> keys = texts(json, "keys");
-    List<String> topics = texts(json, "topics");
+    List<String> keys = prefixes(json, "keys");
+    List<String> topics = prefixes(json, "topics");
     boolean isForAll = keys.isEmpty() && topics.isEmpty();
-    return new Grant("", name, roles, isForAll ? Grant.ALL : keys, isForAll ? Grant.ALL : topics);
+    return new Grant(
+        "", name, roles, isForAll ? Grant.ALL : keys, isForAll ? Grant.ALL : topics, expires);
+  }
+
+  /** Only an absent field means no restriction: an empty one is usually a bug in a script. */
+  private static List<String> prefixes(JsonNode json, String field) {
+    List<String> prefixes = texts(json, field);
+    if (json.has(field) && (prefixes.isEmpty() || prefixes.contains(""))) {
+      throw new Problem.Refusal(
+          400,
+          field
+              + " must list one or more non-empty prefixes; a token without keys and topics has"
+              + " access to all");
+    }
+    for (String prefix : prefixes) {
+      Optional<String> invalid = Names.whyNotPrefix(prefix);
+      if (invalid.isPresent()) {
+        throw new Problem.Refusal(400, "one of " + field + " " + invalid.get());
+      }
+    }
+    return prefixes;
   }
 
   private static List<String> texts(JsonNode json, String field) {
+    JsonNode array = json.path(field);
     List<String> texts = new ArrayList<>();
-    for (JsonNode each : json.path(field)) {
-      Optional<String> wrong =
-          each.isTextual() ? Names.whyNotPrefix(each.asText()) : Optional.of("is no text");
-      if (each.asText().isEmpty()) {
-        throw new Problem.Refusal(
-            400,
-            "one of " + field + " is empty: leave " + field + " out, and the token is for all");
+    for (JsonNode each : array) {
+      if (each.isTextual()) {
+        texts.add(each.asText());
       }
-      if (wrong.isPresent()) {
-        throw new Problem.Refusal(400, "one of " + field + " " + wrong.get());
-      }
-      texts.add(each.asText());
     }
-    if (texts.size() > MOST_PREFIXES || (texts.isEmpty() && json.path(field).isValueNode())) {
-      throw new Problem.Refusal(400, field + " is a list of up to " + MOST_PREFIXES + " texts");
+    boolean isValid =
+        array.isArray() && texts.size() == array.size() && texts.size() <= MOST_PREFIXES;
+    if (json.has(field) && !isValid) {
+      throw new Problem.Refusal(
+          400, field + " must be an array of up to " + MOST_PREFIXES + " strings");
     }
     return texts;
+  }
+
+  /** A token never outlives its creator, and inherits the creator's expiry by default. */
+  private static Optional<Instant> expiry(Grant creator, Optional<Duration> life, Instant now) {
+    Optional<Instant> requested = life.map(now::plus);
+    if (creator.expires().isEmpty()) {
+      return requested;
+    }
+    Instant limit = creator.expires().get();
+    if (!limit.isAfter(now) || requested.filter(limit::isBefore).isPresent()) {
+      throw new Problem.Refusal(
+          403,
+          "the token '%s' expires at %s and cannot create a token that expires later"
+              .formatted(creator.name(), limit));
+    }
+    return requested.or(creator::expires);
   }
 
   private static Optional<Duration> life(JsonNode json) {

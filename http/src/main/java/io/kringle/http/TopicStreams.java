@@ -28,8 +28,9 @@ final class TopicStreams {
   private final String nodeId;
   private final AtomicLong numbers = new AtomicLong();
 
-  /** By topic and name of the stream. */
-  private final Map<String, EventSubscriber> open = new ConcurrentHashMap<>();
+  private record StreamKey(String topic, String name) {}
+
+  private final Map<StreamKey, EventSubscriber> open = new ConcurrentHashMap<>();
 
   TopicStreams(KringleTopics topics, GatewaySettings config, StreamSlots slots, String nodeId) {
     this.topics = topics;
@@ -54,7 +55,7 @@ final class TopicStreams {
     Optional<String> acknowledge =
         Optional.of(request.path() + "/streams/" + name + "/ack")
             .filter(path -> options.isAcknowledged());
-    String key = key(topic, name);
+    StreamKey key = new StreamKey(topic, name);
     open.put(key, subscriber);
     return options
         .group()
@@ -85,10 +86,6 @@ final class TopicStreams {
                       slot.release();
                       subscription.cancel().run();
                     }));
-  }
-
-  private static String key(String topic, String name) {
-    return topic + "/" + name;
   }
 
   /**
@@ -133,7 +130,7 @@ final class TopicStreams {
     if (one.isPresent() == all.isPresent()) {
       throw new Problem.Refusal(400, "name what to acknowledge: ?message=N, or ?upto=N");
     }
-    EventSubscriber stream = open.get(key(topic, name));
+    EventSubscriber stream = open.get(new StreamKey(topic, name));
     if (stream == null) {
       throw new Problem.Refusal(
           404, "'" + topic + "' has no such stream here; its unacknowledged messages come again");

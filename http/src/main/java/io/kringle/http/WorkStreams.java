@@ -9,6 +9,7 @@ import io.kringle.Registration;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRun;
 import io.kringle.UnfinishedException;
+import io.kringle.http.access.Role;
 import io.kringle.http.server.Response;
 import io.kringle.spi.ClientFailureException;
 import io.kringle.spi.GatewaySettings;
@@ -73,7 +74,7 @@ final class WorkStreams {
         request,
         (events, atOnce) -> {
           ClientWork.Offer offer = serve(service, terms, events, atOnce, confirms);
-          return new Begun(offer, answers, () -> leave(service, offer));
+          return new Begun(service, offer, answers, () -> leave(service, offer));
         });
   }
 
@@ -93,6 +94,7 @@ final class WorkStreams {
                   .needs(needs)
                   .workLater((body, run) -> attempt(work, body, run), atOnce);
           return new Begun(
+              queue,
               offer,
               answers.upTo(KringleQueue.MAX_RESULT_BYTES),
               () -> {
@@ -136,7 +138,7 @@ final class WorkStreams {
   }
 
   /** What a stream does, and what has it get no further work. */
-  private record Begun(ClientWork.Offer offer, BodyReader answers, Runnable retire) {
+  private record Begun(String name, ClientWork.Offer offer, BodyReader answers, Runnable retire) {
     /** A client that hands work back gets no more, or the same would come again for ever. */
     boolean handBack(long request) {
       retire.run();
@@ -228,7 +230,7 @@ final class WorkStreams {
     long asked = StreamRequest.number(number, "the request", 1);
     boolean isFailed = request.query().flag("failed");
     boolean isReturned = request.query().flag("returned");
-    Begun to = find(stream);
+    Begun to = find(request, stream);
     return to.answers()
         .read(
             request,
@@ -250,13 +252,13 @@ final class WorkStreams {
 
   /** A stream gets no further work, and ends when its client has answered what it has. */
   CompletionStage<Response> retire(Request request, String stream) {
-    find(stream).retire().run();
+    find(request, stream).retire().run();
     return CompletableFuture.completedFuture(Response.of(204));
   }
 
-  private Begun find(String stream) {
+  private Begun find(Request request, String stream) {
     Begun begun = open.get(stream);
-    if (begun == null) {
+    if (begun == null || request.caller().whyNotName(Role.WORK, begun.name()).isPresent()) {
       throw new Problem.Refusal(404, "no such stream is open: " + stream);
     }
     return begun;

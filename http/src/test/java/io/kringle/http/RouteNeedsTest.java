@@ -1,6 +1,7 @@
 package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.kringle.http.access.Grant;
 import io.kringle.http.access.Role;
@@ -10,6 +11,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.net.InetAddress;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -123,7 +125,7 @@ class RouteNeedsTest {
   }
 
   private static Grant grant(Set<Role> roles, List<String> prefixes) {
-    return new Grant("1", "tester", roles, prefixes, prefixes);
+    return new Grant("1", "tester", roles, prefixes, prefixes, Optional.empty());
   }
 
   private static String enough(Route route) {
@@ -147,20 +149,33 @@ class RouteNeedsTest {
         .containsExactlyElementsOf(EXPECTED.lines().toList());
   }
 
-  /**
-   * A token with prefixes is let in by calls that name something, and by those that tell of nodes.
-   */
+  /** A route belongs here only with a test that its handler enforces the prefixes. */
+  private static final List<String> CHECKED_BY_HANDLER =
+      List.of(
+          "/v1/kv:batch",
+          "/v1/queues",
+          "/v1/schedules",
+          "/v1/work/{stream}/{number}",
+          "/v1/work/{stream}");
+
   @Test
   void prefixesKeepATokenFromEverythingElse() {
     Grant within = grant(EnumSet.allOf(Role.class), List.of("a"));
     Grant outside = grant(EnumSet.allOf(Role.class), List.of("b"));
     for (Route route : RouteTable.ROWS) {
-      Scope scope = route.need().scope();
-      boolean namesOne = List.of(Scope.KEY, Scope.TOPIC).contains(scope);
-      boolean namesNone = List.of(Scope.NONE, Scope.BODY).contains(scope);
-      assertThat(isAllowed(route, within)).as("%s", route).isEqualTo(namesOne || namesNone);
-      assertThat(isAllowed(route, outside)).as("%s", route).isEqualTo(namesNone);
+      String path = route.path().toString();
+      boolean namesOne = Scope.requiredBy(route.path()).isPresent();
+      boolean isExempt = CHECKED_BY_HANDLER.contains(path) || path.matches("/livez|/readyz");
+      assertThat(isAllowed(route, within)).as(path).isEqualTo(namesOne || isExempt);
+      assertThat(isAllowed(route, outside)).as(path).isEqualTo(isExempt);
     }
+  }
+
+  @Test
+  void aRouteCannotIgnoreTheNameInItsPath() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> RouteBuilder.delete("/v1/queues/{queue}").needs(Scope.HANDLER, Role.ADMIN));
   }
 
   /** Not even in a node that lets every caller in. */

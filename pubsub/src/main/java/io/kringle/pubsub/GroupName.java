@@ -1,5 +1,6 @@
 package io.kringle.pubsub;
 
+import io.kringle.KringleTopics;
 import io.kringle.Names;
 import io.kringle.ring.Id;
 import java.io.ByteArrayOutputStream;
@@ -25,8 +26,12 @@ public record GroupName(String topic, String group) {
    * ledger's id.
    */
   public String deadLetters() {
-    String readable = "dead-letters/" + group.replace("%", "%25").replace("/", "%2F") + "/" + topic;
-    return Names.isName(readable) ? readable : "dead-letters/" + ledger();
+    String readable =
+        KringleTopics.DEAD_LETTER_PREFIX
+            + group.replace("%", "%25").replace("/", "%2F")
+            + "/"
+            + topic;
+    return Names.isName(readable) ? readable : KringleTopics.DEAD_LETTER_PREFIX + ledger();
   }
 
   /**

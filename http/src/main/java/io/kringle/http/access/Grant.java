@@ -1,6 +1,8 @@
 package io.kringle.http.access;
 
+import io.kringle.KringleTopics;
 import io.kringle.Names;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.EnumSet;
 import java.util.List;
@@ -16,18 +18,25 @@ import java.util.stream.Collectors;
  * @param roles the roles; {@link Role#ADMIN} has all others in it
  * @param keys how the keys of records begin that the caller may use; the empty text begins all
  * @param topics the same for the names of topics, queues and services
+ * @param expires when the token expires; empty: never
  */
 public record Grant(
-    String id, String name, Set<Role> roles, List<String> keys, List<String> topics) {
+    String id,
+    String name,
+    Set<Role> roles,
+    List<String> keys,
+    List<String> topics,
+    Optional<Instant> expires) {
   /** The prefix of all names. */
   public static final List<String> ALL = List.of("");
 
   /** For every caller of a node that needs no tokens. */
-  public static final Grant OPEN = new Grant("none", "none", EnumSet.allOf(Role.class), ALL, ALL);
+  public static final Grant OPEN =
+      new Grant("none", "none", EnumSet.allOf(Role.class), ALL, ALL, Optional.empty());
 
   /** For callers that have shown no token where calls need one. */
   public static final Grant NOTHING =
-      new Grant("none", "none", EnumSet.noneOf(Role.class), List.of(), List.of());
+      new Grant("none", "none", EnumSet.noneOf(Role.class), List.of(), List.of(), Optional.empty());
 
   /** Copies the collections. */
   public Grant {
@@ -61,9 +70,22 @@ public record Grant(
         : whyNot(role).or(() -> whyNotWithin("keys", keys, key));
   }
 
-  /** Returns the same for the name of a topic, a queue or a service. */
+  /** Returns the same for the name of a queue or a service. */
+  public Optional<String> whyNotName(Role role, String queueOrService) {
+    return whyNot(role).or(() -> whyNotWithin("topics", topics, queueOrService));
+  }
+
+  /**
+   * Returns the same for a topic. A dead-letter topic holds the messages of its source topic, so
+   * the name of the source decides. A shortened name hides the source and requires access to all.
+   */
   public Optional<String> whyNotTopic(Role role, String topic) {
-    return whyNot(role).or(() -> whyNotWithin("topics", topics, topic));
+    String source = topic;
+    while (source.startsWith(KringleTopics.DEAD_LETTER_PREFIX)) {
+      int endOfGroup = source.indexOf('/', KringleTopics.DEAD_LETTER_PREFIX.length());
+      source = endOfGroup < 0 ? "" : source.substring(endOfGroup + 1);
+    }
+    return whyNotName(role, source);
   }
 
   /** Returns the same for what concerns all keys and topics, or the ring itself. */

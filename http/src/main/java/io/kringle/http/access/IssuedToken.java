@@ -20,14 +20,13 @@ import java.util.Set;
  * @param grant what it allows
  * @param hash the SHA-256 of its text, in Base64
  * @param created when it was made
- * @param expires when it ends; empty: never
  */
-public record IssuedToken(Grant grant, String hash, Instant created, Optional<Instant> expires) {
+public record IssuedToken(Grant grant, String hash, Instant created) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** Returns whether it is over at a time. */
   boolean isOver(Instant now) {
-    return expires.filter(end -> !now.isBefore(end)).isPresent();
+    return grant.expires().filter(end -> !now.isBefore(end)).isPresent();
   }
 
   /** Returns what people may read of it: all but the hash. */
@@ -37,7 +36,7 @@ public record IssuedToken(Grant grant, String hash, Instant created, Optional<In
     addAll(json.putArray("keys"), grant.keys());
     addAll(json.putArray("topics"), grant.topics());
     json.put("created", created.toString());
-    expires.ifPresent(end -> json.put("expires", end.toString()));
+    grant.expires().ifPresent(end -> json.put("expires", end.toString()));
     return json;
   }
 
@@ -67,13 +66,11 @@ public record IssuedToken(Grant grant, String hash, Instant created, Optional<In
               json.path("name").asText(),
               roles,
               texts(json.path("keys")),
-              texts(json.path("topics")));
+              texts(json.path("topics")),
+              Optional.ofNullable(json.get("expires")).map(end -> Instant.parse(end.asText())));
       return Optional.of(
           new IssuedToken(
-              grant,
-              json.path("hash").asText(),
-              Instant.parse(json.path("created").asText()),
-              Optional.ofNullable(json.get("expires")).map(end -> Instant.parse(end.asText()))));
+              grant, json.path("hash").asText(), Instant.parse(json.path("created").asText())));
     } catch (IOException | DateTimeException damaged) {
       return Optional.empty();
     }

@@ -38,8 +38,10 @@ public final class LocalToken {
             .filter(found -> found.id().equals(Token.LOCAL))
             .orElseThrow(
                 () -> new IOException(file + " has no token; delete it, and the node makes one"));
-    Grant everything = new Grant(Token.LOCAL, NAME, EnumSet.of(Role.ADMIN), Grant.ALL, Grant.ALL);
-    return new IssuedToken(everything, token.hash(), Instant.now(), Optional.empty());
+    Grant everything =
+        new Grant(
+            Token.LOCAL, NAME, EnumSet.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());
+    return new IssuedToken(everything, token.hash(), Instant.now());
   }
 
   /** Has the file appear whole, and private from the beginning. */

@@ -48,19 +48,24 @@ public final class Tokens {
   /**
    * Makes a token.
    *
-   * @param wanted its name, roles and prefixes; it gets another id
-   * @param life how long it is valid; empty: until it is revoked
+   * @param wanted its name, roles, prefixes and expiry; it gets another id
+   * @param now the time of creation, before the expiry
    */
-  public CompletionStage<Fresh> issue(Grant wanted, Optional<Duration> life) {
+  public CompletionStage<Fresh> issue(Grant wanted, Instant now) {
     String text = Token.draw(random);
     Token token = Token.parse(text).orElseThrow();
-    Instant now = Instant.now();
-    IssuedToken issued =
-        new IssuedToken(
-            new Grant(token.id(), wanted.name(), wanted.roles(), wanted.keys(), wanted.topics()),
-            token.hash(),
-            now,
-            life.map(now::plus));
+    Grant grant =
+        new Grant(
+            token.id(),
+            wanted.name(),
+            wanted.roles(),
+            wanted.keys(),
+            wanted.topics(),
+            wanted.expires());
+    IssuedToken issued = new IssuedToken(grant, token.hash(), now);
+    // Rounded up: the shortest time to live of a record is a millisecond.
+    Optional<Duration> life =
+        grant.expires().map(end -> Duration.ofMillis(Duration.between(now, end).toMillis() + 1));
     return store
         .put(PLACE + token.id(), issued.toBytes(), WriteCondition.NONE, life)
         .thenApply(written -> new Fresh(text, issued));

@@ -4,11 +4,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class GrantTest {
   private final Grant shop =
-      new Grant("1", "shop", EnumSet.of(Role.READ), List.of("shop/", "basket"), List.of());
+      new Grant(
+          "1",
+          "shop",
+          EnumSet.of(Role.READ),
+          List.of("shop/", "basket"),
+          List.of(),
+          Optional.empty());
 
   @Test
   void aKeyHasToBeginWithOneOfThePrefixes() {
@@ -37,8 +44,10 @@ class GrantTest {
   /** Else it could make a token without prefixes for itself. */
   @Test
   void anAdministratorOfSomeKeysIsNoneOfTheRing() {
-    Grant some = new Grant("1", "some", EnumSet.of(Role.ADMIN), Grant.ALL, List.of("a"));
-    Grant all = new Grant("1", "all", EnumSet.of(Role.ADMIN), Grant.ALL, Grant.ALL);
+    Grant some =
+        new Grant("1", "some", EnumSet.of(Role.ADMIN), Grant.ALL, List.of("a"), Optional.empty());
+    Grant all =
+        new Grant("1", "all", EnumSet.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());
 
     assertThat(some.whyNotTopic(Role.WORK, "ab")).isEmpty();
     assertThat(some.whyNotRing(Role.ADMIN)).isPresent();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 /** How long a node goes by what the ring has said of a token. */
 class RecentTokensTest {
   private static final Optional<IssuedToken> GOOD =
-      Optional.of(new IssuedToken(Grant.OPEN, "hash", Instant.EPOCH, Optional.empty()));
+      Optional.of(new IssuedToken(Grant.OPEN, "hash", Instant.EPOCH));
 
   private final List<CompletableFuture<Optional<IssuedToken>>> asked = new ArrayList<>();
   private long now = -5;

@@ -39,8 +39,14 @@ class TokenTest {
 
   private static IssuedToken issued(Optional<Duration> life) {
     Grant grant =
-        new Grant("1", "shop", EnumSet.of(Role.READ, Role.WORK), List.of("a", "ü"), List.of());
-    return new IssuedToken(grant, "hash", NOW, life.map(NOW::plus));
+        new Grant(
+            "1",
+            "shop",
+            EnumSet.of(Role.READ, Role.WORK),
+            List.of("a", "ü"),
+            List.of(),
+            life.map(NOW::plus));
+    return new IssuedToken(grant, "hash", NOW);
   }
 
   @Test

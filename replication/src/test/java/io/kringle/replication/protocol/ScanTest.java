@@ -2,6 +2,7 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.fail;
 
 import io.kringle.WriteCondition;
 import io.kringle.replication.Ledgers;
@@ -203,5 +204,25 @@ class ScanTest {
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> new Scan(Scan.START, "", Scan.MOST + 1))
         .isInstanceOf(IllegalArgumentException.class);
+  }
+
+  @Test
+  void aCursorNamesTheLastListedKeyAndNoneOutsideThePrefix() {
+    Cluster cluster = new Cluster(6);
+    cluster.grow(3);
+    fill(cluster, 40);
+    Optional<Scan.Position> at = Optional.of(Scan.START);
+    while (at.isPresent()) {
+      Scan.Page page = page(cluster, new Scan(at.get(), "key 1", 1));
+      page.records().forEach(each -> met.add(each.key()));
+      at = page.next();
+      String last = met.get(met.size() - 1);
+      assertThat(at).isIn(Optional.empty(), Optional.of(new Scan.Position(Id.ofKey(last), last)));
+    }
+    assertThat(met).hasSize(11);
+  }
+
+  private static Scan.Page page(Cluster cluster, Scan scan) {
+    return cluster.node(0).scan(scan).fold(found -> found, failure -> fail(failure.message()));
   }
 }

@@ -4,6 +4,7 @@ import io.kringle.replication.Scan;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.RecordMessage;
+import io.kringle.ring.Id;
 import io.kringle.ring.Result;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -20,6 +21,9 @@ import java.util.function.Consumer;
 final class PageWalk {
   /** Of keys and values, with which a page is full; one record more may be there. */
   static final int MOST_BYTES = 4 << 20;
+
+  /** The precision of the cursor of an empty page, in hexadecimal digits of the distance walked. */
+  private static final int CURSOR_DIGITS = 2;
 
   private final ReplicationContext node;
   private final Client client;
@@ -85,6 +89,28 @@ final class PageWalk {
   }
 
   private void end(Optional<Scan.Position> next) {
-    done.accept(Result.ok(new Scan.Page(found, next)));
+    done.accept(
+        Result.ok(new Scan.Page(found, next.map(reached -> cursor(scan.from(), found, reached)))));
+  }
+
+  /**
+   * Returns the position at which the next page starts. The walk may have stopped at a record
+   * outside the prefix, and neither the key nor the id (a hash of the key) of that record may reach
+   * the caller. No matching record lies between the last listed one and {@code reached}, so every
+   * position in between is equivalent.
+   */
+  static Scan.Position cursor(Scan.Position from, List<Scan.Listed> found, Scan.Position reached) {
+    if (!found.isEmpty()) {
+      String last = found.get(found.size() - 1).key();
+      return new Scan.Position(Id.ofKey(last), last);
+    }
+    Id start = from.id();
+    if (reached.id().equals(start)) {
+      return from;
+    }
+    // Rounded down, but still beyond the start: the next page keeps most of the progress.
+    int digits = Math.min(Id.DIGITS, start.sharedPrefix(reached.id()) + CURSOR_DIGITS);
+    String rounded = reached.id().toString().substring(0, digits) + "0".repeat(Id.DIGITS - digits);
+    return new Scan.Position(Id.ofHex(rounded), "");
   }
 }

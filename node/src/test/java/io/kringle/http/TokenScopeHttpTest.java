@@ -1,0 +1,214 @@
+package io.kringle.http;
+
+import static io.kringle.http.GatewayTest.assertProblem;
+import static io.kringle.http.GatewayTest.json;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.Kringle;
+import io.kringle.testkit.Patience;
+import io.netty.handler.codec.http.HttpMethod;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A token learns nothing outside its prefixes, and creates no token that exceeds it. */
+final class TokenScopeHttpTest {
+  private static final String SECRET = "secret";
+
+  @TempDir static Path directory;
+  private static Kringle node;
+  private static String root;
+
+  /** Has every role, for names that start with "de". */
+  private static String limited;
+
+  @BeforeAll
+  static void start() throws IOException {
+    node =
+        Kringle.builder()
+            .http("127.0.0.1:0")
+            .data(directory)
+            .set("http-gateway.access", "tokens")
+            .startAndWait();
+    root = Files.readString(directory.resolve("admin-token")).strip();
+    limited = token(root, ", 'keys': ['de'], 'topics': ['de']");
+    for (String name : List.of("demo", SECRET)) {
+      for (int i = 0; i < 8; i++) {
+        succeed("PUT", "/v1/kv/" + name + i, name);
+        token(root, "");
+      }
+      succeed("POST", "/v1/topics/dead-letters%2Fcrew%2F" + name, name);
+      succeed("POST", "/v1/queues/" + name + "/tasks", name);
+      succeed("PUT", "/v1/queues/" + name + "/schedules/" + name + "?every=1h", name);
+    }
+  }
+
+  @AfterAll
+  static void stop() {
+    node.close();
+  }
+
+  private static HttpRequest request(String token, String method, String path, String body) {
+    return HttpRequest.newBuilder(URI.create("http://" + node.httpEndpoint().orElseThrow() + path))
+        .header("Authorization", "Bearer " + token)
+        .method(method, BodyPublishers.ofString(body))
+        .build();
+  }
+
+  private static HttpResponse<String> send(String token, String method, String path, String body) {
+    return Patience.join(
+        GatewayTest.CLIENT.sendAsync(request(token, method, path, body), BodyHandlers.ofString()));
+  }
+
+  private static HttpResponse<Stream<String>> open(String token, String path) {
+    return Patience.join(
+        GatewayTest.CLIENT.sendAsync(request(token, "GET", path, ""), BodyHandlers.ofLines()));
+  }
+
+  private static void succeed(String method, String path, String body) {
+    assertThat(send(root, method, path, body).statusCode()).as(path).isBetween(200, 204);
+  }
+
+  private static HttpResponse<String> create(String creator, String fields) {
+    String body = "{'name': 't', 'roles': ['admin']" + fields + "}";
+    return send(creator, "POST", "/v1/tokens", body.replace('\'', '"'));
+  }
+
+  private static String token(String creator, String fields) {
+    return json(create(creator, fields)).required("token").asText();
+  }
+
+  @Test
+  void noRouteRevealsANameOutsideThePrefixes() {
+    for (String list : List.of("/v1/queues", "/v1/schedules")) {
+      Patience.await()
+          .untilAsserted(() -> assertThat(send(root, "GET", list, "").body()).contains(SECRET));
+      assertThat(send(limited, "GET", list, "").body()).contains("demo");
+    }
+    for (Route route : RouteTable.ROWS) {
+      if (route.method().equals(HttpMethod.GET) && !route.isStream()) {
+        String path = route.path().toString().replaceAll("\\{[^}]+}", "demo");
+        assertThat(send(limited, "GET", path, "").body()).as(path).doesNotContain(SECRET);
+      }
+    }
+  }
+
+  @Test
+  void aCursorRevealsNoKeyOutsideThePrefix() {
+    assertThat(cursors(limited, "de", 8)).noneMatch(cursor -> cursor.contains(SECRET));
+  }
+
+  @Test
+  void aCursorRevealsNoReservedKey() {
+    assertThat(cursors(root, "", 16)).noneMatch(cursor -> cursor.contains(".kringle"));
+  }
+
+  /** Scans one record at a time, and returns the decoded cursors. */
+  private static List<String> cursors(String token, String prefix, int expectedRecords) {
+    List<String> cursors = new ArrayList<>();
+    List<String> keys = new ArrayList<>();
+    String first = "/v1/kv?limit=1&prefix=" + prefix;
+    JsonNode page = json(send(token, "GET", first, ""));
+    keys.addAll(page.findValuesAsText("key"));
+    while (page.has("next")) {
+      String next = page.path("next").asText();
+      cursors.add(new String(Base64.getUrlDecoder().decode(next), ISO_8859_1));
+      page = json(send(token, "GET", first + "&after=" + next, ""));
+      keys.addAll(page.findValuesAsText("key"));
+    }
+    assertThat(keys).hasSize(expectedRecords).doesNotHaveDuplicates();
+    return cursors;
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "dead-letters%2Fcrew%2Fsecret",
+        "dead-letters%2Fdemo%2Fsecret",
+        "dead-letters%2Fcrew%2Fdead-letters%2Fcrew%2Fsecret",
+        "dead-letters%2Fde00000000000000000000000000000000000000"
+      })
+  void everyTopicRouteRejectsTheDeadLettersOfAnotherTopic(String topic) {
+    for (Route route : RouteTable.ROWS) {
+      if (route.path().segments().contains("{topic}")) {
+        String path =
+            route.path().toString().replace("{topic}", topic).replaceAll("\\{[^}]+}", "x");
+        HttpRequest request = request(limited, route.method().name(), path, "");
+        HttpResponse<Stream<String>> response =
+            Patience.join(GatewayTest.CLIENT.sendAsync(request, BodyHandlers.ofLines()));
+        response.body().close();
+        assertThat(response.statusCode()).as(path).isEqualTo(403);
+      }
+    }
+  }
+
+  @Test
+  void deadLettersFollowTheirTopicButAQueueOfThatNameDoesNot() {
+    String token = token(root, ", 'topics': ['secret']");
+    String name = "dead-letters%2Fcrew%2Fsecret";
+
+    try (Stream<String> events = open(token, "/v1/topics/" + name + "?from=oldest").body()) {
+      assertThat(events.anyMatch("data: secret"::equals)).isTrue();
+    }
+    assertProblem(send(token, "GET", "/v1/queues/" + name, ""), 403);
+  }
+
+  @Test
+  void theWorkStreamOfAnotherServiceIsNotFound() {
+    try (Stream<String> events = open(root, "/v1/services/secret").body()) {
+      String greeting = events.filter(line -> line.contains("/v1/work/")).findFirst().orElseThrow();
+      String stream = greeting.replaceAll(".*(/v1/work/[0-9a-f-]+).*", "$1");
+
+      assertProblem(send(limited, "DELETE", stream, ""), 404);
+      assertThat(send(limited, "POST", stream + "/1", "").body()).contains("no such stream");
+      succeed("DELETE", stream, "");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"[]", "['']", "['a', '']", "{}", "{'a': 'b'}", "null", "''", "[[]]", "[null]"})
+  void emptyOrMalformedPrefixesAreRejected(String prefixes) {
+    assertProblem(create(root, ", 'keys': " + prefixes), 400);
+    assertProblem(create(root, ", 'topics': " + prefixes), 400);
+    assertProblem(create(root, ", 'keys': ['a'], 'topics': " + prefixes), 400);
+  }
+
+  @Test
+  void aTokenWithPrefixesCreatesNoToken() {
+    assertProblem(create(limited, ""), 403);
+    assertProblem(create(limited, ", 'keys': ['d']"), 403);
+  }
+
+  @Test
+  void aTokenNeverOutlivesItsCreator() {
+    JsonNode parent = json(create(root, ", 'expires': '1h'"));
+    String creator = parent.path("token").asText();
+
+    assertProblem(create(creator, ", 'expires': '61m'"), 403);
+    assertThat(expiry(json(create(creator, "")))).isEqualTo(expiry(parent));
+    assertThat(expiry(json(create(creator, ", 'expires': '10m'")))).isBefore(expiry(parent));
+  }
+
+  private static Instant expiry(JsonNode token) {
+    return Instant.parse(token.path("expires").asText());
+  }
+}
