@@ -7,6 +7,7 @@ import io.kringle.http.server.RequestHandler;
 import io.kringle.http.server.Response;
 import io.kringle.spi.HttpServerProvider;
 import io.kringle.spi.HttpSettings;
+import io.micrometer.core.instrument.FunctionCounter;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
@@ -75,6 +76,10 @@ final class HttpGateway implements RequestHandler {
               if (failure != null) {
                 throw new CompletionException(cannotServe(settings, failure));
               }
+              node.meters().gauge("kringle.http.connections", server, HttpServer::openConnections);
+              FunctionCounter.builder(
+                      "kringle.http.connections.evicted", server, HttpServer::evictedConnections)
+                  .register(node.meters());
               return new Server(gateway, server);
             });
   }
@@ -136,6 +141,15 @@ final class HttpGateway implements RequestHandler {
     Request request = Request.of(head, body, thread, from);
     Route route = routes.find(request.method(), request.path());
     return access.admit(route, request, admitted -> Routes.answer(route, resources, admitted));
+  }
+
+  @Override
+  public boolean isProbe(HttpRequest head) {
+    try {
+      return routes.find(head.method(), RequestPath.parse(head.uri())).need().isNothing();
+    } catch (Problem.Refusal noRoute) {
+      return false;
+    }
   }
 
   @Override

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
  * @param waitingBytes the memory for the bodies of requests; queued events may take as much again
  */
 record ServerLimits(int connections, Duration idle, Duration answer, long waitingBytes) {
+  private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration SHORTEST_IDLE = Duration.ofSeconds(60);
 
   /** Between the limits of two layers, so that the inner one takes effect first. */
@@ -48,6 +49,6 @@ record ServerLimits(int connections, Duration idle, Duration answer, long waitin
   }
 
   ConnectionLimits ofConnections() {
-    return new ConnectionLimits(connections, idle, BodyReader.TIMEOUT, answer);
+    return new ConnectionLimits(connections, HEAD_TIMEOUT, idle, BodyReader.TIMEOUT, answer);
   }
 }

@@ -1,8 +1,8 @@
 package io.kringle.http.access;
 
+import io.kringle.http.server.ClientNetwork;
 import java.net.InetAddress;
 import java.time.Duration;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,18 +21,15 @@ final class WrongTokens {
   /** Beyond this the address that came first is forgotten. */
   static final int ADDRESSES = 4_096;
 
-  /** One customer of a provider can choose all that follows these bytes of an IPv6 address. */
-  private static final int NETWORK_BYTES = 8;
-
   private final LongSupplier nanos;
 
   /** Guarded by this. */
-  private final Map<String, Window> windows =
+  private final Map<ClientNetwork, Window> windows =
       new LinkedHashMap<>() {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Window> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<ClientNetwork, Window> eldest) {
           return size() > ADDRESSES;
         }
       };
@@ -45,7 +42,7 @@ final class WrongTokens {
 
   /** How long an address has to wait until it may try again; empty if it may now. */
   synchronized Optional<Duration> pause(InetAddress from) {
-    return Optional.ofNullable(windows.get(network(from)))
+    return Optional.ofNullable(windows.get(ClientNetwork.of(from)))
         .filter(window -> window.count() >= MOST)
         .map(window -> WINDOW.minusNanos(nanos.getAsLong() - window.begin()))
         .filter(left -> !left.isNegative() && !left.isZero());
@@ -53,7 +50,7 @@ final class WrongTokens {
 
   synchronized void count(InetAddress from) {
     long now = nanos.getAsLong();
-    String network = network(from);
+    ClientNetwork network = ClientNetwork.of(from);
     Window window = windows.get(network);
     if (window == null || now - window.begin() >= WINDOW.toNanos()) {
       windows.remove(network);
@@ -61,10 +58,5 @@ final class WrongTokens {
     } else {
       windows.put(network, new Window(window.begin(), window.count() + 1));
     }
-  }
-
-  private static String network(InetAddress address) {
-    byte[] bytes = address.getAddress();
-    return HexFormat.of().formatHex(bytes, 0, Math.min(bytes.length, NETWORK_BYTES));
   }
 }

@@ -52,21 +52,11 @@ final class Exchange {
   private long lastProgress;
   private long unsent;
 
-  /**
-   * An exchange.
-   *
-   * @param isLast whether the connection ends with it, whatever the client wants
-   */
-  Exchange(
-      Channel channel,
-      ConnectionLimits limits,
-      HttpRequest head,
-      boolean isLast,
-      Listener listener) {
+  Exchange(Channel channel, ConnectionLimits limits, HttpRequest head, Listener listener) {
     this.channel = channel;
     this.limits = limits;
     this.head = head;
-    this.isLast = isLast || !HttpUtil.isKeepAlive(head);
+    this.isLast = !HttpUtil.isKeepAlive(head);
     this.listener = listener;
     body = new IncomingBody(channel, head, listener::released);
   }
@@ -86,8 +76,9 @@ final class Exchange {
             });
   }
 
-  /** Answers what is no request, after which nothing can be understood. */
+  /** Rejects the request without reading its body, and ends the connection. */
   void refuse(Response response) {
+    isLast = true;
     body.breakOff("it is no request");
     answer(response);
   }
@@ -143,7 +134,7 @@ final class Exchange {
                 content,
                 headers,
                 EmptyHttpHeaders.INSTANCE))
-        .addListener((Future<Void> written) -> listener.finished(isLast));
+        .addListener((Future<Void> written) -> listener.finished(isLast || !written.isSuccess()));
   }
 
   private void sendStream(Response response, ResponseStream source) {
@@ -167,6 +158,20 @@ final class Exchange {
   private void sentStream() {
     stream.ifPresent(StreamWriter::close);
     listener.finished(isLast);
+  }
+
+  /** The client has closed its side: a body that is incomplete stays so (RFC 9112, section 8). */
+  void endOfInput() {
+    isLast = true;
+    if (!body.isOver()) {
+      body.breakOff("the client has closed the connection");
+      sendIfDue();
+    }
+  }
+
+  /** Returns whether the server, and not the client, determines how long the exchange lasts. */
+  boolean isBusy() {
+    return stream.isPresent() || (body.isOver() && !isSending);
   }
 
   /** Whether parts of the body have to wait. */

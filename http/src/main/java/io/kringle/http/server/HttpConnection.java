@@ -1,21 +1,26 @@
 package io.kringle.http.server;
 
+import io.kringle.http.server.ConnectionTable.Phase;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.socket.ChannelInputShutdownEvent;
+import io.netty.channel.socket.DuplexChannel;
 import io.netty.handler.codec.DecoderException;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.handler.codec.http.TooLongHttpLineException;
+import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -35,25 +40,38 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
   private static final Duration TICK = Duration.ofMillis(250);
 
-  /** With more messages of later requests, the connection is not read. */
-  private static final int MOST_WAITING = 64;
+  /** The maximum time for which input is drained after the last response. */
+  private static final Duration LINGER = Duration.ofSeconds(5);
 
   private final HttpServer server;
   private final RequestHandler handler;
   private final ConnectionLimits limits;
   private final Channel channel;
   private final InetAddress from;
+  private final RequestDecoder decoder;
+
+  /** Bounded by one read: the socket is not read while a message waits here. */
   private final Deque<HttpObject> waiting = new ArrayDeque<>();
+
   private final Future<?> ticks;
   private Optional<Exchange> exchange = Optional.empty();
+  private Phase phase = Phase.NEW;
   private long idleSince = System.nanoTime();
   private boolean isTaking;
-  private boolean isLast;
+  private boolean isInputClosed;
+  private boolean isServerStopping;
 
-  HttpConnection(HttpServer server, Channel channel) {
+  /** Whether the last response was sent. */
+  private boolean isClosing;
+
+  /** Whether the current request came while the server was saturated; it can be evicted. */
+  private boolean isOverCapacity;
+
+  HttpConnection(HttpServer server, Channel channel, InetAddress from, RequestDecoder decoder) {
     this.server = server;
     this.channel = channel;
-    from = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    this.from = from;
+    this.decoder = decoder;
     handler = server.handler();
     limits = server.limits();
     ticks =
@@ -81,7 +99,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
         take(waiting.remove());
       }
       isTaking = false;
-      channel.config().setAutoRead(waiting.size() < MOST_WAITING);
+      channel.config().setAutoRead(waiting.isEmpty());
+      if (isInputClosed && waiting.isEmpty()) {
+        exchange.ifPresentOrElse(Exchange::endOfInput, channel::close);
+      }
+      exchange.ifPresent(this::track);
     }
   }
 
@@ -98,7 +120,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
 
   private void take(HttpObject message) {
     try {
-      if (message instanceof HttpRequest head && !isLast && channel.isActive()) {
+      if (message instanceof HttpRequest head && !isClosing && channel.isActive()) {
         begin(head);
       }
       if (message instanceof HttpContent part) {
@@ -110,45 +132,102 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   private void begin(HttpRequest head) {
-    Exchange next = new Exchange(channel, limits, head, isLast, this);
+    Exchange next = new Exchange(channel, limits, head, this);
     exchange = Optional.of(next);
-    HttpVersion version = head.protocolVersion();
+    isOverCapacity = server.connections().isSaturated();
+    if (isOverCapacity) {
+      next.beLast();
+    }
     if (head.decoderResult().isFailure()) {
       Throwable cause = head.decoderResult().cause();
       next.refuse(handler.refuse(status(cause), String.valueOf(cause.getMessage())));
-    } else if (version.majorVersion() != 1) {
-      next.refuse(handler.refuse(505, "HTTP/1.1 is spoken here, not " + version));
+    } else if (isOverCapacity && !handler.isProbe(head)) {
+      next.refuse(
+          handler.refuse(
+              503, limits.connections() + " requests are in progress; nothing was done"));
     } else {
       next.begin(handler, from);
     }
   }
 
   private static int status(Throwable cause) {
-    if (cause instanceof TooLongHttpLineException) {
+    if (cause instanceof InvalidRequestException invalid) {
+      return invalid.status();
+    } else if (cause instanceof TooLongHttpLineException) {
       return 414;
     }
     return cause instanceof TooLongHttpHeaderException ? 431 : 400;
+  }
+
+  private void track(Exchange current) {
+    Phase now = current.isBusy() && !isOverCapacity ? Phase.BUSY : Phase.TRANSFER;
+    if (now != phase) {
+      enter(now);
+    }
+  }
+
+  private void enter(Phase next) {
+    phase = next;
+    server.connections().move(this, next);
   }
 
   @Override
   public void finished(boolean wasLast) {
     exchange = Optional.empty();
     idleSince = System.nanoTime();
-    isLast |= wasLast;
-    if (isLast) {
+    isClosing |= wasLast;
+    enter(isClosing ? Phase.TRANSFER : Phase.IDLE);
+    if (isClosing) {
+      closeInStages();
+    }
+    takeWaiting();
+  }
+
+  /**
+   * Closes the output first, and drains the input until the client closes too. Closing with unread
+   * input would reset the connection, and could destroy the response (RFC 9112, section 9.6).
+   */
+  private void closeInStages() {
+    decoder.discardInput();
+    SslHandler tls = channel.pipeline().get(SslHandler.class);
+    if (isServerStopping) {
       channel.close();
+    } else if (tls == null) {
+      ((DuplexChannel) channel).shutdownOutput();
     } else {
-      takeWaiting();
+      tls.closeOutbound().addListener(sent -> ((DuplexChannel) channel).shutdownOutput());
     }
   }
 
   private void tick() {
     long now = System.nanoTime();
     if (exchange.isPresent()) {
+      track(exchange.get());
       exchange.get().tick(now, handler);
-    } else if (now - idleSince > limits.idle().toNanos()) {
+    } else if (!isClosing && decoder.headStart().isPresent()) {
+      // A pipelined head is not late because of the time that the previous response took.
+      long sinceStart = Math.min(now - idleSince, now - decoder.headStart().getAsLong());
+      if ((phase == Phase.NEW ? now - idleSince : sinceStart) > limits.head().toNanos()) {
+        timeOutHead();
+      }
+    } else if (now - idleSince > maxSilence().toNanos()) {
       channel.close();
     }
+  }
+
+  private Duration maxSilence() {
+    if (isClosing) {
+      return LINGER;
+    }
+    return phase == Phase.NEW ? limits.head() : limits.idle();
+  }
+
+  private void timeOutHead() {
+    HttpRequest late = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
+    String why = "the request headers were not sent within " + limits.head().toSeconds() + " s";
+    late.setDecoderResult(DecoderResult.failure(new InvalidRequestException(408, why)));
+    waiting.add(late);
+    takeWaiting();
   }
 
   /** Ends the connection, after the answer to a request that has begun. On any thread. */
@@ -157,7 +236,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   private void endAfterAnswer() {
-    isLast = true;
+    isServerStopping = true;
     exchange.ifPresentOrElse(Exchange::beLast, channel::close);
   }
 
@@ -182,7 +261,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
       if (exchange.map(Exchange::isStreaming).orElse(false)) {
         channel.close();
       } else {
-        endAfterAnswer();
+        isInputClosed = true;
+        takeWaiting();
       }
     }
   }

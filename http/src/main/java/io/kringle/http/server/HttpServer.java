@@ -12,18 +12,15 @@ import io.netty.channel.epoll.EpollEventLoopGroup;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.nio.NioEventLoopGroup;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpRequestDecoder;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -36,15 +33,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
 public final class HttpServer {
   private static final int MOST_THREADS = 4;
   private static final int BACKLOG = 1_024;
-  private static final int LONGEST_LINE = 8 << 10;
-  private static final int LARGEST_HEAD = 16 << 10;
-  private static final int LARGEST_PART = 64 << 10;
 
   private final RequestHandler handler;
   private final ConnectionLimits limits;
   private final Optional<Tls> tls;
   private final EventLoopGroup threads;
-  private final Set<HttpConnection> connections = ConcurrentHashMap.newKeySet();
+  private final ConnectionTable<HttpConnection> connections;
   private final CompletableFuture<Channel> listening = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final AtomicBoolean isAskedToStop = new AtomicBoolean();
@@ -54,6 +48,7 @@ public final class HttpServer {
     this.handler = handler;
     this.limits = limits;
     this.tls = tls;
+    connections = new ConnectionTable<>(limits.connections());
     int count = Math.max(1, Math.min(MOST_THREADS, NettyRuntime.availableProcessors() / 2));
     DefaultThreadFactory factory = new DefaultThreadFactory("kringle-http", true);
     threads =
@@ -100,22 +95,12 @@ public final class HttpServer {
   }
 
   private void opened(Channel channel) {
-    HttpDecoderConfig config =
-        new HttpDecoderConfig()
-            .setMaxInitialLineLength(LONGEST_LINE)
-            .setMaxHeaderSize(LARGEST_HEAD)
-            .setMaxChunkSize(LARGEST_PART);
-    HttpConnection connection = new HttpConnection(this, channel);
-    connections.add(connection);
+    InetAddress from = ((InetSocketAddress) channel.remoteAddress()).getAddress();
+    RequestDecoder decoder = new RequestDecoder();
+    HttpConnection connection = new HttpConnection(this, channel, from, decoder);
     tls.ifPresent(secure -> channel.pipeline().addLast(secure.first()));
-    channel
-        .pipeline()
-        .addLast(
-            FirstBytes.ofText(),
-            new HttpRequestDecoder(config),
-            new HttpResponseEncoder(),
-            connection);
-    acceptWhileThereIsRoom();
+    channel.pipeline().addLast(FirstBytes.ofText(), decoder, new HttpResponseEncoder(), connection);
+    connections.add(connection, ClientNetwork.of(from)).ifPresent(HttpConnection::close);
     if (isStopping) {
       connection.end();
     }
@@ -124,13 +109,21 @@ public final class HttpServer {
   /** Called when a connection is gone. */
   void closed(HttpConnection connection) {
     connections.remove(connection);
-    acceptWhileThereIsRoom();
     endWhenAllAreGone();
   }
 
-  private void acceptWhileThereIsRoom() {
-    listening.thenAccept(
-        channel -> channel.config().setAutoRead(connections.size() < limits.connections()));
+  ConnectionTable<HttpConnection> connections() {
+    return connections;
+  }
+
+  /** Returns the number of open connections. */
+  public int openConnections() {
+    return connections.size();
+  }
+
+  /** Returns the number of connections that were closed to admit others, since the start. */
+  public long evictedConnections() {
+    return connections.evicted();
   }
 
   RequestHandler handler() {
@@ -166,16 +159,16 @@ public final class HttpServer {
     threads
         .next()
         .schedule(
-            () -> connections.forEach(HttpConnection::close),
+            () -> connections.all().forEach(HttpConnection::close),
             patience.toMillis(),
             TimeUnit.MILLISECONDS);
     isStopping = true;
-    connections.forEach(HttpConnection::end);
+    connections.all().forEach(HttpConnection::end);
     endWhenAllAreGone();
   }
 
   private void endWhenAllAreGone() {
-    if (isStopping && connections.isEmpty()) {
+    if (isStopping && connections.size() == 0) {
       endThreads();
     }
   }

@@ -52,8 +52,10 @@ final class IncomingBody implements RequestBody {
   IncomingBody(Channel channel, HttpRequest head, Runnable released) {
     this.channel = channel;
     this.released = released;
-    boolean isChunked = HttpUtil.isTransferEncodingChunked(head);
-    length = isChunked ? -1 : HttpUtil.getContentLength(head, 0L);
+    // The framing of a malformed request is unknown, so its body never ends.
+    boolean isLengthUnknown =
+        head.decoderResult().isFailure() || HttpUtil.isTransferEncodingChunked(head);
+    length = isLengthUnknown ? -1 : HttpUtil.getContentLength(head, 0L);
     isOver = length == 0;
     isAwaitingContinue = !isOver && HttpUtil.is100ContinueExpected(head);
     if (isOver) {

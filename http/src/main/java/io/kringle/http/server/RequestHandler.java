@@ -17,7 +17,10 @@ public interface RequestHandler {
   CompletionStage<Response> answer(
       HttpRequest head, RequestBody body, Executor thread, InetAddress from);
 
-  /** The answer to bytes that are no request; the connection ends with it. */
+  /** Returns whether a request is a health probe, which even a saturated server answers. */
+  boolean isProbe(HttpRequest head);
+
+  /** The answer to a request that the server rejects by itself; the connection ends with it. */
   Response refuse(int status, String why);
 
   /** The answer to a request that {@link #answer} has not answered in time. */
