@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code peers.json}: see {@link PeersFile}
  *   <li>{@code endpoint.txt}: the address of the node when it was last in its ring
  *   <li>{@code records/}: the files of the storage engine
- *   <li>{@code scratch/}: the same for a node that keeps no records when it stops
+ *   <li>{@code scratch/}: the same for a node that keeps no records when it stops; removed when the
+ *       directory is opened or closed
  *   <li>{@code lock}: locked by the process that uses the directory
  * </ul>
  *
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 final class DataDirectory implements AutoCloseable {
   private static final String RECORDS = "records";
+  private static final String SCRATCH = "scratch";
   private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
   private static final Set<StandardOpenOption> LOCK_OPTIONS =
       EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -68,6 +70,7 @@ final class DataDirectory implements AutoCloseable {
     requireNameable(path.toString(), System.getProperty("sun.jnu.encoding", ""));
     FileChannel lock = lock(path);
     try {
+      delete(path.resolve(SCRATCH));
       closeToOthers(path);
       IdentityFile file = new IdentityFile(path);
       Identity identity;
@@ -357,7 +360,7 @@ final class DataDirectory implements AutoCloseable {
 
   /** Returns an empty directory for records that are not kept when the node stops. */
   Path scratch() {
-    Path scratch = path.resolve("scratch");
+    Path scratch = path.resolve(SCRATCH);
     delete(scratch);
     return scratch;
   }
@@ -404,9 +407,14 @@ final class DataDirectory implements AutoCloseable {
     return path.resolve("peers.json");
   }
 
-  /** Unlocks the directory for another process. */
+  /** Removes the scratch records, and unlocks the directory for another process. */
   @Override
   public void close() {
+    try {
+      RecordBackups.delete(path.resolve(SCRATCH));
+    } catch (IOException | UncheckedIOException failed) {
+      LOG.warn("Failed to remove {}: {}", path.resolve(SCRATCH), reason(failed));
+    }
     try {
       lockFile.close();
     } catch (IOException failed) {

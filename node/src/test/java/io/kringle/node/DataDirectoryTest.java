@@ -47,6 +47,21 @@ class DataDirectoryTest {
   }
 
   @Test
+  void scratchRecordsAreRemovedAtAStopAndAfterACrash() throws IOException {
+    Path scratch;
+    try (DataDirectory directory = open("data")) {
+      scratch = directory.scratch();
+      Files.writeString(Files.createDirectories(scratch).resolve("1.sst"), "secret");
+    }
+    assertThat(scratch).doesNotExist();
+
+    Files.writeString(Files.createDirectories(scratch).resolve("1.sst"), "left by a crash");
+    try (DataDirectory directory = open("data")) {
+      assertThat(directory.records().resolveSibling("scratch")).doesNotExist();
+    }
+  }
+
+  @Test
   void aFreshDirectoryTakesTheIdThatIsWanted() {
     try (DataDirectory directory = open("data", Optional.of(Id.MAX))) {
       assertThat(directory.identity().id()).isEqualTo(Id.MAX);
