@@ -11,18 +11,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.regex.Pattern;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The settings of a node with where each comes from. The strongest first: what the caller says (the
  * command line or the builder), variables of the environment, a file, defaults of the caller's own,
- * {@code reference.conf}. System properties set nothing, and one that looks as if it did is
- * refused. Immutable.
+ * {@code reference.conf}. System properties set nothing, and one that names a setting is refused.
+ * Immutable.
  */
 public final class NodeSettings {
-  /** Properties of the script, of builds and of tests, none of which is a setting. */
-  private static final Pattern OTHER_PROPERTIES =
-      Pattern.compile("kringle\\.(home|root|golden|(terminal|test)\\..*)");
+  private static final Logger LOG = LoggerFactory.getLogger(NodeSettings.class);
 
   private final KnownSettings known;
   private final Config settings;
@@ -58,7 +57,8 @@ public final class NodeSettings {
    */
   public static NodeSettings read(Sources sources) {
     KnownSettings known = KnownSettings.read();
-    refuseProperties(System.getProperties(), known);
+    checkProperties(System.getProperties(), known).forEach(LOG::warn);
+    SettingsEnvironment.warnings(sources.environment(), known).forEach(LOG::warn);
     try {
       Config merged = ConfigFactory.empty();
       for (Config source :
@@ -83,21 +83,36 @@ public final class NodeSettings {
     return ConfigFactory.parseMap(settings, origin);
   }
 
-  static void refuseProperties(Properties properties, KnownSettings known) {
+  /**
+   * Rejects system properties that name a setting.
+   *
+   * @return a warning for each property that only resembles a setting
+   */
+  static List<String> checkProperties(Properties properties, KnownSettings known) {
+    String prefix = KnownSettings.ROOT + ".";
+    List<String> warnings = new ArrayList<>();
     for (String name : properties.stringPropertyNames().stream().sorted().toList()) {
-      String prefix = KnownSettings.ROOT + ".";
-      if (name.startsWith(prefix) && !OTHER_PROPERTIES.matcher(name).matches()) {
-        String setting = name.substring(prefix.length());
-        throw new IllegalArgumentException(
-            known.contains(setting)
-                ? "the system property "
-                    + name
-                    + " sets nothing: say it by the builder, the command line, the environment ("
-                    + SettingsEnvironment.variable(setting)
-                    + ") or a file"
-                : "unknown system property " + name);
+      if (!name.startsWith(prefix)) {
+        continue;
       }
+      String setting = name.substring(prefix.length());
+      if (known.contains(setting)) {
+        throw new IllegalArgumentException(
+            "the system property "
+                + name
+                + " sets nothing: say it by the builder, the command line, the environment ("
+                + SettingsEnvironment.variable(setting)
+                + ") or a file");
+      }
+      Similar.to(setting, known.names())
+          .map(SettingsEnvironment::variable)
+          .map(
+              variable ->
+                  "Ignoring system property %s; did you mean the environment variable %s?"
+                      .formatted(name, variable))
+          .ifPresent(warnings::add);
     }
+    return warnings;
   }
 
   private static String firstLine(ConfigException problem) {

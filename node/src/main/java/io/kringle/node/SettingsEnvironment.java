@@ -3,12 +3,15 @@ package io.kringle.node;
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigValueFactory;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
@@ -17,10 +20,6 @@ import java.util.regex.Pattern;
  */
 final class SettingsEnvironment {
   static final String PREFIX = "KRINGLE_";
-
-  /** What the command line and its script read for themselves. */
-  private static final Set<String> OTHERS =
-      Set.of("KRINGLE_NODE", "KRINGLE_TOKEN", "KRINGLE_JAVA_OPTS");
 
   /**
    * What Kubernetes sets in each container for a service with a name that begins with {@code
@@ -40,7 +39,7 @@ final class SettingsEnvironment {
   /**
    * The settings among these variables.
    *
-   * @throws IllegalArgumentException if one begins with {@code KRINGLE_} and means nothing
+   * @throws IllegalArgumentException if the value of a setting is not UTF-8
    */
   static Config read(Map<String, String> environment, KnownSettings known) {
     Map<String, String> settings = new LinkedHashMap<>();
@@ -58,13 +57,6 @@ final class SettingsEnvironment {
         read =
             read.withValue(
                 setting, ConfigValueFactory.fromAnyRef(value, "environment " + variable));
-      } else if (variable.startsWith(PREFIX) && !isOthers(variable)) {
-        throw new IllegalArgumentException(
-            "unknown environment variable "
-                + variable
-                + Similar.to(variable, settings.keySet())
-                    .map(near -> "; did you mean " + near + "?")
-                    .orElse(""));
       }
     }
     return read;
@@ -79,7 +71,35 @@ final class SettingsEnvironment {
         : text;
   }
 
-  private static boolean isOthers(String variable) {
-    return OTHERS.contains(variable) || SERVICE_LINK.matcher(variable).matches();
+  /**
+   * Returns a warning for each variable that is not a setting but resembles one. Other variables
+   * with the prefix belong to scripts, images or orchestrators, and are ignored silently.
+   */
+  static List<String> warnings(Map<String, String> environment, KnownSettings known) {
+    // Without the prefix, which would make all short names look alike.
+    List<String> names =
+        known.names().stream().map(name -> variable(name).substring(PREFIX.length())).toList();
+    List<String> warnings = new ArrayList<>();
+    for (String variable : new TreeSet<>(environment.keySet())) {
+      if (variable.startsWith(PREFIX) && !SERVICE_LINK.matcher(variable).matches()) {
+        intended(variable.substring(PREFIX.length()), names)
+            .map(
+                name ->
+                    "Ignoring unknown environment variable %s; did you mean %s?"
+                        .formatted(variable, PREFIX + name))
+            .ifPresent(warnings::add);
+      }
+    }
+    return warnings;
+  }
+
+  /** Finds the setting for a misspelling, or for a name with a suffix such as DATA_DIR. */
+  private static Optional<String> intended(String given, List<String> names) {
+    if (names.contains(given)) {
+      return Optional.empty();
+    }
+    String upper = given.toUpperCase(Locale.ROOT);
+    return Similar.to(upper, names)
+        .or(() -> names.stream().filter(name -> upper.startsWith(name + "_")).findFirst());
   }
 }

@@ -117,13 +117,50 @@ class NodeSettingsTest {
   @CsvSource({
     "KRINGLE_LISTN, did you mean KRINGLE_LISTEN?",
     "KRINGLE_STORE_TIME_OUT, did you mean KRINGLE_STORE_TIMEOUT?",
-    "KRINGLE_WHATEVER, KRINGLE_WHATEVER",
+    "KRINGLE_DATA_DIR, did you mean KRINGLE_DATA?",
+    "KRINGLE_SEED, did you mean KRINGLE_SEEDS?",
   })
-  void anUnknownVariableIsNamed(String variable, String hint) {
-    assertThatThrownBy(() -> read(Map.of(variable, "1")))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(variable)
-        .hasMessageContaining(hint);
+  void aMisspeltVariableCausesOnlyAWarning(String variable, String hint) {
+    Map<String, String> environment = Map.of(variable, "1");
+
+    assertThat(read(environment).lines()).isEqualTo(read(Map.of()).lines());
+    assertThat(SettingsEnvironment.warnings(environment, KnownSettings.read()))
+        .singleElement()
+        .asString()
+        .contains(variable, hint);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "HOME",
+        "VERSION",
+        "OPTS",
+        "TOKEN",
+        "NODE",
+        "JAVA_OPTS",
+        "PORT",
+        "SERVICE_HOST",
+        "HTTP_PORT_7070_TCP",
+        ""
+      })
+  void anUnrelatedVariableIsIgnoredSilently(String name) {
+    Map<String, String> environment = Map.of("KRINGLE_" + name, "x", "KRINGLE_REPLICAS", "5");
+
+    assertThat(read(environment).config().replicas()).isEqualTo(5);
+    assertThat(SettingsEnvironment.warnings(environment, KnownSettings.read())).isEmpty();
+  }
+
+  @Test
+  void anUnknownSystemPropertyCausesAWarningOnlyIfItResemblesASetting() {
+    Properties properties = new Properties();
+    List.of("kringle.dta", "kringle.version", "kringle.home", "kringle.root", "kringle.golden")
+        .forEach(name -> properties.setProperty(name, "x"));
+
+    assertThat(NodeSettings.checkProperties(properties, KnownSettings.read()))
+        .containsExactly(
+            "Ignoring system property kringle.dta; did you mean the environment variable"
+                + " KRINGLE_DATA?");
   }
 
   @ParameterizedTest
@@ -246,13 +283,12 @@ class NodeSettingsTest {
   @CsvSource({
     "kringle.data, KRINGLE_DATA",
     "kringle.store.timeout, KRINGLE_STORE_TIMEOUT",
-    "kringle.dta, unknown system property kringle.dta",
   })
   void aSystemPropertySetsNothingAndIsNamed(String name, String hint) {
     Properties properties = new Properties();
     properties.setProperty(name, "x");
 
-    assertThatThrownBy(() -> NodeSettings.refuseProperties(properties, KnownSettings.read()))
+    assertThatThrownBy(() -> NodeSettings.checkProperties(properties, KnownSettings.read()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(name)
         .hasMessageContaining(hint);
