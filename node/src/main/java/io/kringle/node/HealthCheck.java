@@ -1,7 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.Health;
-import io.kringle.replication.Room;
+import io.kringle.replication.StorageSpace;
 import io.kringle.replication.Unserved;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Peer;
@@ -65,11 +65,10 @@ final class HealthCheck implements RingListener {
     hasSettled |= isReady;
     // Not a reason to be unready: after a recovery, a node may serve all arcs alone.
     missed().ifPresent(problems::add);
-    if (replication.stats().room() != Room.PLENTY) {
-      problems.add("the disk is nearly full: no values are stored, reading and deleting go on");
-    }
+    StorageSpace space = replication.stats().space();
+    SpaceHealth.problem(space).ifPresent(problems::add);
     problems.addAll(ring.otherRings());
-    return new Health(true, isReady, problems, List.of());
+    return new Health(true, isReady, problems, SpaceHealth.warning(space).stream().toList());
   }
 
   private Optional<String> missed() {

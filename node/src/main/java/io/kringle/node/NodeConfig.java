@@ -258,6 +258,8 @@ public record NodeConfig(
    * Settings of the records on a node's disk.
    *
    * @param reserveBytes no values are taken with less than this free on disk; at least 0
+   * @param memoryShare the share of the heap from which the memory engine rejects new data; more
+   *     than 0, at most 0.8
    * @param engine the name of the storage engine; empty: RocksDB with a data directory, memory
    *     without
    * @param acceptDamage whether a node with damaged records that no other node has may start
@@ -265,10 +267,21 @@ public record NodeConfig(
    * @param rocksdb how much memory RocksDB takes, where it is the engine
    */
   public record Storage(
-      long reserveBytes, Optional<String> engine, boolean acceptDamage, RocksMemory rocksdb) {
-    /** Checks the range. */
+      long reserveBytes,
+      double memoryShare,
+      Optional<String> engine,
+      boolean acceptDamage,
+      RocksMemory rocksdb) {
+    private static final double MAX_MEMORY_SHARE = 0.8;
+
+    /** Checks the ranges. */
     public Storage {
       SettingRules.requireNotNegative("reserve", reserveBytes);
+      SettingRules.require(
+          memoryShare > 0 && memoryShare <= MAX_MEMORY_SHARE,
+          "memory-share",
+          "must be more than 0 and at most " + MAX_MEMORY_SHARE,
+          memoryShare);
     }
   }
 

@@ -19,6 +19,7 @@ import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.Room;
 import io.kringle.replication.Shelves;
+import io.kringle.replication.StorageSpace;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Codec;
@@ -432,7 +433,14 @@ public final class NodeStack implements ProtocolStack {
         .counter("replication.sent", stats.sent())
         .counter("replication.damaged", stats.damaged())
         .counter("replication.recovered", stats.recovered())
-        .gauge("replication.room", stats.room() == Room.PLENTY ? 1 : 0);
+        .gauge("replication.room", stats.space().room() == Room.PLENTY ? 1 : 0);
+    double used = 0;
+    double limit = 0;
+    if (stats.space() instanceof StorageSpace.Memory memory) {
+      used = (double) memory.usedBytes();
+      limit = (double) memory.limitBytes();
+    }
+    metrics.gauge("storage.memory.used.bytes", used).gauge("storage.memory.limit.bytes", limit);
   }
 
   private static void add(TasksStats stats, MetricsSnapshot metrics) {

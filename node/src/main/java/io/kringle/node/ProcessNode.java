@@ -154,6 +154,7 @@ final class ProcessNode implements NodeInstance {
     return new StorageOptions(
         config.durability(),
         config.storage().reserveBytes(),
+        (long) (Runtime.getRuntime().maxMemory() * config.storage().memoryShare()),
         config.storage().rocksdb(),
         this::inStep);
   }

@@ -105,7 +105,7 @@ final class IdleRingTest {
             codec,
             self,
             StackConfig.DEFAULT,
-            new MemoryStorage(task -> world.after(Duration.ZERO, task)),
+            new MemoryStorage(task -> world.after(Duration.ZERO, task), 1L << 40),
             new RememberedPeers());
     stacks.add(stack);
     return new Entering(

@@ -48,7 +48,7 @@ class NodeStackTest {
   private final class Node {
     private final Peer peer;
     private final RememberedPeers remembered = new RememberedPeers();
-    private final MemoryStorage storage = new MemoryStorage(this::inALaterStep);
+    private final MemoryStorage storage = new MemoryStorage(this::inALaterStep, 1L << 40);
     private World present;
     private NodeStack stack;
     private boolean active;

@@ -67,8 +67,12 @@ public interface ArcStorage {
   /** About how many records there are on an arc. */
   long count(Arc arc);
 
-  /** How much room there is. Asked twice a second. */
-  Room room();
+  /**
+   * Returns the space that is left. Called twice a second and after every turn that writes, so it
+   * must be cheap. An engine that frees deleted data lazily has to do so while it reports low
+   * space.
+   */
+  StorageSpace space();
 
   /**
    * The number of the latest change that is durable. It grows with every commit, over all lives of

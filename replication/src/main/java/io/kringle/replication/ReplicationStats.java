@@ -13,7 +13,7 @@ package io.kringle.replication;
  * @param sent records sent by such transfers
  * @param damaged times that records turned out not to be what was written, or what others have
  * @param recovered arcs that were recovered here without a majority
- * @param room on the disk, now
+ * @param space of the storage, now
  */
 public record ReplicationStats(
     int arcs,
@@ -26,4 +26,4 @@ public record ReplicationStats(
     long sent,
     long damaged,
     long recovered,
-    Room room) {}
+    StorageSpace space) {}

@@ -1,16 +1,16 @@
 package io.kringle.replication;
 
-/** How much a disk still takes. */
+/** Which writes a storage accepts, given its {@link StorageSpace}. */
 public enum Room {
-  /** Everything. */
+  /** All writes. */
   PLENTY,
 
   /**
-   * No new values; what was under way before that was known is still taken. What is left is there
-   * for deleting, for electing a leader, and for changing members.
+   * No new data from clients. Data that a leader has already accepted is still replicated, because
+   * the deletes that free space follow it in the log.
    */
   LITTLE,
 
-  /** No values at all. */
+  /** No data at all: only deletes, elections and membership changes. */
   NONE
 }

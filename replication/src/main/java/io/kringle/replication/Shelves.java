@@ -168,12 +168,20 @@ public interface Shelves {
    *
    * @param puts items that are there from then on, instead of those with the same keys
    * @param removed the keys of items that are not, whether they were there or not
+   * @param addsData whether the change brings new data, such as a task, and so is rejected when
+   *     space is low. A change that only advances existing data must not be: it is how space is
+   *     freed
    */
-  record Change(List<Item> puts, List<String> removed) {
+  record Change(List<Item> puts, List<String> removed, boolean addsData) {
     /** Copies the lists. */
     public Change {
       puts = List.copyOf(puts);
       removed = List.copyOf(removed);
+    }
+
+    /** Creates a change that only advances existing data. */
+    public Change(List<Item> puts, List<String> removed) {
+      this(puts, removed, false);
     }
 
     /** How large it is: its items and keys, a character counted as three bytes. */

@@ -1,7 +1,7 @@
 package io.kringle.sim;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Room;
+import io.kringle.replication.StorageSpace;
 import io.kringle.replication.messages.ArcMeta;
 import io.kringle.replication.messages.LedgerItems;
 import io.kringle.replication.messages.RemovedReplica;
@@ -206,8 +206,8 @@ public final class ForgetfulMerge implements WorldFilter {
     }
 
     @Override
-    public Room room() {
-      return storage.room();
+    public StorageSpace space() {
+      return storage.space();
     }
 
     @Override

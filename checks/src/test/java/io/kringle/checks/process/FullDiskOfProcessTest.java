@@ -37,7 +37,7 @@ class FullDiskOfProcessTest {
       Patience.await().until(() -> web.get("/v1/kv/kept").statusCode() == 200);
       HttpResponse<String> refused = web.put("/v1/kv/kept", "more");
       assertThat(refused.statusCode()).isEqualTo(503);
-      assertThat(refused.body()).contains("urn:kringle:unavailable", "full");
+      assertThat(refused.body()).contains("urn:kringle:unavailable", "store.reserve");
       assertThat(web.get("/v1/kv/kept").body()).isEqualTo("value");
       HttpResponse<String> deleted =
           Web.send(web.at("/v1/kv/dropped").method("DELETE", BodyPublishers.noBody()));
@@ -45,7 +45,7 @@ class FullDiskOfProcessTest {
       HttpResponse<String> health = web.get("/healthz");
       assertThat(health.statusCode()).isEqualTo(503);
       assertThat(health.body()).contains("the disk is nearly full");
-      assertThat(processes.log("a")).contains(" - disk-full room=");
+      assertThat(processes.log("a")).contains(" - disk-full free=");
       full.kill();
 
       Web again = new Web(processes.start("a"));

@@ -22,6 +22,7 @@ final class LogTable implements MemoryTable {
   private @Nullable Place latestPlace;
 
   private @Nullable Page latest;
+  private long heapBytes;
 
   /** An entry by its arc and index; or a page, with the number of the page as its index. */
   private record Place(long arc, long index) implements Comparable<Place> {
@@ -66,9 +67,13 @@ final class LogTable implements MemoryTable {
       this.count = other.count;
     }
 
-    void set(int at, @Nullable Bytes entry) {
-      count += (entry == null ? 0 : 1) - (entries[at] == null ? 0 : 1);
+    /** Returns the change in heap usage. */
+    long set(int at, @Nullable Bytes entry) {
+      Bytes previous = entries[at];
+      count += (entry == null ? 0 : 1) - (previous == null ? 0 : 1);
       entries[at] = entry;
+      return (entry == null ? 0 : HeapUsage.ofLogEntry(entry))
+          - (previous == null ? 0 : HeapUsage.ofLogEntry(previous));
     }
   }
 
@@ -92,6 +97,7 @@ final class LogTable implements MemoryTable {
   public LogTable copy() {
     LogTable copy = new LogTable();
     pages.forEach((place, page) -> copy.pages.put(place, new Page(page)));
+    copy.heapBytes = heapBytes;
     return copy;
   }
 
@@ -111,7 +117,7 @@ final class LogTable implements MemoryTable {
       pages.put(place.page(), page);
       latest = page;
     }
-    page.set(place.inPage(), value);
+    heapBytes += page.set(place.inPage(), value);
   }
 
   @Override
@@ -119,7 +125,7 @@ final class LogTable implements MemoryTable {
     Place place = Place.of(key);
     Page page = find(place.page());
     if (page != null) {
-      page.set(place.inPage(), null);
+      heapBytes += page.set(place.inPage(), null);
       if (page.count == 0) {
         pages.remove(place.page());
         latest = null;
@@ -153,6 +159,11 @@ final class LogTable implements MemoryTable {
         }
       }
     }
+  }
+
+  @Override
+  public long heapBytes() {
+    return heapBytes;
   }
 
   @Override

@@ -21,6 +21,6 @@ public final class MemoryStorageProvider implements StorageProvider {
 
   @Override
   public ArcStorage open(Optional<Path> directory, StorageOptions options) {
-    return new MemoryStorage(options.step());
+    return new MemoryStorage(options.step(), options.memoryLimitBytes());
   }
 }

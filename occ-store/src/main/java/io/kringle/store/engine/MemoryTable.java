@@ -24,6 +24,9 @@ interface MemoryTable {
   /** Shows the rows of a span to a visitor, in order of their keys, until it has seen enough. */
   void visit(Span span, RowVisitor visitor);
 
+  /** Returns the estimated heap usage of the rows, in bytes. */
+  long heapBytes();
+
   /** All keys, in their order. */
   List<Bytes> keys();
 }

@@ -1,7 +1,7 @@
 package io.kringle.store.engine;
 
 import io.kringle.Durability;
-import io.kringle.replication.Room;
+import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -33,12 +33,18 @@ import org.rocksdb.WALRecoveryMode;
  * when RocksDB cannot flush as fast as it is written to.
  */
 public final class RocksStorage extends TableStorage {
-  /** Of the reserve; with less free than that, nothing that has a value is written. */
-  private static final int LAST_PART = 4;
+  /** The free space is measured again after this many bytes were written, or this much time. */
+  private static final long MEASURE_BYTES = 1 << 20;
+
+  private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** A compaction that leaves less than the reserve divided by this is cancelled. */
+  private static final int CRITICAL_DIVISOR = 8;
 
   private final Path directory;
   private final RocksTables tables;
   private final RecordCache records = new RecordCache();
+  private final RocksReclaimer reclaimer;
   private final long reserveBytes;
   private final Executor step;
   private final Optional<ExecutorService> syncThread;
@@ -50,11 +56,17 @@ public final class RocksStorage extends TableStorage {
 
   private boolean closed;
   private long durableSequence;
+  private long freeBytes;
+  private long measuredAt = System.nanoTime() - MEASURE_NANOS;
+  private long measuredAtBytes;
 
   private RocksStorage(Path directory, RocksTables tables, StorageOptions options) {
     this.directory = directory;
     this.tables = tables;
     this.reserveBytes = options.reserveBytes();
+    long criticalBytes = reserveBytes / CRITICAL_DIVISOR;
+    this.reclaimer =
+        new RocksReclaimer(tables, () -> directory.toFile().getUsableSpace() < criticalBytes);
     this.step = options.step();
     this.durableSequence = tables.sequence();
     this.syncThread =
@@ -159,6 +171,7 @@ public final class RocksStorage extends TableStorage {
     Result<Void> written = unlessFaulty(() -> tables.write(changes));
     if (written.isOk()) {
       records.written(changes);
+      reclaimer.written(changes);
     }
     return written;
   }
@@ -199,12 +212,19 @@ public final class RocksStorage extends TableStorage {
   }
 
   @Override
-  public Room room() {
-    long free = directory.toFile().getUsableSpace();
-    if (fault.isPresent() || free < reserveBytes / LAST_PART) {
-      return Room.NONE;
+  public StorageSpace space() {
+    long now = System.nanoTime();
+    if (tables.writtenBytes() - measuredAtBytes >= MEASURE_BYTES
+        || now - measuredAt >= MEASURE_NANOS) {
+      freeBytes = directory.toFile().getUsableSpace();
+      measuredAt = now;
+      measuredAtBytes = tables.writtenBytes();
     }
-    return free < reserveBytes ? Room.LITTLE : Room.PLENTY;
+    StorageSpace space = new StorageSpace.Disk(fault.isPresent() ? 0 : freeBytes, reserveBytes);
+    if (space.isLow() && fault.isEmpty() && !closed) {
+      reclaimer.reclaim();
+    }
+    return space;
   }
 
   @Override
@@ -294,6 +314,7 @@ public final class RocksStorage extends TableStorage {
     if (!closed) {
       closed = true;
       syncThread.ifPresent(RocksStorage::finish);
+      reclaimer.close();
       tables.close();
     }
   }

@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Optional;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.CompactRangeOptions;
+import org.rocksdb.FlushOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
@@ -21,7 +23,7 @@ import org.rocksdb.WriteBatch;
 
 /**
  * The tables as column families of a RocksDB. Called by one thread at a time, but for {@link
- * #sync}.
+ * #sync}, {@link #flush} and {@link #compact}.
  */
 final class RocksTables implements AutoCloseable {
   private final RocksTuning tuning;
@@ -32,6 +34,9 @@ final class RocksTables implements AutoCloseable {
 
   /** Used again for every commit. */
   private final WriteBatch batch = new WriteBatch();
+
+  private long writtenBytes;
+  private int openMoments;
 
   private RocksTables(RocksTuning tuning, RocksDB database, List<ColumnFamilyHandle> families) {
     this.tuning = tuning;
@@ -143,6 +148,7 @@ final class RocksTables implements AutoCloseable {
 
   /** The tables as they are now, for as long as the moment is not closed. */
   Moment moment() {
+    openMoments++;
     return new Moment(this, database.getSnapshot());
   }
 
@@ -150,6 +156,7 @@ final class RocksTables implements AutoCloseable {
   record Moment(RocksTables tables, Snapshot snapshot) implements AutoCloseable {
     @Override
     public void close() {
+      tables.openMoments--;
       tables.database.releaseSnapshot(snapshot);
     }
   }
@@ -164,6 +171,7 @@ final class RocksTables implements AutoCloseable {
 
   private void add(Change change, ColumnFamilyHandle family) throws RocksDBException {
     if (change instanceof Change.Put put) {
+      writtenBytes += put.key().size() + put.value().size();
       batch.put(family, put.key().array(), put.value().array());
     } else if (change instanceof Change.Remove remove) {
       batch.delete(family, remove.key().array());
@@ -180,6 +188,27 @@ final class RocksTables implements AutoCloseable {
   /** Has the disk confirm everything that was written before the call. By any thread. */
   void sync() throws RocksDBException {
     database.syncWal();
+  }
+
+  /** Returns the total size of the rows written since opening. */
+  long writtenBytes() {
+    return writtenBytes;
+  }
+
+  boolean hasOpenMoments() {
+    return openMoments > 0;
+  }
+
+  /** Writes all memtables to files, and waits for that. */
+  void flush() throws RocksDBException {
+    try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
+      database.flush(options, families);
+    }
+  }
+
+  /** Compacts a whole table, and waits for that. */
+  void compact(Table table, CompactRangeOptions options) throws RocksDBException {
+    database.compactRange(family(table), null, null, options);
   }
 
   private ColumnFamilyHandle family(Table table) {

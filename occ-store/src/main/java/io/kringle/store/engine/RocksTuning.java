@@ -30,6 +30,13 @@ final class RocksTuning implements AutoCloseable {
    */
   private static final int MEMTABLES_IN_WAL = 2 * MEMTABLES;
 
+  /**
+   * The size of the first level, and of the input of one compaction, in memtables. A compaction
+   * writes its output before it deletes its input; at RocksDB's default of 1.6 GB it would not fit
+   * into the reserve of a full disk.
+   */
+  private static final int MEMTABLES_PER_COMPACTION = 4;
+
   private static final long INFO_LOG_BYTES = 1L << 20;
   private static final int INFO_LOG_FILES = 2;
   private static final int OPEN_FILES = 512;
@@ -85,6 +92,9 @@ final class RocksTuning implements AutoCloseable {
     return keep(new ColumnFamilyOptions())
         .setWriteBufferSize(table == Table.META ? META_MEMTABLE_BYTES : memtableBytes)
         .setMaxWriteBufferNumber(MEMTABLES)
+        .setTargetFileSizeBase(memtableBytes)
+        .setMaxBytesForLevelBase(MEMTABLES_PER_COMPACTION * memtableBytes)
+        .setMaxCompactionBytes(MEMTABLES_PER_COMPACTION * memtableBytes)
         .setCompressionType(CompressionType.LZ4_COMPRESSION)
         .setTableFormatConfig(format(table));
   }

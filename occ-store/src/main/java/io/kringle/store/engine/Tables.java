@@ -52,6 +52,13 @@ final class Tables {
         : Optional.of(places.get(random.nextInt(places.size())));
   }
 
+  /** Returns the estimated heap usage of all rows, in bytes. */
+  long heapBytes() {
+    return rows(Table.META).heapBytes()
+        + rows(Table.LOG).heapBytes()
+        + rows(Table.RECORDS).heapBytes();
+  }
+
   /** How many batches led here. */
   long sequence() {
     return sequence;

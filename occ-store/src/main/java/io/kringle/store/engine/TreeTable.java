@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class TreeTable implements MemoryTable {
   private final NavigableMap<Bytes, Cell> inOrder = new TreeMap<>(Keys.ORDER);
   private @Nullable Map<Bytes, Cell> index;
+  private long heapBytes;
 
   /** A row, whose value changes in its place. */
   private static final class Cell implements Row {
@@ -48,6 +49,7 @@ final class TreeTable implements MemoryTable {
     // Between maps of one order nothing is compared.
     copy.inOrder.putAll(inOrder);
     copy.inOrder.replaceAll((key, cell) -> new Cell(key, cell.value));
+    copy.heapBytes = heapBytes;
     return copy;
   }
 
@@ -64,12 +66,14 @@ final class TreeTable implements MemoryTable {
   @Override
   public void put(Bytes key, Bytes value) {
     Cell known = index == null ? null : index.get(key);
+    heapBytes += HeapUsage.ofRow(key, value);
     if (known != null) {
+      release(known);
       known.value = value;
       return;
     }
     Cell cell = new Cell(key, value);
-    inOrder.put(key, cell);
+    release(inOrder.put(key, cell));
     if (index != null) {
       index.put(key, cell);
     }
@@ -78,20 +82,32 @@ final class TreeTable implements MemoryTable {
   @Override
   public void remove(Bytes key) {
     if (index == null || index.remove(key) != null) {
-      inOrder.remove(key);
+      release(inOrder.remove(key));
     }
   }
 
   @Override
   public void remove(Span span) {
-    Iterator<Bytes> keys = inOrder.subMap(span.from(), span.to()).keySet().iterator();
-    while (keys.hasNext()) {
-      Bytes key = keys.next();
+    Iterator<Cell> cells = inOrder.subMap(span.from(), span.to()).values().iterator();
+    while (cells.hasNext()) {
+      Cell cell = cells.next();
       if (index != null) {
-        index.remove(key);
+        index.remove(cell.key);
       }
-      keys.remove();
+      release(cell);
+      cells.remove();
     }
+  }
+
+  private void release(@Nullable Cell cell) {
+    if (cell != null) {
+      heapBytes -= HeapUsage.ofRow(cell.key, cell.value);
+    }
+  }
+
+  @Override
+  public long heapBytes() {
+    return heapBytes;
   }
 
   @Override

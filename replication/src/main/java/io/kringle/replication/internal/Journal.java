@@ -20,6 +20,7 @@ public final class Journal {
   private final ArcStorage storage;
   private final Set<Writer> touched = new LinkedHashSet<>();
   private boolean scheduled;
+  private Runnable afterWrite = () -> {};
 
   /** One of those that share the batch. */
   public interface Writer {
@@ -41,6 +42,11 @@ public final class Journal {
   Journal(World world, ArcStorage storage) {
     this.world = world;
     this.storage = storage;
+  }
+
+  /** Sets the task that runs after each batch is committed. */
+  public void afterWrite(Runnable task) {
+    afterWrite = task;
   }
 
   /** {@code writer} has something to write or to send at the end of this turn. */
@@ -84,5 +90,6 @@ public final class Journal {
       saved.add(writer.save(batch));
     }
     storage.commit(batch, result -> saved.forEach(each -> each.accept(result)));
+    afterWrite.run();
   }
 }

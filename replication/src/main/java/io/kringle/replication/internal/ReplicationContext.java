@@ -4,6 +4,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Room;
+import io.kringle.replication.StorageSpace;
 import io.kringle.replication.messages.ArcMeta;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
@@ -59,7 +60,7 @@ public final class ReplicationContext {
   public final Map<Id, Long> deadSince = new TreeMap<>();
 
   /** Of this node's disk, as of the last tick. */
-  private Room room = Room.PLENTY;
+  private StorageSpace space = StorageSpace.Disk.of(Room.PLENTY);
 
   private Promises promises = this::transmit;
 
@@ -148,13 +149,18 @@ public final class ReplicationContext {
     shelfHandlers.leadershipChanged();
   }
 
-  /** Of this node's disk, as of the last tick. */
-  public Room room() {
-    return room;
+  /** Returns the space of this node's storage, as of the last tick or write. */
+  public StorageSpace space() {
+    return space;
   }
 
-  public void hasRoom(Room newRoom) {
-    room = newRoom;
+  public void setSpace(StorageSpace measured) {
+    space = measured;
+  }
+
+  /** Returns which writes this node's storage accepts. */
+  public Room room() {
+    return space.room();
   }
 
   public Peer self() {

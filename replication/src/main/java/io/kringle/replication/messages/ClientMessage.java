@@ -146,8 +146,12 @@ public interface ClientMessage extends Message {
   /** Too much waits already; nothing was done. */
   record Busy() implements OperateReply {}
 
-  /** The disks of too many members are full; nothing was done. */
-  record NoRoom() implements OperateReply {}
+  /**
+   * The leader or a majority is out of space; nothing was done.
+   *
+   * @param message for the caller; names the limit
+   */
+  record NoRoom(String message) implements OperateReply {}
 
   /** A majority is dead; nothing was done. */
   record NoMajority() implements OperateReply {}

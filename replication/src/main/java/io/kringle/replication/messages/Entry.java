@@ -29,12 +29,21 @@ public sealed interface Entry extends Message {
         || this instanceof CommitMerge;
   }
 
-  /** Takes room on a disk for good. */
+  /** Returns whether the entry adds data, and so is rejected when space has run out. */
   default boolean hasValue() {
     return this instanceof AddItem
         || this instanceof AddItems
-        || (this instanceof ChangeShelf change && !change.puts().isEmpty())
+        || (this instanceof ChangeShelf change && change.addsData())
         || (this instanceof Put put && put.write().value().isPresent());
+  }
+
+  /** Returns whether the entry removes data. */
+  default boolean isDelete() {
+    return this instanceof Expire
+        || this instanceof Collect
+        || this instanceof KeepItems
+        || (this instanceof ChangeShelf change && !change.removed().isEmpty())
+        || (this instanceof Put put && put.write().value().isEmpty());
   }
 
   /** Where the one thing lies that it is about; empty if it is about the arc. */
@@ -159,8 +168,15 @@ public sealed interface Entry extends Message {
    * or over a later state, does no harm.
    *
    * @param time of the arc's clock
+   * @param addsData see {@link Shelves.Change#addsData}
    */
-  record ChangeShelf(long epoch, Id shelf, List<Shelves.Item> puts, List<String> removed, long time)
+  record ChangeShelf(
+      long epoch,
+      Id shelf,
+      List<Shelves.Item> puts,
+      List<String> removed,
+      long time,
+      boolean addsData)
       implements Entry {
     public ChangeShelf {
       puts = List.copyOf(puts);

@@ -98,11 +98,12 @@ public sealed interface LogMessage extends ReplicationMessage {
    * @param accepted whether the log fits up to {@code index}; if not, {@code index} is where to try
    *     next, or {@link #NOTHING}
    * @param commit what the member knows to be committed
-   * @param hasRoom whether its disk takes more values
+   * @param hasRoom whether its storage accepts new data
    * @param leased whether the member elects no other leader for the time that it was asked to
    * @param mergeable whether the member can take part in a merge: it knows of them, and has all of
    *     the records
    * @param knowsShelves whether the member knows of shelves
+   * @param exhausted whether its storage rejects even values that the leader has accepted
    */
   record AppendReply(
       long arc,
@@ -116,7 +117,8 @@ public sealed interface LogMessage extends ReplicationMessage {
       @Added Optional<DiskState> disk,
       @Added boolean leased,
       @Added boolean mergeable,
-      @Added boolean knowsShelves)
+      @Added boolean knowsShelves,
+      @Added boolean exhausted)
       implements LogMessage, Promise {
     /** Checks the ranges. */
     public AppendReply {
@@ -149,7 +151,8 @@ public sealed interface LogMessage extends ReplicationMessage {
           Optional.empty(),
           leased,
           false,
-          true);
+          true,
+          !hasRoom);
     }
 
     @Override
@@ -166,7 +169,8 @@ public sealed interface LogMessage extends ReplicationMessage {
           Optional.of(state),
           leased,
           mergeable,
-          knowsShelves);
+          knowsShelves,
+          exhausted);
     }
 
     /** In place of an index: I have nothing of this arc. */

@@ -8,7 +8,6 @@ import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.ReplicationStats;
-import io.kringle.replication.Room;
 import io.kringle.replication.Shelves;
 import io.kringle.replication.Unserved;
 import io.kringle.replication.internal.ReplicationContext;
@@ -27,6 +26,7 @@ import io.kringle.replication.internal.group.PlannedAbsence;
 import io.kringle.replication.internal.group.Recoveries;
 import io.kringle.replication.internal.group.ReplicaCreation;
 import io.kringle.replication.internal.group.SenderVerification;
+import io.kringle.replication.internal.group.SpaceMonitor;
 import io.kringle.replication.internal.group.StaleReplicaCheck;
 import io.kringle.replication.internal.group.UnderReplication;
 import io.kringle.replication.internal.leading.RecordService;
@@ -52,7 +52,6 @@ import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
-import io.kringle.ring.Event;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -66,7 +65,6 @@ import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Consumer;
 
@@ -98,6 +96,7 @@ public final class Replication {
   private final ReplicaCreation creation;
   private final StaleReplicaCheck staleReplicas;
   private final UnderReplication underReplication;
+  private final SpaceMonitor spaceMonitor;
   private final Merges merges;
   private final Merger merger;
   private final Claims claims;
@@ -132,6 +131,7 @@ public final class Replication {
         new ReplicaCreation(
             node, groups.byArc(), verification, this::adoptOffered, staleReplicas, departure);
     this.underReplication = new UnderReplication(node);
+    this.spaceMonitor = new SpaceMonitor(node, groups);
     this.merges = new Merges(node, groups.byArc(), staleReplicas);
     this.merger = new Merger(node, groups);
     this.claims = new Claims(node, groups.byArc(), verification);
@@ -162,6 +162,7 @@ public final class Replication {
     hasStarted = true;
     server.listen();
     node.ring.listen(new Neighbours());
+    spaceMonitor.start();
     node.world.after(TICK, this::tick);
   }
 
@@ -330,7 +331,7 @@ public final class Replication {
     long since = node.world.now() - node.config.stop().within().toNanos();
     node.leavingPeers.expire(node.ring.leafSet(), since);
     node.absences.expire(node.ring.leafSet(), since);
-    lookForRoom();
+    spaceMonitor.tick();
     node.deadSince.keySet().removeIf(id -> !node.ring.isFailed(id));
     node.presence.keepOnly(this::isMember);
     for (Group group : List.copyOf(groups.all())) {
@@ -354,17 +355,6 @@ public final class Replication {
 
   private boolean isMember(Peer peer) {
     return groups.all().stream().anyMatch(group -> group.replica.configuration().includes(peer));
-  }
-
-  private void lookForRoom() {
-    Room before = node.room();
-    node.hasRoom(node.storage.room());
-    if (node.room() != before) {
-      node.world.report(
-          Event.of(node.room() == Room.PLENTY ? "disk-has-room" : "disk-full")
-              .with("room", node.room().name().toLowerCase(Locale.ROOT)));
-      groups.all().forEach(Group::roomChanged);
-    }
   }
 
   /** The records of the ring, as seen from here. */
@@ -420,7 +410,7 @@ public final class Replication {
         node.counters.sent,
         node.counters.damaged,
         node.counters.recovered,
-        node.room());
+        node.space());
   }
 
   /**

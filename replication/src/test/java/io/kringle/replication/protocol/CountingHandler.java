@@ -60,7 +60,8 @@ final class CountingHandler implements Shelves.Handler {
       }
       long mine = count + 1;
       Shelves.Change change =
-          new Shelves.Change(List.of(item(COUNT, mine), item(key(question), mine)), List.of());
+          new Shelves.Change(
+              List.of(item(COUNT, mine), item(key(question), mine)), List.of(), true);
       if (shelves
           .change(shelf, change, isDecided -> decided(question, mine, isDecided))
           .isEmpty()) {

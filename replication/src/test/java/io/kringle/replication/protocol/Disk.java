@@ -2,6 +2,7 @@ package io.kringle.replication.protocol;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Room;
+import io.kringle.replication.StorageSpace;
 import io.kringle.replication.messages.Places;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
@@ -20,6 +21,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /** A disk in memory: what is not flushed when its node dies may be lost, from some batch on. */
 public final class Disk {
@@ -30,6 +32,7 @@ public final class Disk {
   private Deque<Changes> unflushed = new ArrayDeque<>();
   private boolean failing;
   private Room room = Room.PLENTY;
+  private long limitBytes;
   private Duration flushTime = Duration.ofMillis(1);
   private Optional<Tables> opened = Optional.empty();
   private long reads;
@@ -42,6 +45,11 @@ public final class Disk {
   /** How much it takes from now on. */
   void room(Room left) {
     room = left;
+  }
+
+  /** Measures the records and logs against a limit from now on, as the memory engine does. */
+  void limit(long bytes) {
+    limitBytes = bytes;
   }
 
   /** Every commit from now on fails. */
@@ -109,6 +117,14 @@ public final class Disk {
     final TreeMap<Long, TreeMap<Long, Bytes>> logs = new TreeMap<>();
     final TreeMap<ArcStorage.RecordKey, Bytes> records = new TreeMap<>(ORDER);
     long sequence;
+
+    long bytes() {
+      return Stream.concat(
+              records.values().stream(),
+              logs.values().stream().flatMap(log -> log.values().stream()))
+          .mapToLong(Bytes::size)
+          .sum();
+    }
 
     Tables copy() {
       Tables copy = new Tables();
@@ -261,8 +277,10 @@ public final class Disk {
     }
 
     @Override
-    public Room room() {
-      return room;
+    public StorageSpace space() {
+      return limitBytes == 0
+          ? StorageSpace.Disk.of(room)
+          : new StorageSpace.Memory(tables.bytes(), limitBytes, limitBytes * 5 / 4);
     }
 
     @Override

@@ -51,7 +51,10 @@ final class FullDiskTest {
   }
 
   private void assertRefused(Result<WriteOutcome> result) {
-    assertThat(result.fold(Object::toString, Failure::message)).contains("disks", "full");
+    assertThat(result.fold(Object::toString, Failure::message))
+        .isEqualTo(
+            "Write rejected: the replicas of this key have less than 128 MiB free"
+                + " (store.reserve).");
     assertThat(result.fold(ok -> Failure.Kind.INVALID, Failure::kind))
         .isEqualTo(Failure.Kind.UNAVAILABLE);
   }

@@ -160,6 +160,7 @@ final class ShelfTest {
                             Optional.empty(),
                             false,
                             true,
+                            false,
                             false)));
     assertThat(shelves(leader).change(SHELF, change, decided -> {}))
         .get()

@@ -69,6 +69,7 @@ public final class ShelfView {
     private final Codec codec;
     private final Map<String, Drafted> items = new TreeMap<>();
     private long bytes;
+    private boolean addsData;
 
     private record Drafted(Optional<Message> item, Bytes value) {
       static final Drafted GONE = new Drafted(Optional.empty(), Bytes.EMPTY);
@@ -81,6 +82,11 @@ public final class ShelfView {
     /** An item is there from then on. */
     public void put(String key, Message item) {
       set(key, new Drafted(Optional.of(item), Bytes.of(codec.encode(item))));
+    }
+
+    /** Marks the change as one that is rejected when space is low: see {@link Shelves.Change}. */
+    public void markAddsData() {
+      addsData = true;
     }
 
     /** An item is not. */
@@ -201,7 +207,7 @@ public final class ShelfView {
         node.shelves()
             .change(
                 shelf,
-                new Shelves.Change(puts, removed),
+                new Shelves.Change(puts, removed, draft.addsData),
                 isDecided -> {
                   if (isDecided) {
                     draft.items.keySet().forEach(key -> settled(key, change));

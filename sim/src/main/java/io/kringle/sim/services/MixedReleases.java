@@ -120,7 +120,7 @@ final class MixedReleases extends ForwardingShelves {
     if (hasTask) {
       puts.add(new Item(NEW_KEY, NEW_ITEM));
     }
-    return new Change(puts, change.removed());
+    return new Change(puts, change.removed(), change.addsData());
   }
 
   /** A copy with these unknown fields wherever it keeps any, also in the records within it. */

@@ -2,6 +2,7 @@ package io.kringle.store.engine;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Room;
+import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -254,8 +255,8 @@ public final class SimulatedDisk {
     }
 
     @Override
-    public Room room() {
-      return room;
+    public StorageSpace space() {
+      return StorageSpace.Disk.of(room);
     }
 
     @Override

@@ -38,7 +38,7 @@ final class DamagedLogTest {
 
   private RocksStorage open(Path directory) throws IOException {
     return RocksStorage.open(
-        directory, new StorageOptions(Durability.OS, 0, RocksMemory.DEFAULT, steps));
+        directory, new StorageOptions(Durability.OS, 0, 0, RocksMemory.DEFAULT, steps));
   }
 
   private static void commit(RocksStorage storage, int number) {
@@ -132,7 +132,7 @@ final class DamagedLogTest {
 
     RocksStorage found =
         RocksStorage.openBeforeDamage(
-            directory, new StorageOptions(Durability.OS, 0, RocksMemory.DEFAULT, steps));
+            directory, new StorageOptions(Durability.OS, 0, 0, RocksMemory.DEFAULT, steps));
     int left = entries(found);
     assertThat(left).isBetween(BATCHES / 2 - 10, BATCHES / 2 + 10);
     assertThat(found.metas()).containsExactly(new ArcStorage.Meta(1, bytes("applied " + left)));

@@ -13,6 +13,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
 import io.kringle.testing.StorageContract;
+import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -21,11 +22,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDB;
@@ -48,8 +51,8 @@ final class RocksStorageTest extends StorageContract {
   private Room roomWith(Path directory, long reserve) throws IOException {
     RocksStorage storage =
         RocksStorage.open(
-            directory, new StorageOptions(Durability.OS, reserve, RocksMemory.DEFAULT, steps));
-    Room room = storage.room();
+            directory, new StorageOptions(Durability.OS, reserve, 0, RocksMemory.DEFAULT, steps));
+    Room room = storage.space().room();
     storage.close();
     return room;
   }
@@ -58,13 +61,13 @@ final class RocksStorageTest extends StorageContract {
   void theLessIsFreeOfTheReserveTheLessRoomThereIs(@TempDir Path directory) throws IOException {
     long free = directory.toFile().getUsableSpace();
     assertThat(roomWith(directory, 0)).isEqualTo(Room.PLENTY);
-    assertThat(roomWith(directory, 2 * free)).isEqualTo(Room.LITTLE);
+    assertThat(roomWith(directory, 3 * free / 2)).isEqualTo(Room.LITTLE);
     assertThat(roomWith(directory, 8 * free)).isEqualTo(Room.NONE);
   }
 
   private RocksStorage open(Path directory, Durability durability) throws IOException {
     return RocksStorage.open(
-        directory, new StorageOptions(durability, 0, RocksMemory.DEFAULT, steps));
+        directory, new StorageOptions(durability, 0, 0, RocksMemory.DEFAULT, steps));
   }
 
   /** A batch over all three tables, as an applied write makes one. */
@@ -281,13 +284,46 @@ final class RocksStorageTest extends StorageContract {
     assertThat(later).hasSize(1);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aFullDiskGetsTheSpaceOfOverwrittenRowsBack(boolean restart) throws IOException {
+    Path directory = temporary.resolve("full");
+    StorageOptions full =
+        new StorageOptions(Durability.OS, Long.MAX_VALUE / 2, 0, RocksMemory.DEFAULT, steps);
+    RocksStorage first = RocksStorage.open(directory, full);
+    Random random = new Random(1);
+    for (int size : new int[] {400_000, 1}) {
+      for (int i = 0; i < 10; i++) {
+        byte[] value = new byte[size];
+        random.nextBytes(value);
+        Batch batch = first.batch();
+        batch.putRecord(Id.ofKey("k" + i), "k" + i, Bytes.of(value));
+        batch.putLog(1, i, Bytes.of(value));
+        first.commit(batch, result -> {});
+      }
+    }
+    if (restart) {
+      first.close();
+    }
+    RocksStorage storage = restart ? RocksStorage.open(directory, full) : first;
+    Patience.await().until(() -> storage.space().isLow() && sizeOf(directory) < 400_000);
+    assertThat(storage.record(Id.ofKey("k3"), "k3").map(Bytes::size)).hasValue(1);
+    storage.close();
+  }
+
+  private static long sizeOf(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.mapToLong(file -> file.toFile().length()).sum();
+    }
+  }
+
   /** Whole ones would no longer fit the cache one day, and then each read would read them anew. */
   @Test
   void theIndexesOfLargeFilesAreDivided() throws Exception {
     Path directory = temporary.resolve("data");
     RocksMemory small = new RocksMemory(1 << 20, 1 << 20);
     RocksStorage storage =
-        RocksStorage.open(directory, new StorageOptions(Durability.OS, 0, small, steps));
+        RocksStorage.open(directory, new StorageOptions(Durability.OS, 0, 0, small, steps));
     for (int i = 0; i < 20_000; i++) {
       Batch batch = storage.batch();
       batch.putRecord(Id.ofKey("k" + i), "k" + i, Bytes.of(new byte[200]));

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Engines by their names. */
 final class StorageProviderTest {
   private static final StorageOptions OPTIONS =
-      new StorageOptions(Durability.OS, 0, RocksMemory.DEFAULT, new StepQueue());
+      new StorageOptions(Durability.OS, 0, 0, RocksMemory.DEFAULT, new StepQueue());
 
   @Test
   void theMemoryEngineNeedsNoDirectory() throws IOException {

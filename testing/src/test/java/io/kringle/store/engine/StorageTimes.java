@@ -34,7 +34,7 @@ final class StorageTimes {
   private static void measure(Path directory, Durability durability) throws Exception {
     RocksStorage storage =
         RocksStorage.open(
-            directory, new StorageOptions(durability, 0, RocksMemory.DEFAULT, Runnable::run));
+            directory, new StorageOptions(durability, 0, 0, RocksMemory.DEFAULT, Runnable::run));
     CountDownLatch confirmed = new CountDownLatch(COMMITS);
     long begun = System.nanoTime();
     for (int i = 0; i < COMMITS; i++) {

@@ -32,6 +32,7 @@ public final class Application {
   private final RecordMachine machine;
   private final Listener listener;
   private final Compaction compaction;
+  private final LogTrimmer trimmer;
 
   /** What is not applied any more, up to the split that takes it away; only while that is done. */
   private Optional<DamagedHalf> lost = Optional.empty();
@@ -70,6 +71,7 @@ public final class Application {
     this.machine = replica.machine;
     this.listener = listener;
     this.compaction = new Compaction(replica, listener::needed);
+    this.trimmer = new LogTrimmer(replica);
   }
 
   /** The log after this index is needed. */
@@ -80,6 +82,15 @@ public final class Application {
   /** The log after {@code index} is to be kept. */
   void keep(long index) {
     compaction.keep(index);
+  }
+
+  /**
+   * Truncates the log early if space is low.
+   *
+   * @param members present if this node leads the arc
+   */
+  public void trimLog(Optional<Quorum> members) {
+    trimmer.run(members);
   }
 
   /** Everything up to {@code index} is committed: applies it. */
@@ -145,6 +156,7 @@ public final class Application {
         replica.applied(index);
         node.counters.applied++;
         replica.clock.applied(entry.time());
+        trimmer.applied(index, entry);
         applied(index, entry);
       }
     }
@@ -191,6 +203,7 @@ public final class Application {
     }
     if (entry instanceof Entry.Collect collect) {
       machine.apply(index, collect, configuration);
+      collect.tombstones().forEach(each -> compaction.applied(each.key().length()));
       replica.metaChanged();
     }
     return true;

@@ -222,7 +222,12 @@ public final class Follower {
 
   /** The disk has come to be full, or is so no more: the leader needs to know. */
   public void roomChanged() {
-    if (replica.leader().isPresent() && !replica.isLeader() && !replica.isInstalling()) {
+    if (replica.leader().isEmpty() || replica.isLeader()) {
+      return;
+    }
+    if (replica.isInstalling()) {
+      answer(replica.leader().get(), false, LogMessage.AppendReply.NOTHING, 0);
+    } else {
       answerDue = true;
       saved();
     }
@@ -243,6 +248,7 @@ public final class Follower {
             Optional.empty(),
             replica.lease.covers(ofRound),
             !replica.isInstalling() && !replica.isRepairing(),
-            true));
+            true,
+            replica.node.room() == Room.NONE));
   }
 }

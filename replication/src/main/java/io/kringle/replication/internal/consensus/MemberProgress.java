@@ -54,6 +54,9 @@ public final class MemberProgress {
   /** Whether its disk takes more values. */
   public boolean hasRoom = true;
 
+  /** Whether its storage rejects even values that the leader has accepted. */
+  boolean exhausted;
+
   /** Whether it can take part in a merge. */
   boolean mergeable;
 

@@ -116,6 +116,11 @@ public final class Quorum {
     return node.room() == Room.PLENTY && agree(progress -> progress.hasRoom);
   }
 
+  /** Returns whether every other member accepts new data. */
+  public boolean allHaveSpace() {
+    return others().stream().allMatch(MemberProgress::hasRoom);
+  }
+
   /** Whether no member is known to be of a build that does not know of shelves. */
   public boolean knowShelves() {
     return others().stream().allMatch(progress -> progress.knowsShelves);

@@ -102,7 +102,7 @@ final class Replicator {
 
   /** Whether its disk has room for the next entry, as far as that is in the log. */
   private boolean isTaken(MemberProgress progress) {
-    return progress.hasRoom
+    return !progress.exhausted
         || progress.next <= replica.log.base()
         || !replica.log.entry(progress.next).hasValue();
   }
@@ -155,6 +155,7 @@ final class Replicator {
     }
     progress.knownCommit = Math.max(progress.knownCommit, reply.commit());
     progress.hasRoom = reply.hasRoom();
+    progress.exhausted = reply.exhausted();
     progress.mergeable = reply.mergeable();
     progress.knowsShelves = reply.knowsShelves();
     if (reply.accepted()) {

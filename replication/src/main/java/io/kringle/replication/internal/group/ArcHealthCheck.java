@@ -88,7 +88,7 @@ public final class ArcHealthCheck {
       problems.add("damaged records are being mended at " + self.brief());
     }
     if (node.room() != Room.PLENTY) {
-      problems.add("the disk of " + self.brief() + " is full");
+      problems.add(self.brief() + " is out of space");
     }
   }
 
@@ -131,7 +131,7 @@ public final class ArcHealthCheck {
       problems.add("%s is %d entries behind".formatted(peer.id().brief(), lag));
     }
     if (!progress.hasRoom()) {
-      problems.add("the disk of " + peer.id().brief() + " is full");
+      problems.add(peer.id().brief() + " is out of space");
     }
   }
 }

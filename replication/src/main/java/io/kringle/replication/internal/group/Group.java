@@ -224,6 +224,12 @@ public final class Group implements Roles {
     follower.roomChanged();
   }
 
+  /** Releases log entries, tombstones and expired data early if space is low. */
+  void reclaimSpace() {
+    application.trimLog(leadership().map(Leadership::members));
+    service().ifPresent(RecordService::reclaimSpace);
+  }
+
   private final class StorageEvents implements Replica.Owner {
     @Override
     public void saved() {

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.Room;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.consensus.Application;
 import io.kringle.replication.internal.consensus.Quorum;
@@ -147,10 +148,19 @@ final class Proposals {
       return Optional.of(new ClientMessage.NoMajority());
     }
     if (entry.hasValue() && !members.haveRoom()) {
-      return Optional.of(new ClientMessage.NoRoom());
+      return Optional.of(noRoom());
     }
     boolean isFull = inOrder.size() >= MAX || bytes >= MAX_BYTES;
     return isFull ? Optional.of(new ClientMessage.Busy()) : Optional.empty();
+  }
+
+  private ClientMessage.NoRoom noRoom() {
+    // The limits of the other members are not known here.
+    String cause =
+        replica.node.room() == Room.PLENTY
+            ? "most replicas of this key are out of space (store.reserve or store.memory-share)"
+            : "the replicas of this key have " + replica.node.space().describeLimit();
+    return new ClientMessage.NoRoom("Write rejected: " + cause + ".");
   }
 
   private void await(Proposal proposal) {

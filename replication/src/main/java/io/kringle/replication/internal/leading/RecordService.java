@@ -73,6 +73,11 @@ public final class RecordService {
         || replica.node.shelfHandlers.hasDeadline(replica.range());
   }
 
+  /** Removes tombstones and expired data early if space is low. */
+  public void reclaimSpace() {
+    sweep.expedite();
+  }
+
   /** Compares the digests of the members. */
   public Audit.Judge auditor() {
     return auditor;

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Room;
 import io.kringle.replication.Shelves;
 import io.kringle.replication.internal.consensus.Quorum;
 import io.kringle.replication.internal.consensus.Replica;
@@ -99,17 +100,20 @@ final class ShelfService {
     if (!members.knowShelves()) {
       return refused(Failure.Kind.UNAVAILABLE, "a member of the arc does not know of shelves yet");
     }
+    // Without any space, even bookkeeping is rejected unless it removes something.
+    boolean addsData =
+        change.addsData() || (replica.node.room() == Room.NONE && change.removed().isEmpty());
     Entry entry =
         new Entry.ChangeShelf(
-            replica.epoch(), shelf, change.puts(), change.removed(), replica.clock.now());
+            replica.epoch(), shelf, change.puts(), change.removed(), replica.clock.now(), addsData);
     Optional<ClientMessage.Reply> refusal = proposals.refusal(entry);
     if (refusal.isPresent()) {
       return refusal.get() instanceof ClientMessage.Busy
           ? refused(Failure.Kind.OVERLOADED, "too many changes of the arc are under way")
           : refused(
               Failure.Kind.UNAVAILABLE,
-              refusal.get() instanceof ClientMessage.NoRoom
-                  ? "the disks of the members are full"
+              refusal.get() instanceof ClientMessage.NoRoom noRoom
+                  ? noRoom.message()
                   : "no majority of the arc is there");
     }
     proposals.propose(op, entry, reply -> done.accept(reply instanceof RecordMessage.Decided));

@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -29,11 +30,16 @@ import java.util.Set;
  */
 final class Sweep {
   private static final int PIECE_BYTES = 64 * 1024;
-  private static final int AT_A_TIME = 256;
   private static final Duration BETWEEN_PIECES = Duration.ofMillis(10);
   private static final Duration SHORTEST_REST = Duration.ofSeconds(1);
   private static final Duration LONGEST_REST = Duration.ofMinutes(10);
   private static final int ROUNDS_PER_AGE = 4;
+
+  /**
+   * The maximum age of a tombstone, and the pause between rounds, while space is low. The tombstone
+   * of a small value is as large as the record was, so deleting alone frees nothing.
+   */
+  private static final Duration LOW_SPACE_DELAY = Duration.ofSeconds(5);
 
   private final Replica replica;
   private final ReplicationContext node;
@@ -43,6 +49,9 @@ final class Sweep {
   private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
   private boolean isInFirstPass = true;
   private Timer timer = () -> {};
+
+  /** When the last round ended; empty during a round. */
+  private OptionalLong idleSince = OptionalLong.empty();
 
   Sweep(Replica replica, Leadership leadership, Expiry expiry, LedgerService ledgerService) {
     this.replica = replica;
@@ -65,7 +74,22 @@ final class Sweep {
     return isInFirstPass;
   }
 
+  /** Starts the next round early if space is low. */
+  void expedite() {
+    if (idleSince.isPresent()
+        && node.world.now() - idleSince.getAsLong() >= LOW_SPACE_DELAY.toNanos()
+        && isSpaceLow()) {
+      timer.cancel();
+      step();
+    }
+  }
+
+  private boolean isSpaceLow() {
+    return node.space().isLow() || !leadership.members().allHaveSpace();
+  }
+
   private void step() {
+    idleSince = OptionalLong.empty();
     if (!leadership.mayPropose()) {
       // What is found here waits for it: what expires, and shelves that have something to do.
       timer = node.world.after(SHORTEST_REST, this::step);
@@ -79,6 +103,7 @@ final class Sweep {
             .reduce((one, next) -> next)
             .map(last -> new ArcStorage.RecordKey(last.id(), last.key()));
     if (replica.isLeader()) {
+      idleSince = piece.isEmpty() ? OptionalLong.of(node.world.now()) : OptionalLong.empty();
       timer = node.world.after(piece.isEmpty() ? rest() : BETWEEN_PIECES, this::step);
     }
   }
@@ -94,6 +119,10 @@ final class Sweep {
   private void look(List<ArcStorage.StoredRecord> piece) {
     List<Entry.Gone> gone = new ArrayList<>();
     Set<Id> shelves = new LinkedHashSet<>();
+    long maxAge = node.config.tombstoneAge().toMillis();
+    if (isSpaceLow()) {
+      maxAge = Math.min(maxAge, LOW_SPACE_DELAY.toMillis());
+    }
     for (ArcStorage.StoredRecord item : piece) {
       Optional<Stored> stored = Seal.open(node.codec, item.record());
       if (stored.isEmpty()) {
@@ -102,7 +131,7 @@ final class Sweep {
       }
       if (stored.get() instanceof StoredState state) {
         expiry.saw(item.key(), state);
-        if (isOld(state) && gone.size() < AT_A_TIME) {
+        if (isOld(state, maxAge)) {
           gone.add(new Entry.Gone(item.key(), state.version(), state.index()));
         }
       } else if (stored.get() instanceof LedgerHead && leadership.mayPropose()) {
@@ -121,9 +150,9 @@ final class Sweep {
     }
   }
 
-  private boolean isOld(StoredState state) {
+  private boolean isOld(StoredState state, long maxAgeMillis) {
     long age = replica.clock.now() - state.time();
-    return state.value().isEmpty() && age >= node.config.tombstoneAge().toMillis();
+    return state.value().isEmpty() && age >= maxAgeMillis;
   }
 
   /** Whatever entries that are not applied yet will touch. */

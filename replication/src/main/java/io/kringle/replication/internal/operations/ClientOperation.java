@@ -27,6 +27,13 @@ final class ClientOperation extends Deadline {
   private static final long MIN_BACK_OFF_MILLIS = 10;
   private static final int MAX_DOUBLINGS = 4;
   private static final long MAX_BACK_OFF_MILLIS = 200;
+
+  /**
+   * A write that was rejected for lack of space is not retried with less time left than this. A
+   * retry that is in flight at the deadline would turn a definite failure into an unknown outcome.
+   */
+  private static final long LAST_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+
   private static final Failure NO_LEADER =
       Failure.of(Failure.Kind.UNAVAILABLE, "no leader with a majority");
 
@@ -167,9 +174,13 @@ final class ClientOperation extends Deadline {
     } else if (reply instanceof ClientMessage.Busy) {
       refusal = Failure.of(Failure.Kind.OVERLOADED, "the queue of the leader is full");
       rest();
-    } else if (reply instanceof ClientMessage.NoRoom) {
-      refusal = Failure.of(Failure.Kind.UNAVAILABLE, "the disks of the members are full");
-      rest();
+    } else if (reply instanceof ClientMessage.NoRoom noRoom) {
+      refusal = Failure.of(Failure.Kind.UNAVAILABLE, noRoom.message());
+      if (!maybeAppended && deadline - node.world.now() < LAST_RETRY_NANOS) {
+        finish(Result.failed(refusal.kind(), refusal.message()));
+      } else {
+        rest();
+      }
     } else if (reply instanceof ClientMessage.NoMajority) {
       rest();
     } else {

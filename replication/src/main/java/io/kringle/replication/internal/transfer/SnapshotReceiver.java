@@ -89,7 +89,7 @@ public final class SnapshotReceiver {
             && chunk.after().equals(replica.cursor())
             && (chunk.last() || !chunk.records().isEmpty());
     replica.whenSaved(() -> answer(from, chunk.index(), chunk.indexEpoch()));
-    if (isNext && node.room() == Room.PLENTY && isIntact(chunk)) {
+    if (isNext && node.room() != Room.NONE && isIntact(chunk)) {
       store(chunk);
     }
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
 import io.kringle.replication.Room;
+import io.kringle.replication.StorageSpace;
 import io.kringle.replication.Write;
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.messages.Entry;
@@ -142,7 +143,7 @@ final class FollowerTest {
 
   @Test
   void aFullDiskTakesEverythingUpToTheFirstValue() {
-    here.node.hasRoom(Room.NONE);
+    here.node.setSpace(StorageSpace.Disk.of(Room.NONE));
     Write write = new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value")));
     Entry value = new Entry.Put(1, new OpId(1, 1), write, 0, 0);
     append(LEADER, 1, 0, 0, 3, new Entry.Noop(1), value, new Entry.Noop(1));

@@ -5,6 +5,7 @@ import static io.kringle.replication.internal.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.Room;
+import io.kringle.replication.StorageSpace;
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.RecordConsistency;
@@ -217,7 +218,7 @@ final class MembershipChangerTest {
     leadOwnArc();
     pass(Duration.ofMillis(500), BEFORE, AFTER);
     assertThat(handedOverTo(AFTER)).isEmpty();
-    here.node.hasRoom(Room.NONE);
+    here.node.setSpace(StorageSpace.Disk.of(Room.NONE));
     pass(Duration.ofMillis(500), BEFORE, AFTER);
     assertThat(handedOverTo(AFTER)).isNotEmpty();
   }

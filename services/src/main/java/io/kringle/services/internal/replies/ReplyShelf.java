@@ -152,6 +152,7 @@ public final class ReplyShelf implements LedShelves.Led {
         new ReplyMessage.Remembered(
             begin.token(), false, now() + begin.keepMillis(), false, unknown);
     draft.put(REQUEST + begin.request(), taken);
+    draft.markAddsData();
     Optional<Failure> refusal = items.change(draft);
     if (refusal.isPresent()) {
       answer.accept(new ReplyMessage.NotNow(refusal.get().kind(), refusal.get().message()));

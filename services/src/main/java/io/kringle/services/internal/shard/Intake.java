@@ -78,6 +78,7 @@ final class Intake {
     long now = shard.now();
     request.tasks().forEach(this::expireRival);
     ShelfView.Draft draft = shard.items.draft();
+    draft.markAddsData();
     Map<String, TaskItem.Waiting> waiting = new LinkedHashMap<>();
     List<TaskMessage.Accepted> told =
         request.tasks().stream().map(task -> accept(task, now, draft, waiting)).toList();

@@ -221,6 +221,7 @@ final class Schedules {
     private void change() {
       TaskItem.Recurring later = item.wentOn(time, last, lastTask, fresh.size(), leftOut, madeUp);
       draft.put(key(item.name()), later);
+      draft.markAddsData();
       if (shard.change(draft, fresh.size()).isEmpty()) {
         byName.put(item.name(), new Known(later, times));
         fresh.forEach(shard.lines::add);
@@ -288,6 +289,7 @@ final class Schedules {
     } else if (request.ends()) {
       ShelfView.Draft draft = shard.items.draft();
       draft.remove(key(request.name()));
+      draft.markAddsData();
       answer(shard.change(draft, 0), () -> byName.remove(request.name()), () -> told, answer);
     } else {
       TaskItem.Recurring item = known.get().item();

@@ -1,0 +1,85 @@
+package io.kringle.replication;
+
+/** The space that a storage has left, measured against the limit that applies to it. Immutable. */
+public sealed interface StorageSpace {
+  /** Returns which writes the storage accepts. */
+  Room room();
+
+  /** Returns whether the node should release what it keeps only as an optimization. */
+  default boolean isLow() {
+    return room() != Room.PLENTY;
+  }
+
+  /** Returns the limit as a predicate, such as "less than 128 MiB free (store.reserve)". */
+  String describeLimit();
+
+  /** Formats a size in whole MiB, rounded down, or in KiB below 1 MiB. */
+  static String format(long bytes) {
+    return bytes > 0 && bytes < 1 << 20 ? (bytes >> 10) + " KiB" : (bytes >> 20) + " MiB";
+  }
+
+  /**
+   * The space on a disk. New data is rejected below the reserve; replication continues down to half
+   * of it, and the rest is left for deletes and compactions.
+   *
+   * @param freeBytes usable bytes of the file system
+   * @param reserveBytes the value of {@code store.reserve}
+   */
+  record Disk(long freeBytes, long reserveBytes) implements StorageSpace {
+    private static final long NOMINAL_RESERVE = 128L << 20;
+
+    /** Returns a disk in the given state, for a storage that has no file system to measure. */
+    public static Disk of(Room room) {
+      long free =
+          switch (room) {
+            case PLENTY -> Long.MAX_VALUE;
+            case LITTLE -> NOMINAL_RESERVE / 2;
+            case NONE -> 0;
+          };
+      return new Disk(free, NOMINAL_RESERVE);
+    }
+
+    @Override
+    public Room room() {
+      if (freeBytes == 0 || freeBytes < reserveBytes / 2) {
+        return Room.NONE;
+      }
+      return freeBytes < reserveBytes ? Room.LITTLE : Room.PLENTY;
+    }
+
+    @Override
+    public String describeLimit() {
+      return "less than " + format(reserveBytes) + " free (store.reserve)";
+    }
+  }
+
+  /**
+   * The space in the heap.
+   *
+   * @param usedBytes estimated heap usage of all in-memory storages of the JVM
+   * @param limitBytes usage from which new data is rejected
+   * @param hardLimitBytes usage from which replicated data is rejected too
+   */
+  record Memory(long usedBytes, long limitBytes, long hardLimitBytes) implements StorageSpace {
+    private static final double LOW_THRESHOLD = 0.8;
+
+    @Override
+    public Room room() {
+      if (usedBytes >= hardLimitBytes) {
+        return Room.NONE;
+      }
+      return usedBytes >= limitBytes ? Room.LITTLE : Room.PLENTY;
+    }
+
+    /** Returns whether 80 % of the limit is in use. */
+    @Override
+    public boolean isLow() {
+      return usedBytes >= limitBytes * LOW_THRESHOLD;
+    }
+
+    @Override
+    public String describeLimit() {
+      return "reached the memory limit of " + format(limitBytes) + " (store.memory-share)";
+    }
+  }
+}

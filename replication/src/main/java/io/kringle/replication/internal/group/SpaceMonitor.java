@@ -1,0 +1,62 @@
+package io.kringle.replication.internal.group;
+
+import io.kringle.replication.Room;
+import io.kringle.replication.StorageSpace;
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.ring.Event;
+import java.util.List;
+
+/** Tracks the space of the storage, reports changes, and has replicas free space when it is low. */
+public final class SpaceMonitor {
+  private final ReplicationContext node;
+  private final Groups groups;
+
+  public SpaceMonitor(ReplicationContext node, Groups groups) {
+    this.node = node;
+    this.groups = groups;
+  }
+
+  /** Measures after each write from now on: a fast client fills a heap within one tick. */
+  public void start() {
+    node.journal.afterWrite(this::measure);
+  }
+
+  /** Runs the periodic check. */
+  public void tick() {
+    measure();
+    for (Group group : List.copyOf(groups.all())) {
+      if (group.replica.isAlive()) {
+        group.reclaimSpace();
+      }
+    }
+  }
+
+  private void measure() {
+    Room before = node.room();
+    node.setSpace(node.storage.space());
+    if (node.room() == before) {
+      return;
+    }
+    if (before == Room.PLENTY || node.room() == Room.PLENTY) {
+      node.world.report(event(node.space()));
+    }
+    groups.all().forEach(Group::roomChanged);
+  }
+
+  private static Event event(StorageSpace space) {
+    boolean isFull = space.room() != Room.PLENTY;
+    if (space instanceof StorageSpace.Memory memory) {
+      return Event.of(isFull ? "memory-full" : "memory-available")
+          .with("used", size(memory.usedBytes()))
+          .with("limit", size(memory.limitBytes()));
+    }
+    StorageSpace.Disk disk = (StorageSpace.Disk) space;
+    return Event.of(isFull ? "disk-full" : "disk-has-room")
+        .with("free", size(disk.freeBytes()))
+        .with("reserve", size(disk.reserveBytes()));
+  }
+
+  private static String size(long bytes) {
+    return StorageSpace.format(bytes).replace(" ", "");
+  }
+}

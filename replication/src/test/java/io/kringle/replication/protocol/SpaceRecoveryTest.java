@@ -1,0 +1,120 @@
+package io.kringle.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.WriteCondition;
+import io.kringle.replication.Room;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Replicas that have run out of space get it back when data is deleted or expires. */
+final class SpaceRecoveryTest {
+  private static final int LIMIT = 200 << 10;
+  private static final Duration RECOVERY = Duration.ofSeconds(30);
+
+  private final Cluster cluster = new Cluster(2);
+
+  @BeforeEach
+  void grow() {
+    cluster.grow(3);
+    assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
+  }
+
+  private Result<WriteOutcome> put(String key, int size, Optional<Duration> ttl) {
+    Write write =
+        new Write(
+            key, WriteCondition.NONE, Optional.of(Bytes.of(new byte[size])), ttl, Optional.empty());
+    Cluster.Answer<WriteOutcome> answer = cluster.node(0).write(write, Duration.ofSeconds(5));
+    assertThat(cluster.run(answer::isThere, RECOVERY)).isTrue();
+    return answer.get();
+  }
+
+  /** Writes until a write is rejected, and returns the number of keys written. */
+  private int fill(int limit, int size, Optional<Duration> ttl) {
+    cluster.live().forEach(node -> node.disk.limit(limit));
+    for (int count = 0; count < 1_000; count++) {
+      Result<WriteOutcome> result = put("k" + count, size, ttl);
+      if (!result.isOk()) {
+        assertThat(result.fold(Object::toString, Failure::message))
+            .startsWith("Write rejected: ")
+            .contains("store.memory-share");
+        return count;
+      }
+    }
+    throw new AssertionError("no write was rejected");
+  }
+
+  private void delete(int count) {
+    for (int i = 0; i < count; i++) {
+      assertThat(cluster.node(1).delete("k" + i).isOk()).isTrue();
+    }
+  }
+
+  private void assertRecovers() {
+    cluster.run(RECOVERY);
+    assertThat(cluster.live()).noneMatch(node -> node.replication.stats().space().isLow());
+    assertThat(put("after", 10, Optional.empty()).isOk()).isTrue();
+    assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
+    assertThat(cluster.replicasAgree()).isTrue();
+  }
+
+  @Test
+  void theLogGivesWayToRecordsAndDeletesFreeSpace() {
+    int count = fill(LIMIT, 4 << 10, Optional.empty());
+    assertThat(count).isBetween(45, 51);
+    assertThat(cluster.node(2).get("k0").isOk()).isTrue();
+    delete(count);
+    assertRecovers();
+  }
+
+  @Test
+  void tombstonesOfSmallValuesAreCollectedEarly() {
+    delete(fill(8 << 10, 1, Optional.empty()));
+    assertRecovers();
+  }
+
+  @Test
+  void expiryFreesSpace() {
+    fill(LIMIT, 4 << 10, Optional.of(RECOVERY));
+    cluster.run(RECOVERY);
+    assertRecovers();
+  }
+
+  @Test
+  void overwritesNeverExhaustTheSpace() {
+    cluster.live().forEach(node -> node.disk.limit(LIMIT));
+    for (int i = 0; i < 150; i++) {
+      assertThat(put("k", 4 << 10, Optional.empty()).isOk()).isTrue();
+    }
+  }
+
+  @Test
+  void deletesFreeSpaceAfterARestart() {
+    int count = fill(LIMIT, 4 << 10, Optional.empty());
+    cluster.live().forEach(Cluster.Node::kill);
+    cluster.restartAll();
+    cluster.run(RECOVERY);
+    delete(count);
+    assertRecovers();
+  }
+
+  @Test
+  void aFullFollowerRecoversAlthoughTheDeletesFollowValuesThatItRejects() {
+    Cluster.Node small = cluster.node(2);
+    small.disk.limit(LIMIT / 4);
+    for (int i = 0; i < 60; i++) {
+      assertThat(put("k" + i, 4 << 10, Optional.empty()).isOk()).isTrue();
+    }
+    cluster.run(RECOVERY);
+    assertThat(small.replication.stats().space().room()).isEqualTo(Room.NONE);
+    delete(60);
+    assertRecovers();
+  }
+}
