@@ -187,6 +187,7 @@
             <includes>
               <include>*/src/*/java/**/*.java</include>
               <include>bench/beside/src/main/java/**/*.java</include>
+              <include>.ci/spring-boot/*.java</include>
             </includes>
           </java>
         </configuration>

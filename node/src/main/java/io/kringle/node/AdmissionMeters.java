@@ -42,7 +42,8 @@ final class AdmissionMeters {
   }
 
   private Counter counter(Tags labels) {
-    return registry.counter("kringle.refused", labels);
+    // MeterRegistry.counter(String, Tags) is missing from the Micrometer of Spring Boot 3.5.
+    return Counter.builder("kringle.refused").tags(labels).register(registry);
   }
 
   private static Tags labels(String service, String resource) {

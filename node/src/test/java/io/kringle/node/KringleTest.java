@@ -431,7 +431,7 @@ class KringleTest {
 
   @Test
   void closingFailsWhatWaits() {
-    Kringle node = start(Kringle.builder());
+    Kringle node = start(Kringle.builder().set("stop-timeout", "1s"));
     node.services().register("never", request -> new CompletableFuture<>());
     CompletionStage<byte[]> asked =
         node.services().ask("k", "never", new byte[0], Duration.ofSeconds(60));
