@@ -25,6 +25,9 @@ public interface KringleQueue<T> {
   /** So many tasks are listed at a time. */
   int MOST_LISTED = 100;
 
+  /** The maximum number of tasks in one call of {@link #enqueueAll}. */
+  int MAX_BATCH_SIZE = 4_096;
+
   /** The maximum number of partitions of a queue. */
   int MAX_PARTITIONS = 32;
 
@@ -62,6 +65,18 @@ public interface KringleQueue<T> {
    * @throws IllegalArgumentException if Jackson cannot write the task
    */
   CompletionStage<EnqueuedTask> enqueue(T task, TaskOptions options);
+
+  /**
+   * Adds tasks in the order of the list. The call is not atomic, but once a task has failed, no
+   * later task of its partition is added. So retrying the failed tasks, with unique keys, keeps the
+   * order. The exception is a task that is {@code TOO_LARGE}, which fails alone.
+   *
+   * @param tasks at most {@value #MAX_BATCH_SIZE}
+   * @return a stage for each task, as of {@link #enqueue}; all of them complete together
+   * @throws IllegalArgumentException if there are too many tasks, or Jackson cannot write one;
+   *     nothing is added then
+   */
+  List<CompletionStage<EnqueuedTask>> enqueueAll(List<TaskRequest<T>> tasks);
 
   /**
    * Returns the same queue, for work in which each task takes so much of {@code kringle.capacity}

@@ -80,6 +80,14 @@ final class LoadBatch {
      * results}, one for each row, with a {@code status} and perhaps a {@code detail}.
      */
     HttpRequest request(HttpNode node, List<Row> rows);
+
+    /**
+     * Whether all rows must take effect in their order, rather than only those of one key. Such a
+     * target stores no row of a request after one that has to be put again.
+     */
+    default boolean isOrdered() {
+      return false;
+    }
   }
 
   /** A value, and the line that it came from. */

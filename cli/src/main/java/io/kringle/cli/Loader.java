@@ -16,7 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Stores many values over HTTP, in batches that go to the nodes in turn; the values of one key one
- * after the other, as they came. One thread puts; the rest happens on the client's threads.
+ * after the other, as they came. An ordered target has one batch in flight, retries included, so
+ * that no row overtakes another. One thread puts; the rest happens on the client's threads.
  *
  * <p>A batch leaves as soon as there is a place for it, with all that waits: single values at
  * first, and the more at a time the busier the nodes are. So no value waits for others to come.
@@ -26,6 +27,10 @@ final class Loader implements LoadBatch.Settled {
   private static final int PLACES = 6;
 
   private static final int MOST_ROWS = 500;
+
+  /** Larger, since a single batch has to keep the node busy. */
+  private static final int MAX_ORDERED_ROWS = 4_096;
+
   private static final int MOST_BYTES = 1 << 20;
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -76,8 +81,9 @@ final class Loader implements LoadBatch.Settled {
   /** Takes a value as soon as there is room; throws if an earlier one could not be stored. */
   void put(long line, String key, Bytes value) throws InterruptedException {
     counts.take();
+    int maxRows = target.isOrdered() ? MAX_ORDERED_ROWS : MOST_ROWS;
     synchronized (this) {
-      while (broken == null && (waiting.size() >= MOST_ROWS || waitingBytes >= MOST_BYTES)) {
+      while (broken == null && (waiting.size() >= maxRows || waitingBytes >= MOST_BYTES)) {
         wait();
       }
       rethrow();
@@ -117,7 +123,7 @@ final class Loader implements LoadBatch.Settled {
   /** The next batch: the first rows whose keys are not in flight; empty if none can go now. */
   private synchronized List<LoadBatch.Row> next() {
     List<LoadBatch.Row> rows = new ArrayList<>();
-    if (inFlight == PLACES || broken != null) {
+    if (inFlight == (target.isOrdered() ? 1 : PLACES) || broken != null) {
       return rows;
     }
     Iterator<LoadBatch.Row> each = waiting.iterator();
@@ -156,7 +162,10 @@ final class Loader implements LoadBatch.Settled {
 
   @Override
   public void refused(LoadBatch.Row row, String reason) {
-    note(row.line(), "key '" + Escaped.text(row.key()) + "': " + reason);
+    // The keys of an ordered target are generated, and mean nothing to the user.
+    note(
+        row.line(),
+        target.isOrdered() ? reason : "key '" + Escaped.text(row.key()) + "': " + reason);
   }
 
   /** Takes note of a row that never was a value. */

@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "load",
     description = {
-      "Add a task to a queue for each line of a file.",
+      "Add a task to a queue for each line of a file, in the order of the file.",
       "Each is added once, however often it has to be sent. Lines that cannot be added are reported"
           + " with their numbers, and the command then exits 1."
     },
@@ -42,8 +42,9 @@ final class TaskLoadCommand implements Callable<Integer> {
       names = "--unique",
       paramLabel = "NAME",
       description =
-          "A name for the load: run again with the same name, it adds no line that the queue has"
-              + " already, or had a short while ago. Default: another one each time.")
+          "A name for the load. A later load with the same name skips the lines that the queue"
+              + " has, or has completed recently, wherever they are in the file. A line that occurs"
+              + " twice in one file is two tasks.")
   private Optional<String> unique = Optional.empty();
 
   @Override
@@ -52,33 +53,44 @@ final class TaskLoadCommand implements Callable<Integer> {
     Query query = new Query();
     terms.addTo(query);
     String path = HttpNode.tasks(queue) + ":batch" + query;
-    String name = unique.orElseGet(() -> UUID.randomUUID().toString());
     try (Source source = Source.open(file)) {
       InputStream lines = new BufferedInputStream(source);
-      return new LoadRun(node, source, (http, rows) -> request(http, path, rows), true)
-          .load(loader -> feed(lines, name, loader), () -> true);
+      return new LoadRun(node, source, new Queue(path), true)
+          .load(loader -> feed(lines, loader), () -> true);
     }
   }
 
-  private static HttpRequest request(HttpNode http, String path, List<LoadBatch.Row> rows) {
-    ObjectNode body = CommandJson.MAPPER.createObjectNode();
-    ArrayNode tasks = body.putArray("tasks");
-    for (LoadBatch.Row row : rows) {
-      Output.putBytes(tasks.addObject().put("unique", row.key()), row.value().array());
+  /** The batch route of a queue. Unique keys make a retry harmless. */
+  private record Queue(String path) implements LoadBatch.Target {
+    @Override
+    public boolean isOrdered() {
+      return true;
     }
-    return http.request(path)
-        .POST(HttpRequest.BodyPublishers.ofByteArray(CommandJson.bytes(body)))
-        .build();
+
+    @Override
+    public HttpRequest request(HttpNode http, List<LoadBatch.Row> rows) {
+      ObjectNode body = CommandJson.MAPPER.createObjectNode();
+      ArrayNode tasks = body.putArray("tasks");
+      for (LoadBatch.Row row : rows) {
+        Output.putBytes(tasks.addObject().put("unique", row.key()), row.value().array());
+      }
+      return http.request(path)
+          .POST(HttpRequest.BodyPublishers.ofByteArray(CommandJson.bytes(body)))
+          .build();
+    }
   }
 
-  private static void feed(InputStream in, String name, Loader loader)
-      throws IOException, InterruptedException {
+  private void feed(InputStream in, Loader loader) throws IOException, InterruptedException {
+    Optional<LineKeys> byContent = unique.map(LineKeys::new);
+    String load = UUID.randomUUID().toString();
     long number = 1;
     for (Optional<Bytes> line = next(in); line.isPresent(); line = next(in)) {
       if (line.get().size() > KringleQueue.MAX_TASK_BYTES) {
         loader.refuse(number, "longer than " + KringleQueue.MAX_TASK_BYTES + " bytes");
       } else {
-        loader.put(number, name + " " + number, line.get());
+        String key =
+            byContent.isPresent() ? byContent.get().next(line.get().array()) : load + " " + number;
+        loader.put(number, key, line.get());
       }
       number++;
     }

@@ -12,14 +12,17 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -27,6 +30,7 @@ import org.junit.jupiter.api.Test;
 /** The loader with a node that answers as the test says. */
 class LoaderTest {
   private final Map<String, String> stored = new ConcurrentHashMap<>();
+  private final List<String> order = new CopyOnWriteArrayList<>();
   private final AtomicInteger rows = new AtomicInteger();
   private final AtomicInteger underWay = new AtomicInteger();
   private final AtomicInteger mostUnderWay = new AtomicInteger();
@@ -68,6 +72,7 @@ class LoaderTest {
     for (JsonNode put : CommandJson.MAPPER.readTree(exchange.getRequestBody()).path("operations")) {
       int verdict = status.applyAsInt(rows.incrementAndGet());
       if (verdict == 200) {
+        order.add(put.path("value").asText());
         stored.put(put.path("put").asText(), put.path("value").asText());
       }
       isAnswered &= verdict != 0;
@@ -108,6 +113,34 @@ class LoaderTest {
     assertThat(counts.stored()).isEqualTo(300);
     assertThat(counts.refused()).isZero();
     assertThat(counts.retried()).isBetween(1L, 300L);
+  }
+
+  @Test
+  void anOrderedTargetGetsNoRowWhileAnEarlierOneIsRetried() throws InterruptedException {
+    LoadBatch.Target ordered =
+        new LoadBatch.Target() {
+          @Override
+          public HttpRequest request(HttpNode node, List<LoadBatch.Row> batch) {
+            return RECORDS.request(node, batch);
+          }
+
+          @Override
+          public boolean isOrdered() {
+            return true;
+          }
+        };
+    URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
+    loader =
+        new Loader(List.of(new HttpNode(base)), ordered, counts, done -> {}, Duration.ofMillis(1));
+    // The first batch is the first row alone.
+    status = number -> number <= 3 ? 503 : 200;
+    List<String> values = IntStream.range(0, 50).mapToObj(String::valueOf).toList();
+    for (String value : values) {
+      loader.put(1, value, Bytes.utf8(value));
+    }
+    loader.finish();
+
+    assertThat(order).isEqualTo(values);
   }
 
   @Test

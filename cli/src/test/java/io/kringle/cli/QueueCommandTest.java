@@ -18,6 +18,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -99,6 +100,46 @@ class QueueCommandTest {
     assertThat(run("task", "load", "loaded", file.toString())).isEqualTo(Exit.FAILED);
     assertThat(err.toString()).isEmpty();
     assertThat(output("queue", "list")).contains("loaded: 1502 waiting");
+  }
+
+  /** Loads lines, and returns the summary. */
+  private String load(Path directory, String queue, List<String> lines, String... options)
+      throws IOException {
+    Path file = Files.write(directory.resolve("lines"), lines);
+    List<String> all = new ArrayList<>(List.of("task", "load", queue, file.toString()));
+    all.addAll(List.of(options));
+    return output(all.toArray(String[]::new));
+  }
+
+  /** Runs all tasks of a queue, one at a time, and returns their bodies. */
+  private static List<String> drain(String name) {
+    KringleQueue<byte[]> queue = node.tasks().queue(name, byte[].class);
+    long waiting = Patience.join(queue.status()).waiting();
+    List<String> bodies = new CopyOnWriteArrayList<>();
+    Registration work =
+        queue.work((task, run) -> bodies.add(new String(task, StandardCharsets.UTF_8)), 1);
+    Patience.await().until(() -> bodies.size() == waiting);
+    work.close();
+    return bodies;
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ordered, --priority=1", "laned, --lane=x"})
+  void tasksRunInTheOrderOfTheFile(String queue, String option, @TempDir Path directory)
+      throws IOException {
+    List<String> lines = IntStream.range(0, 100).mapToObj(String::valueOf).toList();
+    load(directory, queue, lines, option);
+    assertThat(drain(queue)).isEqualTo(lines);
+  }
+
+  @Test
+  void aNamedLoadRecognizesLinesByTheirContent(@TempDir Path directory) throws IOException {
+    load(directory, "edited", List.of("rye", "oat"), "--unique=N");
+    assertThat(load(directory, "edited", List.of("corn", "rye", "oat"), "--unique=N"))
+        .startsWith("stored 3 (1 new)");
+    load(directory, "edited", List.of("oat", "oat"), "--unique=N");
+    load(directory, "edited", List.of("rye"), "--unique=other");
+    assertThat(drain("edited")).containsExactly("rye", "oat", "corn", "oat", "rye");
   }
 
   @Test

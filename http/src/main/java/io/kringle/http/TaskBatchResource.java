@@ -8,6 +8,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleQueue;
 import io.kringle.KringleTasks;
 import io.kringle.TaskOptions;
+import io.kringle.TaskRequest;
 import io.kringle.http.server.Response;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,12 +16,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * {@code /v1/queues/{queue}/tasks:batch}: adds many tasks. Each has its own result, with the status
- * that it would have had alone.
+ * {@code /v1/queues/{queue}/tasks:batch}: adds many tasks, in order. Each has its own result; see
+ * {@link KringleQueue#enqueueAll}.
  */
 final class TaskBatchResource {
-  private static final int MOST = 4_096;
-
   private final KringleTasks tasks;
   private final BodyReader bodies;
 
@@ -29,27 +28,27 @@ final class TaskBatchResource {
     this.bodies = bodies;
   }
 
-  // Justification: the body is passed on, and never compared.
-  @SuppressWarnings("ArrayRecordComponent")
-  private record NewTask(byte[] body, TaskOptions options) {}
-
   CompletionStage<Response> add(Request request, String queue) {
     TaskOptions options = QueueResource.options(request.query());
     return bodies.read(request, body -> add(queue, parse(Json.parse(body), options)));
   }
 
-  private static List<NewTask> parse(JsonNode body, TaskOptions options) {
+  private static List<TaskRequest<byte[]>> parse(JsonNode body, TaskOptions options) {
     JsonNode listed = body.path("tasks");
-    if (!listed.isArray() || body.size() != 1 || listed.size() > MOST) {
+    if (!listed.isArray() || body.size() != 1 || listed.size() > KringleQueue.MAX_BATCH_SIZE) {
       throw new Problem.Refusal(
-          400, "the body has one field, the list 'tasks', of up to " + MOST + " tasks");
+          400,
+          "the body has one field, the list 'tasks', of up to "
+              + KringleQueue.MAX_BATCH_SIZE
+              + " tasks");
     }
-    List<NewTask> tasks = new ArrayList<>();
+    List<TaskRequest<byte[]>> tasks = new ArrayList<>();
     for (JsonNode each : listed) {
       BatchFields fields = new BatchFields("task ", tasks.size(), each);
       byte[] value = fields.value();
       try {
-        tasks.add(new NewTask(value, fields.text("unique").map(options::unique).orElse(options)));
+        tasks.add(
+            new TaskRequest<>(value, fields.text("unique").map(options::unique).orElse(options)));
       } catch (IllegalArgumentException wrong) {
         throw fields.refusal(String.valueOf(wrong.getMessage()));
       }
@@ -58,15 +57,13 @@ final class TaskBatchResource {
     return tasks;
   }
 
-  private CompletionStage<Response> add(String name, List<NewTask> added) {
+  private CompletionStage<Response> add(String name, List<TaskRequest<byte[]>> added) {
     KringleQueue<byte[]> queue = tasks.queue(name, byte[].class);
     List<CompletableFuture<ObjectNode>> results =
-        added.stream()
+        queue.enqueueAll(added).stream()
             .map(
                 task ->
-                    queue
-                        .enqueue(task.body(), task.options())
-                        .thenApply(TaskBatchResource::result)
+                    task.thenApply(TaskBatchResource::result)
                         .exceptionally(TaskBatchResource::failure)
                         .toCompletableFuture())
             .toList();

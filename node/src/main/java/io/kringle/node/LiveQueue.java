@@ -9,9 +9,11 @@ import io.kringle.QueueStatus;
 import io.kringle.Registration;
 import io.kringle.TaskKind;
 import io.kringle.TaskOptions;
+import io.kringle.TaskRequest;
 import io.kringle.TaskRun;
 import io.kringle.TaskStatus;
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Result;
 import io.kringle.services.TaskQueues;
 import java.time.Instant;
 import java.util.List;
@@ -20,6 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
+import java.util.stream.IntStream;
 
 /** The {@link KringleQueue} of a node in this process: it turns tasks into bytes and back. */
 final class LiveQueue<T> implements KringleQueue<T> {
@@ -58,6 +61,31 @@ final class LiveQueue<T> implements KringleQueue<T> {
     Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
     Objects.requireNonNull(options, "the options are null");
     return calls.ask("enqueue", (stack, done) -> stack.tasks().enqueue(name, body, options, done));
+  }
+
+  @Override
+  public List<CompletionStage<EnqueuedTask>> enqueueAll(List<TaskRequest<T>> requests) {
+    if (requests.size() > MAX_BATCH_SIZE) {
+      throw new IllegalArgumentException(
+          "a batch has at most " + MAX_BATCH_SIZE + " tasks, was " + requests.size());
+    }
+    List<TaskRequest<Bytes>> encoded =
+        requests.stream()
+            .map(each -> new TaskRequest<>(Bytes.of(types.write(each.task())), each.options()))
+            .toList();
+    CompletionStage<List<Result<EnqueuedTask>>> results =
+        calls.ask("enqueue", (stack, done) -> stack.tasks().enqueueAll(name, encoded, done));
+    return IntStream.range(0, encoded.size())
+        .mapToObj(index -> results.thenApply(all -> valueOf(all.get(index))))
+        .toList();
+  }
+
+  private static EnqueuedTask valueOf(Result<EnqueuedTask> result) {
+    return result.fold(
+        task -> task,
+        failure -> {
+          throw ApiFailures.of(failure);
+        });
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.TaskKind;
 import io.kringle.TaskOptions;
+import io.kringle.TaskRequest;
 import io.kringle.TaskState;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
@@ -43,6 +44,16 @@ public interface TaskQueues {
    *     INVALID}, {@code TOO_LARGE}
    */
   void enqueue(String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done);
+
+  /**
+   * Adds tasks in order; see {@link KringleQueue#enqueueAll}.
+   *
+   * @param done a result for each task, as of {@link #enqueue}
+   */
+  void enqueueAll(
+      String queue,
+      List<TaskRequest<Bytes>> tasks,
+      Consumer<Result<List<Result<EnqueuedTask>>>> done);
 
   /**
    * Has this node work on the tasks of a queue, from now on.

@@ -6,6 +6,7 @@ import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.TaskKind;
 import io.kringle.TaskOptions;
+import io.kringle.TaskRequest;
 import io.kringle.replication.Shelves;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
@@ -138,11 +139,23 @@ public final class Tasks implements TaskQueues {
       String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done) {
     if (!Names.isName(queue)) {
       later(done, wrong(queue));
-    } else if (body.size() > MAX_BODY_BYTES) {
-      String why = "a task has " + body.size() + " bytes, more than " + MAX_BODY_BYTES;
-      later(done, Result.failed(Failure.Kind.TOO_LARGE, why));
     } else {
-      enqueuing.add(queue, body, options, done);
+      Enqueuing.checkSize(body)
+          .ifPresentOrElse(
+              tooLarge -> later(done, Result.failed(tooLarge)),
+              () -> enqueuing.add(queue, body, options, done));
+    }
+  }
+
+  @Override
+  public void enqueueAll(
+      String queue,
+      List<TaskRequest<Bytes>> tasks,
+      Consumer<Result<List<Result<EnqueuedTask>>>> done) {
+    if (!Names.isName(queue)) {
+      later(done, wrong(queue));
+    } else {
+      enqueuing.addAll(queue, tasks, done);
     }
   }
 

@@ -108,12 +108,31 @@ final class EnqueueBatches {
       producer.requestCompleted();
       return;
     }
-    ask();
-    producer.requestCompleted();
+    List<Runnable> completions = new ArrayList<>();
     for (int i = 0; i < tasks.size(); i++) {
       int place = i;
-      tasks.get(i).done().accept(result.then(answer -> enqueued(answer, place, tasks.size())));
+      Pending task = tasks.get(i);
+      Result<EnqueuedTask> own = result.then(answer -> enqueued(answer, place, tasks.size()));
+      if (own instanceof Result.Failed<EnqueuedTask> failed) {
+        task.submission().failed(failed.failure());
+      }
+      completions.add(() -> task.done().accept(own));
     }
+    if (!(result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.Enqueued)) {
+      dropAborted(completions);
+    }
+    ask();
+    producer.requestCompleted();
+    completions.forEach(Runnable::run);
+  }
+
+  private void dropAborted(List<Runnable> completions) {
+    for (Pending task : waiting) {
+      task.submission()
+          .abort()
+          .ifPresent(why -> completions.add(() -> task.done().accept(Result.failed(why))));
+    }
+    waiting.removeIf(task -> task.submission().abort().isPresent());
   }
 
   private Result<EnqueuedTask> enqueued(Message answer, int place, int count) {

@@ -35,7 +35,8 @@ final class QueueProducer {
   private int turn;
 
   /** A task that is not acknowledged yet. */
-  record Pending(TaskMessage.NewTask task, Consumer<Result<EnqueuedTask>> done) {}
+  record Pending(
+      TaskMessage.NewTask task, Submission submission, Consumer<Result<EnqueuedTask>> done) {}
 
   QueueProducer(ServicesContext node, Questions questions, String queue) {
     this.node = node;
