@@ -71,6 +71,21 @@
   </dependencies>
 
   <build>
+    <resources>
+      <resource>
+        <directory>src/main/resources</directory>
+        <excludes>
+          <exclude>io/kringle/node/version.properties</exclude>
+        </excludes>
+      </resource>
+      <resource>
+        <directory>src/main/resources</directory>
+        <filtering>true</filtering>
+        <includes>
+          <include>io/kringle/node/version.properties</include>
+        </includes>
+      </resource>
+    </resources>
     <plugins>
       <!-- For a program that embeds a node of this checkout, and is not built by Maven. -->
       <plugin>

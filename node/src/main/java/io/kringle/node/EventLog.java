@@ -12,6 +12,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -24,8 +25,30 @@ final class EventLog {
   /** The logger of the events, so that an application can treat them separately. */
   static final String LOGGER = "io.kringle.events";
 
-  /** Takes the lines of a real node. */
-  static final Consumer<String> TO_SLF4J = LoggerFactory.getLogger(LOGGER)::info;
+  /** The events that report a fault; all others are logged at INFO. */
+  static final Set<String> WARNINGS =
+      Set.of(
+          "node-dead",
+          "node-failed",
+          "arc-unserved",
+          "arc-recovered",
+          "replica-failed",
+          "replica-mended",
+          "replica-half-given-up",
+          "disk-full",
+          "connection-refused");
+
+  private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
+
+  /** Takes the lines of a real node, each of which starts with the name of its event. */
+  static final Consumer<String> TO_SLF4J =
+      line -> {
+        if (WARNINGS.contains(line.split(" ", 2)[0])) {
+          LOG.warn(line);
+        } else {
+          LOG.info(line);
+        }
+      };
 
   static final Duration PACE = Duration.ofSeconds(1);
 

@@ -1,6 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.Health;
+import io.kringle.replication.ArcHealth;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.Unserved;
 import io.kringle.replication.protocol.Replication;
@@ -68,7 +69,32 @@ final class HealthCheck implements RingListener {
     StorageSpace space = replication.stats().space();
     SpaceHealth.problem(space).ifPresent(problems::add);
     problems.addAll(ring.otherRings());
-    return new Health(true, isReady, problems, SpaceHealth.warning(space).stream().toList());
+    List<String> warnings = lostRedundancy();
+    SpaceHealth.warning(space).ifPresent(warnings::add);
+    return new Health(true, isReady, problems, warnings);
+  }
+
+  /** Warns of failures that the ring tolerates, but after which it may not tolerate another. */
+  private List<String> lostRedundancy() {
+    List<String> warnings = new ArrayList<>();
+    for (Peer dead : ring.recentlyDead()) {
+      warnings.add("node %s at %s is dead".formatted(dead.id().brief(), dead.endpoint()));
+    }
+    List<ArcHealth> arcs = replication.arcHealth();
+    List<ArcHealth> degraded =
+        arcs.stream().filter(arc -> arc.state() == ArcHealth.State.DEGRADED).toList();
+    if (!degraded.isEmpty()) {
+      String causes =
+          degraded.stream()
+              .flatMap(arc -> arc.problems().stream())
+              .distinct()
+              .limit(NAMED)
+              .collect(Collectors.joining("; "));
+      warnings.add(
+          "%d of the %d arcs on this node are degraded: %s"
+              .formatted(degraded.size(), arcs.size(), causes));
+    }
+    return warnings;
   }
 
   private Optional<String> missed() {

@@ -64,6 +64,7 @@ public final class LiveNode implements Kringle {
   /** The application's setup, until the first instance of the node has run it. */
   private final AtomicReference<@Nullable Consumer<Kringle>> setup = new AtomicReference<>();
 
+  private volatile Optional<KringleException> startFailure = Optional.empty();
   private volatile HttpServerProvider.@Nullable Server http;
 
   public LiveNode(NodeConfig config, Platform platform) {
@@ -109,6 +110,7 @@ public final class LiveNode implements Kringle {
                   });
               runSetup();
               serveHttp();
+              platform.started(this);
             },
             () -> {
               topics.resubscribe();
@@ -139,12 +141,17 @@ public final class LiveNode implements Kringle {
             (joined, failure) ->
                 failure == null
                     ? CompletableFuture.<Kringle>completedFuture(this)
-                    : stop()
-                        .<Kringle>handle(
-                            (ended, ignored) -> {
-                              throw explain(failure);
-                            }))
+                    : abortStart(explain(failure)))
         .thenCompose(outcome -> outcome);
+  }
+
+  private CompletionStage<Kringle> abortStart(KringleException failure) {
+    startFailure = Optional.of(failure);
+    return stop()
+        .handle(
+            (ended, ignored) -> {
+              throw failure;
+            });
   }
 
   // Justification for the broad catch: any failure of the setup is the reason of a failed start.
@@ -413,6 +420,8 @@ public final class LiveNode implements Kringle {
         .thenCompose(closed -> platform.release())
         .whenComplete(
             (ended, ignored) -> {
+              platform.ended(
+                  Optional.ofNullable(failure).map(LiveNode::explain).or(() -> startFailure));
               if (failure == null) {
                 stopped.complete(null);
               } else {

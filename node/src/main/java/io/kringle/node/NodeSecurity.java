@@ -233,4 +233,8 @@ final class NodeSecurity {
                 .formatted(left.isNegative() ? "has expired" : "expires", shown.until()))
         .filter(warning -> isLate);
   }
+
+  Mode mode() {
+    return mode;
+  }
 }

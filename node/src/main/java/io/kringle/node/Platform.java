@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
+import io.kringle.KringleException;
 import io.kringle.spi.HttpServerProvider;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.Optional;
@@ -74,6 +75,12 @@ public interface Platform {
    * @throws IllegalStateException if the node could not make progress meanwhile
    */
   void checkMayBlock();
+
+  /** Called when an instance of the node has opened its ports, before it joins the ring. */
+  default void started(Kringle node) {}
+
+  /** Called after {@link #release}, with the failure that ended the node, if any. */
+  default void ended(Optional<KringleException> failure) {}
 
   /** Frees everything when the node has ended. */
   CompletionStage<Void> release();

@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import java.security.SecureRandom;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -46,6 +47,11 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   Optional<String> warning() {
     NodeSecurity present = security;
     return present == null ? Optional.empty() : present.warning();
+  }
+
+  /** Returns the effective value of {@code kringle.security.mode}. */
+  String securityMode() {
+    return security().mode().name().toLowerCase(Locale.ROOT);
   }
 
   private NodeSecurity security() {

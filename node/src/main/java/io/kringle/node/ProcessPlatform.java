@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
+import io.kringle.KringleException;
 import io.kringle.Registration;
 import io.kringle.ring.Endpoint;
 import io.kringle.spi.HttpServerProvider;
@@ -43,6 +44,7 @@ final class ProcessPlatform implements Platform {
   private final List<HandlerPool> pools = new CopyOnWriteArrayList<>();
   private final KringleClock clock;
   private final ProcessNodeFactory instances;
+  private final LifecycleLog lifecycle;
 
   /** Counts garbage collections until the node ends. */
   private final JvmGcMetrics collections = new JvmGcMetrics();
@@ -55,6 +57,7 @@ final class ProcessPlatform implements Platform {
    */
   ProcessPlatform(NodeConfig config, Optional<Executor> application) {
     this.config = config;
+    lifecycle = new LifecycleLog(config);
     Optional<Executor> given = application.map(HandlerThreads::of);
     callbacks = given.orElse(runtime.watch()::callback);
     int most =
@@ -218,6 +221,16 @@ final class ProcessPlatform implements Platform {
   @Override
   public void checkMayBlock() {
     EventLoopThread.checkMayBlock();
+  }
+
+  @Override
+  public void started(Kringle node) {
+    lifecycle.started(node, instances.securityMode());
+  }
+
+  @Override
+  public void ended(Optional<KringleException> failure) {
+    lifecycle.ended(failure);
   }
 
   @Override

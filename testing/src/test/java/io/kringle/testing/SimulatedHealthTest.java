@@ -136,4 +136,42 @@ final class SimulatedHealthTest {
       assertThat(arcs(ring, 7)).containsExactly("ok");
     }
   }
+
+  @Test
+  void theSurvivorsWarnForAsLongAsOneOfThreeIsDead() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).seed(7).start()) {
+      ring.run(SOON);
+      assertThat(health(ring, 1).warnings()).isEmpty();
+      String address = ring.node(0).endpoint();
+      ring.crash(0);
+      ring.run(Duration.ofMinutes(1));
+      assertThat(health(ring, 1).warnings()).anyMatch(line -> line.endsWith(address + " is dead"));
+
+      ring.run(LONG.multipliedBy(2));
+      for (int survivor = 1; survivor <= 2; survivor++) {
+        assertThat(health(ring, survivor).warnings())
+            .singleElement()
+            .asString()
+            .matches("(\\d+) of the \\1 arcs on this node are degraded: \\S+ is dead");
+      }
+
+      ring.restart(0);
+      ring.run(SOON);
+      assertThat(health(ring, 1).warnings()).isEmpty();
+    }
+  }
+
+  @Test
+  void theWarningsEndWhenTheDeadNodeReturns() {
+    try (SimulatedRing<Kringle> ring = SimulatedRing.builder().nodes(3).seed(8).start()) {
+      ring.run(SOON);
+      ring.crash(0);
+      ring.run(Duration.ofMinutes(1));
+      assertThat(health(ring, 2).warnings()).hasSize(2);
+
+      ring.restart(0);
+      ring.run(SOON);
+      assertThat(health(ring, 2).warnings()).isEmpty();
+    }
+  }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 final class OperatorOfProcessesTest {
   private static final String DATED =
-      "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}\\S+ INFO +events - ";
+      "\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}\\S+ (INFO|WARN) +events - ";
 
   @TempDir Path directory;
 

@@ -1,6 +1,7 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.RecoveryConsent;
+import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Ledgers;
@@ -12,6 +13,7 @@ import io.kringle.replication.Shelves;
 import io.kringle.replication.Unserved;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.replication.internal.group.ArcHealthCheck;
 import io.kringle.replication.internal.group.Claims;
 import io.kringle.replication.internal.group.Departure;
 import io.kringle.replication.internal.group.DiskCheck;
@@ -387,6 +389,11 @@ public final class Replication {
   /** The arcs kept here that no leader serves at the moment, in the order of their numbers. */
   public List<Unserved> unserved() {
     return groups.all().stream().flatMap(group -> group.availability.report().stream()).toList();
+  }
+
+  /** Returns the health of each arc kept here, without reading any records. */
+  public List<ArcHealth> arcHealth() {
+    return groups.all().stream().map(ArcHealthCheck::of).toList();
   }
 
   /** Figures of this node. */

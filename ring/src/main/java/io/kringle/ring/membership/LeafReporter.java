@@ -5,20 +5,24 @@ import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
+import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /**
  * Reports which neighbours come and go, for an operator to read.
  *
  * <p>Invariant: {@code absent} are leaves that died or left and did not come back, at most {@link
- * #CAPACITY}, the oldest first.
+ * #CAPACITY}, the oldest first. {@code diedAt} has the same bound and order.
  */
 final class LeafReporter {
   private static final int CAPACITY = 256;
+  private static final Duration RECENT = Duration.ofMinutes(5);
 
   private final World world;
   private final Map<Id, Peer> absent = new LinkedHashMap<>();
+  private final Map<Peer, Long> diedAt = new LinkedHashMap<>();
 
   LeafReporter(World world) {
     this.world = world;
@@ -36,6 +40,9 @@ final class LeafReporter {
    *     lost one
    */
   void arrived(Peer peer, boolean between) {
+    diedAt
+        .keySet()
+        .removeIf(dead -> dead.id().equals(peer.id()) || dead.endpoint().equals(peer.endpoint()));
     if (absent.remove(peer.id()) != null) {
       world.report(Event.of("node-back").with(peer));
     } else if (between) {
@@ -46,7 +53,17 @@ final class LeafReporter {
   /** A leaf was found dead. */
   void died(Peer peer, String reason) {
     gone(peer);
+    diedAt.put(peer, world.now());
+    if (diedAt.size() > CAPACITY) {
+      diedAt.remove(diedAt.keySet().iterator().next());
+    }
     world.report(Event.of("node-dead").with(peer).with("reason", reason));
+  }
+
+  /** See {@link Ring#recentlyDead}. */
+  List<Peer> recentlyDead() {
+    diedAt.values().removeIf(time -> world.now() - time > RECENT.toNanos());
+    return List.copyOf(diedAt.keySet());
   }
 
   /** A leaf has left the ring. */

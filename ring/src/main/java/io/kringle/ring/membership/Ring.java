@@ -36,6 +36,7 @@ public final class Ring implements RingView {
   private final RingMembership membership;
   private final LeafUpdater updater;
   private final OtherRings otherRings;
+  private final LeafReporter reporter;
 
   /**
    * A node outside any ring.
@@ -66,7 +67,7 @@ public final class Ring implements RingView {
         new FailureDetector(world, config, traffic, probes, leafSet, failedPeers);
     admission = new Admission(self, traffic, probes, leafSet);
     gapSearch = new GapSearch(world, leafSet, probes, remembered, admission::pathfinder);
-    LeafReporter reporter = new LeafReporter(world);
+    reporter = new LeafReporter(world);
     RingMessage.JoinRequest request = RingMessage.JoinRequest.of(self);
     partitionSearch = new PartitionSearch(world, config, request, leafSet, remembered);
     ReturnAnnouncer returnAnnouncer =
@@ -314,6 +315,14 @@ public final class Ring implements RingView {
     if (isActive() && membership.isSeed(endpoint)) {
       leafSet.each(listener -> listener.anotherRing(endpoint, ring, reason));
     }
+  }
+
+  /**
+   * Returns the leaves that were found dead within the last five minutes, unless they have returned
+   * or another node has taken their address.
+   */
+  public List<Peer> recentlyDead() {
+    return reporter.recentlyDead();
   }
 
   /** The seeds that are of another ring than this node, one line each. */

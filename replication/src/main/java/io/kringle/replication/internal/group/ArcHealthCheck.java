@@ -30,7 +30,8 @@ public final class ArcHealthCheck {
     this.now = group.replica.configuration();
   }
 
-  static ArcHealth of(Group group) {
+  /** Returns the health of a group. */
+  public static ArcHealth of(Group group) {
     ArcHealthCheck check = new ArcHealthCheck(group);
     check.lookAtThisReplica();
     check.lookAtMembers();
