@@ -138,7 +138,7 @@ public interface KringleQueue<T> {
   CompletionStage<Optional<TaskStatus>> find(String id);
 
   /**
-   * Lists tasks, without their results.
+   * Lists tasks, without their bodies and results.
    *
    * @param after the id of the last one of the list before; empty for the first list
    * @param most how many, 1 to {@value #MOST_LISTED}
@@ -157,6 +157,47 @@ public interface KringleQueue<T> {
    * without an outcome.
    */
   CompletionStage<Boolean> retry(String id);
+
+  /**
+   * Retries all tasks that are dead now, in the order in which they died. A task whose unique key
+   * belongs to another task by now stays dead. A task of a lane goes to the end of its lane.
+   *
+   * @return the number of tasks that were retried; completes and fails as {@link #purge} does
+   */
+  CompletionStage<Long> retryDead();
+
+  /** Removes a dead task. Returns false if there is no dead task with this id. */
+  CompletionStage<Boolean> removeDead(String id);
+
+  /**
+   * Removes all tasks that are dead now.
+   *
+   * @return the number of tasks that were removed; completes and fails as {@link #purge} does
+   */
+  CompletionStage<Long> removeDead();
+
+  /**
+   * Removes all waiting tasks, including delayed ones and those in lanes, and frees their unique
+   * keys. They get no outcome. Running attempts continue; dead tasks, outcomes, schedules and
+   * limits stay. Tasks that are added during the purge are kept, and start when it is complete.
+   *
+   * <p>The call has no timeout while it makes progress. Each partition works in bounded batches,
+   * and completes an operation that it has started even if this node or its leader fails.
+   *
+   * @return the number of tasks that were removed. After a failure some tasks may have been
+   *     removed, and the call can be repeated
+   */
+  CompletionStage<Long> purge();
+
+  /**
+   * Deletes the queue with all its tasks, outcomes, unique keys, schedules and limits. Running
+   * attempts are interrupted, and their outcomes ignored. Until the deletion is complete, changes
+   * to the queue fail with {@code UNAVAILABLE}. After that the name can be used or {@linkplain
+   * #create created} again; workers stay registered, and task ids are not reused.
+   *
+   * @return false if the queue did not exist; completes and fails as {@link #purge} does
+   */
+  CompletionStage<Boolean> delete();
 
   /** Returns what waits in the queue, and why. */
   CompletionStage<QueueStatus> status();

@@ -11,9 +11,10 @@ import java.util.concurrent.CompletionStage;
  * KringleStore} do.
  *
  * <p><b>Promise.</b> A task that was enqueued gets exactly one outcome: an attempt has succeeded,
- * all attempts have failed, or it was cancelled or has expired. An attempt is counted before it
- * begins, so a task that ends its process is dead after its attempts. Two attempts of one task run
- * at the same time only if the first one's node was cut off, or if it takes longer than it may.
+ * all attempts have failed, or it was cancelled or has expired; only purging or deleting its queue
+ * removes it without one. An attempt is counted before it begins, so a task that ends its process
+ * is dead after its attempts. Two attempts of one task run at the same time only if the first one's
+ * node was cut off, or if it takes longer than it may.
  *
  * <p>A queue exists as soon as it is named. Its name has 1 to 1 024 bytes of UTF-8.
  */

@@ -17,14 +17,16 @@ import picocli.CommandLine.Spec;
 /** {@code queue}: what waits in the queues of the ring, and why. */
 @Command(
     name = "queue",
-    description = "Show what waits in the queues of the ring, and pause them.",
+    description = "Show what waits in the queues of the ring, and manage them.",
     mixinStandardHelpOptions = true,
     subcommands = {
       QueueCommand.ListQueues.class,
       QueueCommand.Create.class,
       QueueCommand.Pause.class,
       QueueCommand.Resume.class,
-      QueueCommand.Limit.class
+      QueueCommand.Limit.class,
+      QueueRemovalCommands.Purge.class,
+      QueueRemovalCommands.Delete.class
     })
 final class QueueCommand implements Runnable {
   @Spec private CommandSpec spec = CommandSpec.create();
@@ -32,7 +34,7 @@ final class QueueCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: list, create, pause, resume, or limit");
+        spec.commandLine(), "say what to do: list, create, pause, resume, limit, purge, or delete");
   }
 
   /** {@code queue list}. */

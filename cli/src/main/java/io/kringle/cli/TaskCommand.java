@@ -1,11 +1,13 @@
 package io.kringle.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import java.net.http.HttpRequest;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
@@ -21,7 +23,8 @@ import picocli.CommandLine.Spec;
       TaskListCommand.class,
       TaskCommand.Show.class,
       TaskCommand.Cancel.class,
-      TaskCommand.Retry.class,
+      DeadTaskCommands.Retry.class,
+      DeadTaskCommands.Remove.class,
       TaskWorkCommand.class
     })
 final class TaskCommand implements Runnable {
@@ -30,7 +33,8 @@ final class TaskCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: add, load, list, show, cancel, retry, or work");
+        spec.commandLine(),
+        "say what to do: add, load, list, show, cancel, retry, remove, or work");
   }
 
   /** Names one task. */
@@ -57,9 +61,16 @@ final class TaskCommand implements Runnable {
     @Mixin private final NodeAddress node = new NodeAddress();
     @Mixin private final Named named = new Named();
 
+    @Option(names = "--body", description = "Print only the body, byte for byte.")
+    private boolean isBodyOnly;
+
     @Override
     public Integer call() throws InterruptedException {
       JsonNode task = node.connect().getJson(named.path());
+      if (isBodyOnly) {
+        Answer.print(body(task));
+        return Exit.DONE;
+      }
       if (node.json()) {
         System.out.println(task);
         return Exit.DONE;
@@ -67,12 +78,23 @@ final class TaskCommand implements Runnable {
       System.out.printf(
           "%s, attempt %d of %d%n",
           task.path("state").asText(), task.path("attempt").asInt(), task.path("attempts").asInt());
-      for (String more : new String[] {"why", "result", "base64"}) {
+      for (String more : new String[] {"why", "body", "result", "base64"}) {
         if (!task.path(more).asText().isEmpty()) {
           System.out.println(more + ": " + Escaped.text(task.path(more).asText()));
         }
       }
       return Exit.DONE;
+    }
+
+    private static byte[] body(JsonNode task) {
+      String state = task.path("state").asText();
+      if (task.has("body")) {
+        return task.path("body").asText().getBytes(StandardCharsets.UTF_8);
+      } else if (task.has("base64") && !state.equals("done")) {
+        return Base64.getDecoder().decode(task.path("base64").asText());
+      }
+      throw new CommandFailure(
+          Exit.NOT_FOUND, "the task is " + state + ", so its body is no longer kept");
     }
   }
 
@@ -89,25 +111,6 @@ final class TaskCommand implements Runnable {
     public Integer call() throws InterruptedException {
       HttpNode http = node.connect();
       HttpNode.expect(http.send(http.request(named.path()).DELETE().build()), 204);
-      return Exit.DONE;
-    }
-  }
-
-  /** {@code task retry}: a dead task begins anew. */
-  @Command(
-      name = "retry",
-      description = "Run a dead task anew; exit 3 if the queue knows none such.",
-      mixinStandardHelpOptions = true)
-  static final class Retry implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
-    @Mixin private final Named named = new Named();
-
-    @Override
-    public Integer call() throws InterruptedException {
-      HttpNode http = node.connect();
-      HttpRequest request =
-          http.request(named.path() + "/retry").POST(HttpRequest.BodyPublishers.noBody()).build();
-      HttpNode.expect(http.send(request), 204);
       return Exit.DONE;
     }
   }

@@ -6,6 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
 import io.kringle.Registration;
+import io.kringle.TaskOptions;
 import io.kringle.testkit.Patience;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -140,6 +141,50 @@ class QueueCommandTest {
     load(directory, "edited", List.of("oat", "oat"), "--unique=N");
     load(directory, "edited", List.of("rye"), "--unique=other");
     assertThat(drain("edited")).containsExactly("rye", "oat", "corn", "oat", "rye");
+  }
+
+  @Test
+  void deadTasksAreShownRetriedAndRemoved() {
+    KringleQueue<byte[]> queue = node.tasks().queue("dying", byte[].class);
+    String text = output("task", "add", "dying", "to ann\n", "--attempts=1").strip();
+    String binary =
+        Patience.join(queue.enqueue(new byte[] {-1}, TaskOptions.DEFAULT.attempts(1))).id();
+    Registration work =
+        queue.work(
+            task -> {
+              throw new IllegalStateException("no paper");
+            });
+    Patience.await().until(() -> Patience.join(queue.status()).dead() == 2);
+
+    assertThat(output("task", "show", "dying", text)).contains("no paper", "body: to ann\\n");
+    assertThat(output("task", "show", "dying", text, "--body")).isEqualTo("to ann\n");
+    assertThat(output("task", "show", "dying", binary)).contains("base64: /w==");
+    assertThat(output("task", "retry", "dying", "--all").strip()).isEqualTo("retried 2 tasks");
+    Patience.await().until(() -> Patience.join(queue.status()).dead() == 2);
+    work.close();
+
+    assertThat(run("task", "remove", "dying")).isEqualTo(Exit.USAGE);
+    output("task", "remove", "dying", text);
+    assertThat(run("task", "remove", "dying", text)).isEqualTo(Exit.NOT_FOUND);
+    assertThat(output("task", "remove", "dying", "--all", "--json").strip())
+        .isEqualTo("{\"removed\":1}");
+    assertThat(output("task", "list", "dying", "--kind", "dead")).isEmpty();
+  }
+
+  @Test
+  void aQueueIsPurgedDeletedAndCreatedAgain(@TempDir Path directory) throws IOException {
+    output("queue", "create", "gone", "--partitions", "3");
+    load(directory, "gone", List.of("a", "b", "c"));
+    assertThat(output("queue", "purge", "gone").strip()).isEqualTo("removed 3 tasks");
+    load(directory, "gone", List.of("d", "e"));
+
+    output("queue", "delete", "gone");
+    assertThat(output("queue", "list")).doesNotContain("gone");
+    assertThat(run("queue", "delete", "gone")).isEqualTo(Exit.NOT_FOUND);
+
+    output("queue", "create", "gone", "--partitions", "2");
+    load(directory, "gone", List.of("f"));
+    assertThat(drain("gone")).containsExactly("f");
   }
 
   @Test

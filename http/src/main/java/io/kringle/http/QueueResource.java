@@ -83,6 +83,7 @@ final class QueueResource {
             .put("attempts", task.attempts())
             .put("why", task.why());
     task.output().ifPresent(output -> Json.putText(json, "result", output));
+    task.body().ifPresent(body -> Json.putText(json, "body", body));
     return json;
   }
 

@@ -46,6 +46,7 @@ class RouteNeedsTest {
       GET /v1/services/{service} work
       GET /v1/queues monitor
       GET /v1/queues/{queue} read
+      PUT /v1/queues/{queue} -
       PUT /v1/queues/{queue}/pause -
       DELETE /v1/queues/{queue}/pause -
       PUT /v1/queues/{queue}/limits -
@@ -55,6 +56,11 @@ class RouteNeedsTest {
       GET /v1/queues/{queue}/tasks/{task} read
       DELETE /v1/queues/{queue}/tasks/{task} publish
       POST /v1/queues/{queue}/tasks/{task}/retry publish
+      POST /v1/queues/{queue}/dead:retry publish
+      DELETE /v1/queues/{queue}/dead/{task} publish
+      DELETE /v1/queues/{queue}/dead -
+      POST /v1/queues/{queue}/purge -
+      DELETE /v1/queues/{queue} -
       GET /v1/schedules monitor
       GET /v1/queues/{queue}/schedules read
       PUT /v1/queues/{queue}/schedules/{schedule} publish

@@ -14,6 +14,7 @@ import io.kringle.TaskRun;
 import io.kringle.TaskStatus;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
+import io.kringle.services.BulkAction;
 import io.kringle.services.TaskQueues;
 import java.time.Instant;
 import java.util.List;
@@ -148,7 +149,8 @@ final class LiveQueue<T> implements KringleQueue<T> {
         known.attempt(),
         known.attempts(),
         known.why(),
-        known.result().map(Bytes::array));
+        known.result().map(Bytes::array),
+        known.body().map(Bytes::array));
   }
 
   @Override
@@ -195,5 +197,35 @@ final class LiveQueue<T> implements KringleQueue<T> {
   public CompletionStage<Boolean> retry(String id) {
     Objects.requireNonNull(id, "the id is null");
     return calls.ask((stack, done) -> stack.tasks().retry(name, id, done));
+  }
+
+  @Override
+  public CompletionStage<Boolean> removeDead(String id) {
+    Objects.requireNonNull(id, "the id is null");
+    return calls.ask((stack, done) -> stack.tasks().removeDead(name, id, done));
+  }
+
+  @Override
+  public CompletionStage<Long> removeDead() {
+    return bulk(BulkAction.REMOVE_DEAD);
+  }
+
+  @Override
+  public CompletionStage<Long> retryDead() {
+    return bulk(BulkAction.RETRY_DEAD);
+  }
+
+  @Override
+  public CompletionStage<Long> purge() {
+    return bulk(BulkAction.PURGE);
+  }
+
+  @Override
+  public CompletionStage<Boolean> delete() {
+    return bulk(BulkAction.DELETE).thenApply(queues -> queues > 0);
+  }
+
+  private CompletionStage<Long> bulk(BulkAction action) {
+    return calls.ask((stack, done) -> stack.tasks().bulk(name, action, done));
   }
 }

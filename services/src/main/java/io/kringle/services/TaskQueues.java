@@ -85,6 +85,16 @@ public interface TaskQueues {
    */
   void retry(String queue, String id, Consumer<Result<Boolean>> done);
 
+  /** Removes a dead task. False if there is none with this id. */
+  void removeDead(String queue, String id, Consumer<Result<Boolean>> done);
+
+  /**
+   * Applies an action to all partitions of a queue.
+   *
+   * @param done the count; {@code OUTCOME_UNKNOWN} if the action may be incomplete
+   */
+  void bulk(String queue, BulkAction action, Consumer<Result<Long>> done);
+
   /** What waits in a queue, and why. */
   void status(String queue, Consumer<Result<QueueStatus>> done);
 
@@ -170,7 +180,14 @@ public interface TaskQueues {
    *
    * @param attempt the last one that has begun; 0: none has
    * @param why in words: what it waits for, or why the last attempt failed; may be empty
+   * @param body of a waiting, running or dead task; empty in a list
    */
   record Status(
-      String id, TaskState state, int attempt, int attempts, String why, Optional<Bytes> result) {}
+      String id,
+      TaskState state,
+      int attempt,
+      int attempts,
+      String why,
+      Optional<Bytes> result,
+      Optional<Bytes> body) {}
 }

@@ -73,6 +73,13 @@ public final class LedShelves<T extends LedShelves.Led> {
     remove(led -> node.shelves().term(led.shelf()).filter(led.term()::equals).isEmpty());
   }
 
+  /** Drops the state of a shelf; the next request rebuilds it from the items. */
+  public void evict(T led) {
+    if (all.remove(led.shelf(), led)) {
+      led.end();
+    }
+  }
+
   private void remove(Predicate<T> over) {
     all.values()
         .removeIf(

@@ -7,6 +7,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
+import io.kringle.services.BulkAction;
 import java.util.List;
 import java.util.Optional;
 
@@ -122,7 +123,7 @@ public sealed interface TaskItem extends Message {
     }
 
     /** With more tasks. */
-    public Tally more(int tasks) {
+    public Tally more(long tasks) {
       return new Tally(
           queue, open + tasks, isPaused, limits, layout, sequence, time, ahead, unknown);
     }
@@ -140,6 +141,11 @@ public sealed interface TaskItem extends Message {
     /** Returns a copy with this layout. */
     public Tally withLayout(Layout newLayout) {
       return new Tally(queue, open, isPaused, limits, newLayout, sequence, time, ahead, unknown);
+    }
+
+    /** Returns the tombstone of a deleted partition, which keeps its sequence and its clock. */
+    public Tally deleted(Layout newLayout) {
+      return new Tally("", 0, false, Optional.empty(), newLayout, sequence, time, ahead, unknown);
     }
 
     /** Returns a copy with this sequence number. */
@@ -184,6 +190,37 @@ public sealed interface TaskItem extends Message {
    */
   record Limits(int mostRunning, int mostBegun, long per, @Added UnknownFields unknown)
       implements TaskItem {}
+
+  /**
+   * The latest bulk job of a partition.
+   *
+   * @param number counts the jobs of the partition, across deletions
+   * @param id chosen by the caller
+   * @param cutoff excludes later tasks: the sequence number for a purge, else the partition's time
+   * @param count the number of tasks so far
+   */
+  record Job(
+      long number,
+      long id,
+      BulkAction action,
+      long cutoff,
+      long count,
+      boolean isDone,
+      @Added UnknownFields unknown)
+      implements TaskItem {
+    /** The state before the first job. */
+    public static final Job NONE = new Job(0, 0, BulkAction.PURGE, 0, 0, true, UnknownFields.NONE);
+
+    /** Returns the job that follows this one. */
+    public Job next(long newId, BulkAction newAction, long newCutoff) {
+      return new Job(number + 1, newId, newAction, newCutoff, 0, false, unknown);
+    }
+
+    /** Returns this job after a batch of tasks. */
+    public Job advanced(int tasks, boolean isLast) {
+      return new Job(number, id, action, cutoff, count + tasks, isLast, unknown);
+    }
+  }
 
   /** The recent starts that count against the rate limit, oldest first. */
   record StartLog(List<Starts> entries, @Added UnknownFields unknown) implements TaskItem {

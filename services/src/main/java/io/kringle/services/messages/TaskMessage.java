@@ -8,6 +8,7 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
+import io.kringle.services.BulkAction;
 import java.util.List;
 import java.util.Optional;
 
@@ -124,6 +125,36 @@ public sealed interface TaskMessage extends Message {
 
   /** Whether there was one such. */
   record Managed(boolean isDone) implements TaskMessage {}
+
+  /** Removes a dead task. Answered by {@link Managed}. */
+  record RemoveDead(String id) implements TaskMessage {}
+
+  /** Requests the {@link JobStatus} of a partition. */
+  record GetJob() implements TaskMessage {}
+
+  /**
+   * Starts a bulk job. Answered by {@link JobStatus}, which shows whether it has started.
+   *
+   * @param after the number of the latest job; the request is ignored if there is a later one
+   * @param id by which the caller recognizes its job
+   */
+  record StartJob(long after, long id, BulkAction action) implements TaskMessage {}
+
+  /**
+   * The latest bulk job of a partition.
+   *
+   * @param exists whether the partition belongs to a queue
+   * @param stalled why the job makes no progress; empty if it does
+   */
+  record JobStatus(TaskItem.Job job, boolean exists, Optional<String> stalled)
+      implements TaskMessage {}
+
+  /**
+   * Sent by the first partition to the others until {@link Managed} says that they are deleted.
+   *
+   * @param generation of the layout after the deletion
+   */
+  record DeletePartition(String queue, long generation) implements TaskMessage {}
 
   /** What waits in this part, and what is run? */
   record CountTasks() implements TaskMessage {}
@@ -273,7 +304,18 @@ public sealed interface TaskMessage extends Message {
 
   /** What is known of a task. */
   record Described(
-      String id, TaskState state, int attempt, int attempts, String why, Optional<Bytes> result) {}
+      String id,
+      TaskState state,
+      int attempt,
+      int attempts,
+      String why,
+      Optional<Bytes> result,
+      Optional<Bytes> body) {
+    /** Returns a copy for a list, which would be too large with bodies. */
+    public Described withoutBody() {
+      return new Described(id, state, attempt, attempts, why, result, Optional.empty());
+    }
+  }
 
   /**
    * A schedule.

@@ -64,6 +64,12 @@ public final class TaskWireNumbers {
         .addCarried(406, TaskItem.StartLog.class)
         .add(407, TaskItem.Starts.class)
         .addCarried(408, TaskMessage.StaleLayout.class)
-        .addCarried(409, TaskMessage.ListSchedules.class);
+        .addCarried(409, TaskMessage.ListSchedules.class)
+        .addCarried(410, TaskMessage.RemoveDead.class)
+        .addCarried(411, TaskMessage.GetJob.class)
+        .addCarried(412, TaskMessage.StartJob.class)
+        .addCarried(413, TaskMessage.JobStatus.class)
+        .addCarried(414, TaskMessage.DeletePartition.class)
+        .addCarried(415, TaskItem.Job.class);
   }
 }

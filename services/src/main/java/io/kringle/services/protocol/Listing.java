@@ -72,6 +72,6 @@ final class Listing {
 
   static TaskQueues.Status status(String id, TaskMessage.Described task) {
     return new TaskQueues.Status(
-        id, task.state(), task.attempt(), task.attempts(), task.why(), task.result());
+        id, task.state(), task.attempt(), task.attempts(), task.why(), task.result(), task.body());
   }
 }

@@ -53,7 +53,8 @@ final class Surveys {
       }
       String queue = "queue '" + shard.queue() + "' has ";
       if (survey.dead() > 0) {
-        warnings.add(queue + "dead tasks: see 'task list', and 'task retry'");
+        warnings.add(
+            queue + "dead tasks: see 'task list --kind dead', then 'task retry' or 'task remove'");
       }
       if (survey.oldest() > LONG_DUE && survey.nodes().isEmpty() && !survey.isPaused()) {
         warnings.add(queue + "tasks that are due, and no node works on it");

@@ -17,6 +17,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
+import io.kringle.services.BulkAction;
 import io.kringle.services.Replies;
 import io.kringle.services.Schedules;
 import io.kringle.services.TaskQueues;
@@ -25,6 +26,7 @@ import io.kringle.services.internal.LedShelves;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.Shards;
 import io.kringle.services.internal.ShelfKinds;
+import io.kringle.services.internal.origin.BulkCall;
 import io.kringle.services.internal.origin.Enqueuing;
 import io.kringle.services.internal.origin.Questions;
 import io.kringle.services.internal.shard.QueueShard;
@@ -78,9 +80,14 @@ public final class Tasks implements TaskQueues {
     this.replies = new RingReplies(node);
     ShardClocks clocks = new ShardClocks(shelves);
     this.shards =
-        new LedShelves<>(node, (shelf, term) -> new QueueShard(node, shelf, term, clocks));
+        new LedShelves<>(
+            node, (shelf, term) -> new QueueShard(node, shelf, term, clocks, this::evict));
     shelves.register(ShelfKinds.QUEUE, new Leader());
     shelves.register(ShelfKinds.REPLIES, replies);
+  }
+
+  private void evict(QueueShard shard) {
+    shards.evict(shard);
   }
 
   /** Answers for the shards that are led here. */
@@ -105,7 +112,7 @@ public final class Tasks implements TaskQueues {
 
     @Override
     public void found(Id shelf) {
-      node.shelves().term(shelf).ifPresent(term -> shards.of(shelf, term));
+      node.shelves().term(shelf).ifPresent(term -> shards.of(shelf, term).found());
     }
   }
 
@@ -233,6 +240,27 @@ public final class Tasks implements TaskQueues {
   @Override
   public void retry(String queue, String id, Consumer<Result<Boolean>> done) {
     manage(queue, id, true, done);
+  }
+
+  @Override
+  public void removeDead(String queue, String id, Consumer<Result<Boolean>> done) {
+    ask(
+        queue,
+        id,
+        TaskMessage.RemoveDead::new,
+        TaskMessage.Managed.class,
+        TaskMessage.Managed::isDone,
+        false,
+        done);
+  }
+
+  @Override
+  public void bulk(String queue, BulkAction action, Consumer<Result<Long>> done) {
+    if (!Names.isName(queue)) {
+      later(done, wrong(queue));
+    } else {
+      new BulkCall(node, questions, queue, action, done).start();
+    }
   }
 
   private void manage(String queue, String id, boolean retries, Consumer<Result<Boolean>> done) {

@@ -40,7 +40,13 @@ final class TasksTest {
       assertThat(story.find(task.id()))
           .isEqualTo(
               new Status(
-                  task.id(), TaskState.DONE, 1, 10, "", Optional.of(Bytes.utf8("task " + i))));
+                  task.id(),
+                  TaskState.DONE,
+                  1,
+                  10,
+                  "",
+                  Optional.of(Bytes.utf8("task " + i)),
+                  Optional.empty()));
     }
   }
 

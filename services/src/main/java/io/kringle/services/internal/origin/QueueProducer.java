@@ -99,9 +99,7 @@ final class QueueProducer {
   private Result<TaskItem.Layout> newer(TaskItem.Layout read) {
     return read.generation() > layout.generation()
         ? Result.ok(read)
-        : Result.failed(
-            Failure.Kind.UNAVAILABLE,
-            "queue '" + queue + "' is being deleted; if that deletion failed, repeat it");
+        : Result.failed(Failure.Kind.UNAVAILABLE, "queue '" + queue + "' is being deleted");
   }
 
   private void refreshed(Result<TaskItem.Layout> result) {

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -104,8 +105,8 @@ final class Endings {
     final Deque<Kept> newlyDead = new ArrayDeque<>();
     final long now = shard.now();
 
-    /** The key of a task that is dead no more. */
-    Optional<String> revived = Optional.empty();
+    /** The keys of tasks that are no longer dead. */
+    final Set<String> undead = new HashSet<>();
 
     /** The task lies at its place no more. */
     void remove(TaskItem.Waiting task, String place) {
@@ -203,7 +204,10 @@ final class Endings {
         over.forEach(shard::ended);
         gone.forEach(shard.lines::remove);
         waiting.forEach(shard.lines::add);
-        revived.ifPresent(key -> dead.removeIf(each -> each.key().equals(key)));
+        if (!undead.isEmpty()) {
+          dead.removeIf(each -> undead.contains(each.key()));
+        }
+        shard.requeues += waiting.size() + restored.size();
         restored.forEach(attempt -> shard.lines.restore(attempt.place(), attempt.task()));
         keep(ended, newlyEnded);
         keep(dead, newlyDead);
@@ -340,7 +344,7 @@ final class Endings {
             .items
             .find(TaskItem.Waiting.class, Places.GIVEN_UP + id)
             .filter(any -> request.retries());
-    Optional<Failure> rival = revived.flatMap(this::rival);
+    Optional<Failure> rival = revived.flatMap(task -> rival(decision, task));
     if (rival.isPresent()) {
       answer(rival, new TaskMessage.Managed(false), answer);
       return;
@@ -387,9 +391,9 @@ final class Endings {
   }
 
   /** Why a dead task cannot begin anew: another one has its unique key by now. */
-  private Optional<Failure> rival(TaskItem.Waiting task) {
+  private Optional<Failure> rival(Decision decision, TaskItem.Waiting task) {
     return Places.unique(task.task())
-        .flatMap(key -> shard.items.find(TaskItem.Pointer.class, key))
+        .flatMap(key -> shard.items.find(TaskItem.Pointer.class, key, decision.draft))
         .map(
             other ->
                 Failure.of(
@@ -397,10 +401,14 @@ final class Endings {
                     "task " + shard.outerId(other.to()) + " has its unique key by now"));
   }
 
+  private static void removeDead(Decision decision, String id) {
+    decision.draft.remove(Places.DEAD + id);
+    decision.draft.remove(Places.GIVEN_UP + id);
+    decision.undead.add(Places.DEAD + id);
+  }
+
   private void revive(Decision decision, TaskItem.Waiting task) {
-    decision.draft.remove(Places.DEAD + task.id());
-    decision.draft.remove(Places.GIVEN_UP + task.id());
-    decision.revived = Optional.of(Places.DEAD + task.id());
+    removeDead(decision, task.id());
     decision.open++;
     Places.unique(task.task())
         .ifPresent(key -> decision.draft.put(key, new TaskItem.Pointer(task.id())));
@@ -415,5 +423,50 @@ final class Endings {
   /** How many tasks are dead. */
   int dead() {
     return dead.size();
+  }
+
+  /** Returns the ids of the tasks that died at or before a time, the oldest first. */
+  List<String> deadUntil(long time) {
+    return dead.stream()
+        .filter(each -> each.at() <= time)
+        .map(each -> each.key().substring(1))
+        .toList();
+  }
+
+  void removeDead(TaskMessage.RemoveDead request, Consumer<Message> answer) {
+    DeadBatch batch = new DeadBatch();
+    boolean isRemoved = batch.remove(request.id());
+    answer(batch.propose(), new TaskMessage.Managed(isRemoved), answer);
+  }
+
+  /** Retries or removes dead tasks in one change. Each method returns whether it applied. */
+  final class DeadBatch {
+    private final Decision decision = new Decision();
+
+    ShelfView.Draft draft() {
+      return decision.draft;
+    }
+
+    boolean retry(String id) {
+      Optional<TaskItem.Waiting> task =
+          shard
+              .items
+              .find(TaskItem.Waiting.class, Places.GIVEN_UP + id)
+              .filter(found -> rival(decision, found).isEmpty());
+      task.ifPresent(found -> revive(decision, found.anew(decision.now)));
+      return task.isPresent();
+    }
+
+    boolean remove(String id) {
+      boolean isDead = shard.items.find(TaskItem.Dead.class, Places.DEAD + id).isPresent();
+      if (isDead) {
+        removeDead(decision, id);
+      }
+      return isDead;
+    }
+
+    Optional<Failure> propose() {
+      return decision.make();
+    }
   }
 }

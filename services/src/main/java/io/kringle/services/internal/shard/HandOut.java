@@ -166,7 +166,7 @@ final class HandOut {
   }
 
   private boolean hasBacklog() {
-    return !shard.tally().isPaused() && shard.lines.hasDue() && new Limiter(shard).available() > 0;
+    return !shard.isSuspended() && shard.lines.hasDue() && new Limiter(shard).available() > 0;
   }
 
   /** Answers the requests that a round of dispatching left without tasks, unless they may wait. */

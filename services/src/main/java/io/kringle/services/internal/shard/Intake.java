@@ -65,6 +65,10 @@ final class Intake {
                   () -> new TaskMessage.NotNow(Failure.Kind.CLOSED, "this question was answered")));
       return;
     }
+    if (shard.isDeleting()) {
+      answer.accept(shard.busy());
+      return;
+    }
     if (request.generation() < shard.tally().layout().generation()) {
       shard.items.whenDecided(() -> answer.accept(new TaskMessage.StaleLayout()));
       return;
@@ -142,6 +146,16 @@ final class Intake {
       waiting.put(place, fresh);
     }
     return new TaskMessage.Accepted(place, true);
+  }
+
+  /** Removes expired sessions without waiting for the next task, which may never come. */
+  void removeOldSessions() {
+    List<String> old = oldSessions(shard.now()).stream().limit(TaskMessage.MOST_TASKS).toList();
+    ShelfView.Draft draft = shard.items.draft();
+    old.forEach(draft::remove);
+    if (!old.isEmpty() && shard.change(draft, 0).isEmpty()) {
+      old.forEach(sessions::remove);
+    }
   }
 
   private List<String> oldSessions(long now) {

@@ -3,6 +3,7 @@ package io.kringle.services.internal.shard;
 import io.kringle.ring.Id;
 import io.kringle.services.internal.ShelfView;
 import io.kringle.services.messages.TaskItem;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -49,10 +50,30 @@ final class Lanes {
     if (task.task().lane().isEmpty()) {
       return Optional.empty();
     }
-    String lane = Places.LANE + name(task);
+    return pass(draft, task, followers(task, "", 1).stream().findFirst());
+  }
+
+  /**
+   * Returns the tasks behind the first of a lane, in order.
+   *
+   * @param after a key at which to continue; ignored if it belongs to another lane
+   */
+  List<ShelfView.Found<TaskItem.Waiting>> followers(
+      TaskItem.Waiting task, String after, int limit) {
     String stands = Places.STANDS + name(task);
-    Optional<ShelfView.Found<TaskItem.Waiting>> next =
-        items.from(TaskItem.Waiting.class, stands, stands, 1).stream().findFirst();
+    return items.from(
+        TaskItem.Waiting.class, stands, after.startsWith(stands) ? after + "0" : stands, limit);
+  }
+
+  /** As {@link #leave}, for a draft that removes all followers before {@code next}. */
+  Optional<TaskItem.Waiting> pass(
+      ShelfView.Draft draft,
+      TaskItem.Waiting task,
+      Optional<ShelfView.Found<TaskItem.Waiting>> next) {
+    if (task.task().lane().isEmpty()) {
+      return Optional.empty();
+    }
+    String lane = Places.LANE + name(task);
     if (next.isEmpty()) {
       draft.remove(lane);
       return Optional.empty();

@@ -59,6 +59,12 @@ final class Lines {
     left[priority] = Math.min(SHARES[priority], left[priority] + 1);
   }
 
+  /** Forgets all lines. */
+  void clear() {
+    byName.clear();
+    turns.forEach(Deque::clear);
+  }
+
   boolean contains(String line) {
     return byName.containsKey(line);
   }

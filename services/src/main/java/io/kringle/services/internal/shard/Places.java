@@ -30,6 +30,10 @@ final class Places {
   static final String BEHIND = "b";
   static final String STANDS = "w";
   static final String START_LOG = "q";
+  static final String JOB = "j";
+
+  /** A key that never has an item. */
+  static final String UNUSED = "z";
 
   /** What is added to the priority of a task that is due at a time of day. */
   private static final int BY_DATE = 4;
@@ -95,5 +99,11 @@ final class Places {
   /** When the task at a place is due. */
   static long due(String place) {
     return Long.parseLong(place, LINE, LINE + DUE, 16);
+  }
+
+  /** Returns whether the sequence number of a place is in {@code [from, to)}; places wrap it. */
+  static boolean isNumberedWithin(String place, long from, long to) {
+    int sequence = HexFormat.fromHexDigits(place, LINE + DUE, LINE + DUE + SEQUENCE);
+    return Integer.toUnsignedLong(sequence - (int) from) < to - from;
   }
 }

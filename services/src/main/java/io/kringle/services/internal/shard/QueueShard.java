@@ -4,6 +4,7 @@ import io.kringle.replication.Shelves;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Timer;
+import io.kringle.services.BulkAction;
 import io.kringle.services.internal.LedShelves;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.messages.TaskItem;
@@ -33,6 +34,7 @@ public final class QueueShard implements LedShelves.Led {
   private final Endings endings;
   private final Schedules schedules;
   private final Reports reports;
+  private final Jobs jobs;
   private final Shelves.Term term;
   private boolean isLooking;
   private boolean isOver;
@@ -42,8 +44,17 @@ public final class QueueShard implements LedShelves.Led {
 
   private long alarmAt = Long.MAX_VALUE;
 
-  /** The shard as its items say. */
-  public QueueShard(ServicesContext node, Id shelf, Shelves.Term term, ShardClocks clocks) {
+  /**
+   * The shard as its items say.
+   *
+   * @param evict discards this instance when its partition has been deleted
+   */
+  public QueueShard(
+      ServicesContext node,
+      Id shelf,
+      Shelves.Term term,
+      ShardClocks clocks,
+      Consumer<QueueShard> evict) {
     this.term = term;
     this.shard = new Shard(node, shelf, clocks);
     this.handOut = new HandOut(shard);
@@ -51,6 +62,7 @@ public final class QueueShard implements LedShelves.Led {
     this.intake = new Intake(shard, endings);
     this.reports = new Reports(shard, handOut, endings);
     this.schedules = new Schedules(shard, reports, endings);
+    this.jobs = new Jobs(shard, endings, this::handOut, () -> evict.accept(this));
     lookLater();
   }
 
@@ -70,6 +82,7 @@ public final class QueueShard implements LedShelves.Led {
     return !isInUse()
         && shard.tally().open() == 0
         && endings.dead() == 0
+        && shard.job().isDone()
         && shard.items.isSettled();
   }
 
@@ -84,8 +97,45 @@ public final class QueueShard implements LedShelves.Led {
 
   /** Answers a question, now or later. */
   public void asked(TaskMessage question, Consumer<Message> answer) {
-    if (question instanceof TaskMessage.Enqueue enqueue) {
+    if (conflictsWithJob(question)) {
+      answer.accept(shard.busy());
+    } else if (question instanceof TaskMessage.Finish && shard.isDeleting()) {
+      shard.items.whenDecided(() -> answer.accept(new TaskMessage.FinishNoted()));
+    } else if (question instanceof TaskMessage.GetJob) {
+      jobs.status(answer);
+    } else if (question instanceof TaskMessage.StartJob start) {
+      jobs.start(start, answer);
+    } else if (question instanceof TaskMessage.DeletePartition delete) {
+      jobs.deletePartition(delete, answer);
+    } else {
+      serve(question, answer);
+    }
+    lookLater();
+  }
 
+  /** A deletion excludes other changes. A purge would take a retried task for an old one. */
+  private boolean conflictsWithJob(TaskMessage request) {
+    if (request instanceof TaskMessage.Manage manage) {
+      return shard.isDeleting() || (manage.retries() && shard.isRunning(BulkAction.PURGE));
+    }
+    return shard.isDeleting()
+        && (request instanceof TaskMessage.RemoveDead
+            || request instanceof TaskMessage.PutSchedule
+            || request instanceof TaskMessage.ManageSchedule
+            || request instanceof TaskMessage.Pause
+            || request instanceof TaskMessage.Limit
+            || request instanceof TaskMessage.CreateQueue);
+  }
+
+  /** Cleans up after a deleted queue. Called now and then for each shelf that has items. */
+  public void found() {
+    if (queue().isEmpty() && !shard.isDeleting()) {
+      intake.removeOldSessions();
+    }
+  }
+
+  private void serve(TaskMessage question, Consumer<Message> answer) {
+    if (question instanceof TaskMessage.Enqueue enqueue) {
       intake.add(enqueue, answer);
       handOut();
     } else if (question instanceof TaskMessage.Take take) {
@@ -97,6 +147,8 @@ public final class QueueShard implements LedShelves.Led {
     } else if (question instanceof TaskMessage.Manage manage) {
       endings.manage(manage, answer);
       handOut();
+    } else if (question instanceof TaskMessage.RemoveDead remove) {
+      endings.removeDead(remove, answer);
     } else if (question instanceof TaskMessage.Find find) {
       Message found = new TaskMessage.Found(reports.find(find.id()));
       shard.items.whenDecided(() -> answer.accept(found));
@@ -131,7 +183,6 @@ public final class QueueShard implements LedShelves.Led {
       Message survey = survey();
       shard.items.whenDecided(() -> answer.accept(survey));
     }
-    lookLater();
   }
 
   private void change(TaskItem.Tally tally, Message response, Consumer<Message> answer) {
@@ -148,7 +199,7 @@ public final class QueueShard implements LedShelves.Led {
     return reports.survey();
   }
 
-  /** The queue that this is a part of; empty if there was never anything in it. */
+  /** The queue that this is a part of; empty if it was never used, or is deleted. */
   public String queue() {
     return shard.tally().queue();
   }
@@ -157,7 +208,7 @@ public final class QueueShard implements LedShelves.Led {
     if (isOver || !handOut.hasWorkers()) {
       return;
     }
-    boolean mayBegin = !shard.tally().isPaused();
+    boolean mayBegin = !shard.isSuspended();
     if (mayBegin && !handOut.handOut(endings::expired)) {
       // Requests stay unanswered until then, or workers would ask again without a pause.
       handOutIn(SOON);
@@ -211,8 +262,10 @@ public final class QueueShard implements LedShelves.Led {
     if (isOver) {
       return;
     }
-    shard.keepTime();
-    schedules.look();
+    if (!shard.isDeleting()) {
+      shard.keepTime();
+      schedules.look();
+    }
 
     List<Shard.Attempt> lost = handOut.look();
     if (!lost.isEmpty()) {
@@ -225,6 +278,7 @@ public final class QueueShard implements LedShelves.Led {
   @Override
   public void end() {
     isOver = true;
+    jobs.end();
     handOut.end();
   }
 }

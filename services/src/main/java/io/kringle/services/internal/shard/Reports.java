@@ -51,17 +51,19 @@ final class Reports {
     if (!after.isEmpty() && !Shards.isInner(after)) {
       return List.of();
     }
-    return switch (request.kind()) {
-      case OPEN -> open(request);
-      case ENDED ->
-          page(TaskItem.Ended.class, Places.ENDED, after, request)
-              .map(found -> ended(found.key().substring(1), found.item(), Optional.empty()))
-              .toList();
-      case DEAD ->
-          page(TaskItem.Waiting.class, Places.GIVEN_UP, after, request)
-              .map(found -> dead(found.item()))
-              .toList();
-    };
+    List<TaskMessage.Described> tasks =
+        switch (request.kind()) {
+          case OPEN -> open(request);
+          case ENDED ->
+              page(TaskItem.Ended.class, Places.ENDED, after, request)
+                  .map(found -> ended(found.key().substring(1), found.item(), Optional.empty()))
+                  .toList();
+          case DEAD ->
+              page(TaskItem.Waiting.class, Places.GIVEN_UP, after, request)
+                  .map(found -> dead(found.item()))
+                  .toList();
+        };
+    return tasks.stream().map(TaskMessage.Described::withoutBody).toList();
   }
 
   /** Those that wait or are run, and then those that stand behind others in their lanes. */
@@ -119,7 +121,7 @@ final class Reports {
     Shard.Attempt attempt = shard.attempts.get(task.id());
     if (attempt == null && shard.isLate(place, task)) {
       // Without a worker that is decided only when another task wants its unique key.
-      return told(task, TaskState.EXPIRED, 0, Endings.LATE);
+      return told(task, TaskState.EXPIRED, 0, Endings.LATE).withoutBody();
     }
     return attempt == null
         ? told(task, TaskState.WAITING, task.attempt(), whyWaits(place, task))
@@ -139,7 +141,13 @@ final class Reports {
   private static TaskMessage.Described told(
       TaskItem.Waiting task, TaskState state, int attempt, String why) {
     return new TaskMessage.Described(
-        task.id(), state, attempt, task.task().attempts(), why, Optional.empty());
+        task.id(),
+        state,
+        attempt,
+        task.task().attempts(),
+        why,
+        Optional.empty(),
+        Optional.of(task.task().body()));
   }
 
   private String whyWaits(String place, TaskItem.Waiting task) {
@@ -193,7 +201,7 @@ final class Reports {
   private static TaskMessage.Described ended(
       String id, TaskItem.Ended end, Optional<Bytes> output) {
     return new TaskMessage.Described(
-        id, end.state(), end.attempt(), end.attempts(), end.why(), output);
+        id, end.state(), end.attempt(), end.attempts(), end.why(), output, Optional.empty());
   }
 
   private static TaskMessage.Described dead(TaskItem.Waiting task) {

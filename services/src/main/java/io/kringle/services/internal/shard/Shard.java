@@ -2,6 +2,7 @@ package io.kringle.services.internal.shard;
 
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
+import io.kringle.services.BulkAction;
 import io.kringle.services.internal.Pace;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.Shards;
@@ -37,6 +38,14 @@ final class Shard implements Line.Source {
   final Map<String, Attempt> attempts = new LinkedHashMap<>();
 
   private final Set<String> claimed = new TreeSet<>();
+
+  /** Counts the changes that put an existing task into a line; a {@link Purge} watches it. */
+  long requeues;
+
+  private TaskItem.Job job = TaskItem.Job.NONE;
+
+  /** Stays set after the deletion: this state is discarded then. */
+  private boolean isDeleting;
 
   private long sequence;
   private TaskItem.Tally tally;
@@ -225,5 +234,52 @@ final class Shard implements Line.Source {
     String place =
         items.find(TaskItem.Pointer.class, Places.MOVED + id).map(TaskItem.Pointer::to).orElse(id);
     return items.find(TaskItem.Waiting.class, Places.TASK + place).map(task -> place);
+  }
+
+  long sequence() {
+    return sequence;
+  }
+
+  /** Replaces the lines by those on the shelf, after many tasks were removed. */
+  void reloadLines() {
+    lines.clear();
+    discoverLines();
+  }
+
+  /** Returns the latest bulk job. */
+  TaskItem.Job job() {
+    return job;
+  }
+
+  /** Reads the job, after a change that may have included it. */
+  void reloadJob() {
+    job = items.find(TaskItem.Job.class, Places.JOB).orElse(TaskItem.Job.NONE);
+    if (!isDeleting && isRunning(BulkAction.DELETE)) {
+      isDeleting = true;
+      // Workers learn from their next response that these attempts are revoked.
+      attempts.clear();
+      claimed.clear();
+      lines.clear();
+    }
+  }
+
+  boolean isRunning(BulkAction action) {
+    return !job.isDone() && job.action() == action;
+  }
+
+  boolean isDeleting() {
+    return isDeleting;
+  }
+
+  /** Returns whether no attempt may start now. */
+  boolean isSuspended() {
+    return tally.isPaused() || isDeleting || isRunning(BulkAction.PURGE);
+  }
+
+  /** Returns the response to a request that conflicts with a purge or a deletion. */
+  TaskMessage.NotNow busy() {
+    String state = isDeleting ? "deleted" : "purged";
+    return new TaskMessage.NotNow(
+        Failure.Kind.UNAVAILABLE, "the queue is being " + state + "; try again");
   }
 }
