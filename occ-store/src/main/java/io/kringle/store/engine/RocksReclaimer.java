@@ -25,6 +25,9 @@ final class RocksReclaimer implements AutoCloseable {
   private static final long MIN_PAUSE_NANOS = Duration.ofSeconds(2).toNanos();
   private static final long WATCHDOG_MILLIS = 10;
 
+  /** Compactions go on for this long, so that they do not stop just above the reserve. */
+  private static final long LINGER_NANOS = Duration.ofMinutes(1).toNanos();
+
   private final RocksTables tables;
   private final BooleanSupplier isDiskCritical;
 
@@ -46,6 +49,7 @@ final class RocksReclaimer implements AutoCloseable {
   /** Whether a view was open at the previous run, which then kept the rows that it could see. */
   private boolean wasPinned;
 
+  private long activeUntil = System.nanoTime();
   private volatile long nextRunAt = System.nanoTime();
   private volatile boolean closed;
 
@@ -68,9 +72,15 @@ final class RocksReclaimer implements AutoCloseable {
     }
   }
 
-  /** Starts a compaction, unless one ran recently or there is nothing to gain. */
-  void reclaim() {
-    if (!running.isDone() || System.nanoTime() - nextRunAt < 0) {
+  /**
+   * Starts a compaction if space is or was low, unless one ran recently or cannot gain anything.
+   */
+  void check(boolean isLow) {
+    long now = System.nanoTime();
+    if (isLow) {
+      activeUntil = now + LINGER_NANOS;
+    }
+    if (now - activeUntil >= 0 || now - nextRunAt < 0 || !running.isDone()) {
       return;
     }
     boolean isPinned = tables.hasOpenMoments();

@@ -221,8 +221,8 @@ public final class RocksStorage extends TableStorage {
       measuredAtBytes = tables.writtenBytes();
     }
     StorageSpace space = new StorageSpace.Disk(fault.isPresent() ? 0 : freeBytes, reserveBytes);
-    if (space.isLow() && fault.isEmpty() && !closed) {
-      reclaimer.reclaim();
+    if (fault.isEmpty() && !closed) {
+      reclaimer.check(space.isLow());
     }
     return space;
   }

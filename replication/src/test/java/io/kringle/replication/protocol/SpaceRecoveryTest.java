@@ -3,6 +3,7 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
+import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Room;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -76,8 +77,17 @@ final class SpaceRecoveryTest {
 
   @Test
   void tombstonesOfSmallValuesAreCollectedEarly() {
-    delete(fill(8 << 10, 1, Optional.empty()));
+    int count = fill(8 << 10, 1, Optional.empty());
+    delete(count / 2);
+    cluster.run(RECOVERY);
+    delete(count);
     assertRecovers();
+    assertThat(cluster.leaders())
+        .flatMap(
+            group ->
+                group.replica.node.storage.scan(group.replica.range(), Optional.empty(), LIMIT))
+        .extracting(ArcStorage.StoredRecord::key)
+        .containsExactly("after");
   }
 
   @Test

@@ -41,6 +41,11 @@ final class Sweep {
    */
   private static final Duration LOW_SPACE_DELAY = Duration.ofSeconds(5);
 
+  /**
+   * Space counts as low for this much longer, so that collection does not stop at the threshold.
+   */
+  private static final Duration LOW_SPACE_LINGER = Duration.ofMinutes(1);
+
   private final Replica replica;
   private final ReplicationContext node;
   private final Leadership leadership;
@@ -52,6 +57,8 @@ final class Sweep {
 
   /** When the last round ended; empty during a round. */
   private OptionalLong idleSince = OptionalLong.empty();
+
+  private OptionalLong lastLowAt = OptionalLong.empty();
 
   Sweep(Replica replica, Leadership leadership, Expiry expiry, LedgerService ledgerService) {
     this.replica = replica;
@@ -74,8 +81,11 @@ final class Sweep {
     return isInFirstPass;
   }
 
-  /** Starts the next round early if space is low. */
+  /** Starts the next round early if space is low. Called twice a second. */
   void expedite() {
+    if (node.space().isLow() || !leadership.members().allHaveSpace()) {
+      lastLowAt = OptionalLong.of(node.world.now());
+    }
     if (idleSince.isPresent()
         && node.world.now() - idleSince.getAsLong() >= LOW_SPACE_DELAY.toNanos()
         && isSpaceLow()) {
@@ -85,7 +95,8 @@ final class Sweep {
   }
 
   private boolean isSpaceLow() {
-    return node.space().isLow() || !leadership.members().allHaveSpace();
+    return lastLowAt.isPresent()
+        && node.world.now() - lastLowAt.getAsLong() < LOW_SPACE_LINGER.toNanos();
   }
 
   private void step() {
