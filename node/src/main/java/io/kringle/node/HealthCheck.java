@@ -129,13 +129,14 @@ final class HealthCheck implements RingListener {
   }
 
   private String line(Unserved arc) {
-    return "arc %016x, %s to %s, has had no settled leader for %d s: %s"
+    return "arc %016x, %s to %s, has had no settled leader for %d s: %s%s"
         .formatted(
             arc.number(),
             arc.arc().from().brief(),
             arc.arc().to().brief(),
             arc.lasts().toSeconds(),
-            arc.members().stream().map(this::line).collect(Collectors.joining(", ")));
+            arc.members().stream().map(this::line).collect(Collectors.joining(", ")),
+            arc.isBlocked() ? "; " + Unserved.remedy(arc.number()) : "");
   }
 
   private String line(Unserved.Member member) {
@@ -144,6 +145,11 @@ final class HealthCheck implements RingListener {
         peer.equals(ring.self())
             ? "is this node"
             : member.isThere() ? "is reached" : "is not reached";
-    return "%s at %s %s".formatted(peer.id().brief(), peer.endpoint(), state);
+    return "%s at %s %s%s"
+        .formatted(
+            peer.id().brief(),
+            peer.endpoint(),
+            state,
+            member.isBarred() ? " and " + Unserved.BARRED : "");
   }
 }

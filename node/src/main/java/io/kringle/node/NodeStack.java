@@ -20,6 +20,7 @@ import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.Room;
 import io.kringle.replication.Shelves;
 import io.kringle.replication.StorageSpace;
+import io.kringle.replication.Unserved;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Codec;
@@ -379,6 +380,11 @@ public final class NodeStack implements ProtocolStack {
   /** Registers a listener as {@link Replication#onOutdated} does. */
   public void onOutdated(Consumer<String> listener) {
     replication.onOutdated(listener);
+  }
+
+  /** As {@link Replication#unserved}. */
+  public List<Unserved> unserved() {
+    return replication.unserved();
   }
 
   /** As {@link Replication#durablyHeardOf}. */

@@ -22,6 +22,9 @@ public record Unserved(long number, Arc arc, Duration lasts, List<Member> member
    */
   public static final Duration ELECTION = Duration.ofSeconds(5);
 
+  /** The state of a {@linkplain Member#isBarred barred} member, for health reports. */
+  public static final String BARRED = "may not vote, as its disk is an old copy or has lost writes";
+
   /** Copies the list. */
   public Unserved {
     members = List.copyOf(members);
@@ -33,10 +36,26 @@ public record Unserved(long number, Arc arc, Duration lasts, List<Member> member
   }
 
   /**
+   * Whether a barred member keeps the arc from having a majority. No election is safe then: only
+   * that member and the missing ones may have had the latest writes.
+   */
+  public boolean isBlocked() {
+    long voting = members.stream().filter(each -> each.isThere() && !each.isBarred()).count();
+    return voting <= members.size() / 2 && members.stream().anyMatch(Member::isBarred);
+  }
+
+  /** Returns the way out for an arc that {@link #isBlocked}, for health reports. */
+  public static String remedy(long arc) {
+    return "start the missing members, or if they are gone for good, run 'kringle arc recover %016x'"
+        .formatted(arc);
+  }
+
+  /**
    * A member that votes.
    *
    * @param peer the node
    * @param isThere whether it lives and is reached, as far as this node can tell
+   * @param isBarred whether it may not vote, because its disk has lost something
    */
-  public record Member(Peer peer, boolean isThere) {}
+  public record Member(Peer peer, boolean isThere, boolean isBarred) {}
 }

@@ -49,6 +49,7 @@ public final class ReplicationContext {
   public final RemovedReplicas removedReplicas;
   public final Presence presence;
   public final MemberDisks memberDisks;
+  public final DoubtedMembers doubtedMembers = new DoubtedMembers(this);
 
   /** The peers that are about to leave for good; this node may be one of them. */
   public final LeavingPeers leavingPeers = new LeavingPeers();

@@ -27,8 +27,11 @@ public sealed interface DiskMessage extends ReplicationMessage {
    * @param life drawn at random for this life of the node
    * @param start {@link ArcStorage#sequence} of its storage when it started
    * @param goesOn whether it knows that it has lost something, and goes on without that
+   * @param doubted whether it knows that it has lost something, and does not vote for that reason;
+   *     repeated every few seconds while that lasts
    */
-  record RestartNotice(long life, long start, boolean goesOn) implements DiskMessage {
+  record RestartNotice(long life, long start, boolean goesOn, boolean doubted)
+      implements DiskMessage {
     /** Checks the range. */
     public RestartNotice {
       FieldRanges.notNegative("a sequence number", start);

@@ -383,7 +383,15 @@ public final class Replication {
    *     {@code OVERLOADED} while it looks at another
    */
   public void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done) {
-    recoveries.recover(arc, consent, done);
+    recoveries.recover(
+        arc,
+        consent,
+        result -> {
+          if (result instanceof Result.Ok<Recovery> ok && ok.value().recovered()) {
+            diskCheck.accept();
+          }
+          done.accept(result);
+        });
   }
 
   /** The arcs kept here that no leader serves at the moment, in the order of their numbers. */

@@ -88,7 +88,7 @@ public final class StackExploration {
     return all ? within(LONGEST_GROWTH, this::unhealed) : Optional.of("the ring did not form");
   }
 
-  /** Faults happen, until all of them have stopped. */
+  /** Faults happen, until all of them have stopped. An operator watches the ring from then on. */
   public void disturb(Set<FaultKind> faults, Duration lasts) {
     RandomFaults<StackNode> all = new RandomFaults<>(stage, ring, faults);
     DiskFaults disks = new DiskFaults(stage, ring);
@@ -100,6 +100,7 @@ public final class StackExploration {
     all.rage(lasts, node -> {});
     forgetful.end();
     disks.mend();
+    new SimulatedOperator(stage, ring).begin();
   }
 
   /** Why the nodes are not one ring with equal replicas; empty if they are. */

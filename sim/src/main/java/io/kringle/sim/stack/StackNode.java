@@ -1,5 +1,6 @@
 package io.kringle.sim.stack;
 
+import io.kringle.RecoveryConsent;
 import io.kringle.node.NodeStack;
 import io.kringle.node.StackConfig;
 import io.kringle.pubsub.Broadcasting;
@@ -8,6 +9,8 @@ import io.kringle.pubsub.TopicsStats;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Records;
+import io.kringle.replication.Recovery;
+import io.kringle.replication.Unserved;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -107,6 +110,16 @@ public final class StackNode implements ExploredNode {
   /** The arcs that it keeps, as it knows them. */
   public List<ArcStatus> arcs() {
     return stack.records().arcs();
+  }
+
+  /** The arcs that it keeps, and that no leader serves. */
+  List<Unserved> unserved() {
+    return stack.unserved();
+  }
+
+  /** Recovers an arc as {@code arc recover --accept-data-loss} does. */
+  void recover(long arc, Consumer<Result<Recovery>> done) {
+    after(Duration.ZERO, () -> stack.recover(arc, RecoveryConsent.LOSE_WRITES, done));
   }
 
   /** Everything that it keeps of an arc. */

@@ -41,6 +41,8 @@ import java.util.List;
  * <tr><td>{@code crash a b}<td>processes end at once, and their connections break
  * <tr><td>{@code vanish a}<td>a machine ends at once, and its connections fall silent
  * <tr><td>{@code lose-disk a b}<td>nodes that are down have nothing left when they start again
+ * <tr><td>{@code back-up a}<td>the disk of a node is copied
+ * <tr><td>{@code restore a}<td>the disk of a node that is down is replaced by its copy
  * <tr><td>{@code restart a b}<td>nodes that are down start again, and return to the ring
  * <tr><td>{@code stop a}<td>a node stops in order, and is expected back
  * <tr><td>{@code leave a}<td>a node leaves for good
@@ -65,6 +67,7 @@ import java.util.List;
  *     fields: records and their components. One with an empty list is left out, so that {@code
  *     Append(entries)} shows no heartbeats. {@code trace none} ends it
  * <tr><td>{@code show arc KEY}<td>the replicas of the key's arc, as their nodes see it
+ * <tr><td>{@code show health a}<td>the problems that a node reports
  * <tr><td>{@code show rings}<td>which nodes see each other
  * </table>
  *

@@ -38,6 +38,8 @@ final class ScenarioCommands {
                   new Command("crash NODES…", words -> each(words, ScenarioNode::crash)),
                   new Command("vanish NODES…", words -> each(words, ScenarioNode::vanish)),
                   new Command("lose-disk NODES…", words -> each(words, ScenarioNode::loseDisk)),
+                  new Command("back-up NODES…", words -> each(words, ScenarioNode::backUp)),
+                  new Command("restore NODES…", words -> each(words, ScenarioNode::restore)),
                   new Command("stop NODE", words -> end(words, ScenarioNode::stop)),
                   new Command("leave NODE", words -> end(words, ScenarioNode::leave)),
                   new Command("partition SIDES…", this::partition),
@@ -52,6 +54,9 @@ final class ScenarioCommands {
                   new Command("focus KEYS…", words -> now(() -> ring().focus(list(words, "KEYS")))),
                   new Command(
                       "show arc KEY", words -> show(ring().describeReplicas(words.get("KEY")))),
+                  new Command(
+                      "show health NODE",
+                      words -> show(ring().node(words.get("NODE")).stack().health().problems())),
                   new Command("show rings", words -> show(ring().views()))),
               client.commands().stream())
           .toList();

@@ -46,6 +46,7 @@ final class ScenarioNode {
   private RememberedPeers remembered = new RememberedPeers();
   private Optional<Id> ringId = Optional.empty();
   private Optional<Life> life = Optional.empty();
+  private Optional<SimulatedDisk.Copy> backup = Optional.empty();
   private Peer self;
 
   /** What runs from a start to the next crash or stop. */
@@ -109,6 +110,7 @@ final class ScenarioNode {
           ArcStorage storage = disk.open(seen);
           NodeStack stack = new NodeStack(seen, codec, self, SETTINGS, storage, remembered);
           life = Optional.of(new Life(stack, storage));
+          stack.onOutdated(reason -> simulation.at(Duration.ZERO, () -> becomeNewMember(seeds)));
           enter(stack, seeds);
           return new Steps(stack);
         });
@@ -185,6 +187,24 @@ final class ScenarioNode {
     remembered = new RememberedPeers();
     ringId = Optional.empty();
     self = new Peer(self.id(), self.endpoint(), random.nextLong());
+  }
+
+  /** Copies what is durable on the disk. */
+  void backUp() {
+    backup = Optional.of(disk.copyWithout(0));
+  }
+
+  /** Replaces the disk of a node that is down by its backup. */
+  void restore() {
+    checkDown();
+    disk.putBack(backup.orElseThrow(() -> new IllegalStateException("there is no backup")));
+  }
+
+  /** Starts again without records, as a real node does once its disk is outdated. */
+  private void becomeNewMember(List<Endpoint> seeds) {
+    end();
+    loseDisk();
+    start(seeds);
   }
 
   private void endStep() {

@@ -492,7 +492,8 @@ final class PlantedBugs {
           return super.send(
               to,
               message instanceof RestartNotice back
-                  ? new RestartNotice(back.life(), Math.max(before, back.start()), back.goesOn())
+                  ? new RestartNotice(
+                      back.life(), Math.max(before, back.start()), back.goesOn(), back.doubted())
                   : message);
         }
       };

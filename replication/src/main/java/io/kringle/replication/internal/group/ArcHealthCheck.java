@@ -3,6 +3,7 @@ package io.kringle.replication.internal.group;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.Room;
+import io.kringle.replication.Unserved;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.MemberProgress;
@@ -102,12 +103,17 @@ public final class ArcHealthCheck {
         problems.add(voter.id().brief() + " is away, and expected back");
       } else if (!availability.isThere(voter)) {
         problems.add(voter.id().brief() + " is dead");
+      } else if (availability.isBarred(voter)) {
+        problems.add(voter.id().brief() + " " + Unserved.BARRED);
       }
     }
     long live = availability.countThere();
     if (live < now.majority()) {
       isServed = false;
       problems.add("no majority: %d of %d members live".formatted(live, now.voters().size()));
+      if (now.voters().stream().anyMatch(availability::isBarred)) {
+        problems.add(Unserved.remedy(group.replica.arc));
+      }
     } else if (!availability.isLed()) {
       isServed = group.replica.isBroken();
       problems.add("no settled leader is known at " + node.self().id().brief());

@@ -101,7 +101,7 @@ public final class Availability {
     }
     List<Unserved.Member> members =
         group.replica.configuration().voters().stream()
-            .map(voter -> new Unserved.Member(voter, isThere(voter)))
+            .map(voter -> new Unserved.Member(voter, isThere(voter), isBarred(voter)))
             .toList();
     return Optional.of(new Unserved(group.replica.arc, group.replica.range(), lasts(), members));
   }
@@ -125,9 +125,16 @@ public final class Availability {
             || group.replica.log.epochAt(group.replica.commit()) == group.replica.epoch());
   }
 
-  /** How many voters are there. */
+  /** How many voters are there, and may vote. */
   long countThere() {
-    return group.replica.configuration().voters().stream().filter(this::isThere).count();
+    return group.replica.configuration().voters().stream()
+        .filter(voter -> isThere(voter) && !isBarred(voter))
+        .count();
+  }
+
+  /** Whether a voter may not vote, because its disk has lost something. */
+  boolean isBarred(Peer voter) {
+    return node.doubtedMembers.isBarred(voter, group.replica.configuration());
   }
 
   /** Whether a member is there; of one that the ring does not watch its leader knows best. */

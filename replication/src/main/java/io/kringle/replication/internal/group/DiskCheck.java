@@ -1,5 +1,6 @@
 package io.kringle.replication.internal.group;
 
+import io.kringle.replication.internal.DoubtedMembers;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.ChangeRollback;
 import io.kringle.replication.messages.Configuration;
@@ -50,9 +51,6 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   /** Voters that have not answered by then may have been replaced. */
   private static final Duration IN_VAIN = Duration.ofSeconds(2);
-
-  /** Of so many voters each has whatever was decided. */
-  private static final int PAIR = 2;
 
   private static final long FIRST_PATIENCE = 300;
   private static final long LAST_PATIENCE = 2_000;
@@ -196,7 +194,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
   }
 
   private void ask(Fellow fellow) {
-    node.transmit(fellow.peer(), new DiskMessage.RestartNotice(life, start, goesOn));
+    node.transmit(fellow.peer(), new DiskMessage.RestartNotice(life, start, goesOn, isInDoubt()));
     if (timer == NONE) {
       timer = node.world.after(Duration.ofMillis(patience), this::askAll);
       patience = Math.min(LAST_PATIENCE, 2 * patience);
@@ -258,7 +256,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
     return groups.stream()
         .filter(group -> group.replica.arc == arc)
         .filter(group -> group.replica.configuration().votes(voter))
-        .filter(group -> group.replica.configuration().voters().size() <= PAIR)
+        .filter(group -> group.replica.configuration().voters().size() <= DoubtedMembers.PAIR)
         .findFirst();
   }
 
@@ -344,6 +342,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
       node.memberDisks.goesOn(from, state);
       groups.forEach(group -> group.leadership().ifPresent(lead -> lead.forget(from)));
     }
+    node.doubtedMembers.heard(from, message.doubted());
     recall(from, message.life(), lost);
     Fellow fellow = fellows.get(Name.of(from));
     if (fellow != null && !fellow.hasAnswered()) {
@@ -363,7 +362,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
     answered(from, message.disk(), message.sparing());
     if (fellows.containsKey(Name.of(from)) || isFellow(from) || groups.isEmpty()) {
       if (message.sequence() > start && goesOn) {
-        node.transmit(from, new DiskMessage.RestartNotice(life, start, true));
+        node.transmit(from, new DiskMessage.RestartNotice(life, start, true, false));
       } else if (message.sequence() > known) {
         known = message.sequence();
       }
@@ -512,7 +511,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
     List<Configuration> larger =
         voting()
             .map(group -> group.replica.configuration())
-            .filter(group -> group.voters().size() > PAIR)
+            .filter(group -> group.voters().size() > DoubtedMembers.PAIR)
             .toList();
     return larger.isEmpty()
         || !larger.stream()
@@ -525,6 +524,13 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   private boolean isMajority(Configuration group, Predicate<Fellow> kind) {
     return others(group).stream().filter(kind).count() >= group.majority();
+  }
+
+  /** An operator has recovered an arc from this disk, and so accepts the disk as it is. */
+  public void accept() {
+    if (isInDoubt() && !over) {
+      goOn();
+    }
   }
 
   /** As after a power cut of all at once: too few have more to replace this node's disk by. */

@@ -1,6 +1,7 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.replication.Recovery;
+import io.kringle.replication.Unserved;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.Configuration;
@@ -84,7 +85,8 @@ public final class Survey {
   private String state(Peer member) {
     Optional<RecoveryMessage.Holding> held = held(member);
     if (held.isPresent()) {
-      return words(held.get());
+      return (group.availability.isBarred(member) ? Unserved.BARRED + "; " : "")
+          + words(held.get());
     }
     if (answer(member).isPresent()) {
       return "lives, and has no replica of this arc";
@@ -146,7 +148,8 @@ public final class Survey {
     List<Peer> there = new ArrayList<>();
     boolean anyFilled = false;
     for (Peer voter : now.voters()) {
-      Optional<RecoveryMessage.Holding> held = held(voter).filter(each -> !each.broken());
+      Optional<RecoveryMessage.Holding> held =
+          held(voter).filter(each -> !each.broken() && !group.availability.isBarred(voter));
       held.ifPresent(each -> there.add(voter));
       anyFilled |= held.filter(RecoveryMessage.Holding::filled).isPresent();
     }
