@@ -2,7 +2,10 @@ package io.kringle.replication.protocol;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.RecoveryConsent;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.Recovery;
+import io.kringle.replication.Unserved;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.group.Group;
@@ -20,6 +23,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Members whose disks are put back to how they were some time ago. */
 class OldCopyTest {
@@ -115,6 +120,40 @@ class OldCopyTest {
     settle();
     assertThat(cluster.node(1).timesOutdated).isEqualTo(1);
     assertAllHave("second");
+  }
+
+  @ParameterizedTest(name = "at node {0}")
+  @CsvSource({"0, second", "1, first"})
+  void anArcThatDependsOnItSaysSoAndIsRecovered(int at, String surviving) {
+    Disk copy = copyFromBeforeWhatTwoAcknowledged();
+    cluster.node(1).kill();
+    cluster.node(1).disk = copy;
+    cluster.node(1).restart();
+    cluster.run(Duration.ofSeconds(20));
+    Cluster.Node survivor = cluster.node(at);
+    assertThat(survivor.replication.records().arcs())
+        .isNotEmpty()
+        .allSatisfy(
+            arc ->
+                assertThat(arc.health().problems())
+                    .contains(
+                        cluster.node(1).peer.id().brief() + " " + Unserved.BARRED,
+                        Unserved.remedy(arc.number())));
+    if (at == 1) {
+      // The better replica would make the old copy refuse.
+      cluster.node(0).kill();
+      cluster.run(Duration.ofSeconds(5));
+    }
+
+    for (Group group : survivor.groups()) {
+      assertThat(survivor.recover(group.replica.arc, RecoveryConsent.LOSE_WRITES))
+          .matches(result -> result.fold(Recovery::recovered, failure -> false));
+    }
+    cluster.down().forEach(Cluster.Node::restart);
+
+    settle();
+    assertThat(cluster.node(1).replication.diskProblem()).isEmpty();
+    assertAllHave(surviving);
   }
 
   /** The copy names a voter that was replaced since, and will never answer. */

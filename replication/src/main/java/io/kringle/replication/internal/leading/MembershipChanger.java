@@ -141,8 +141,8 @@ public final class MembershipChanger implements Leadership.Placement {
       }
       boolean complete = progress.get().isCloseTo(replica.log.last());
       if (complete && node.world.now() - progress.get().heardAt() < HEARD_LATELY) {
-        return now.voters().stream().anyMatch(node::isGone)
-            ? removeVoter(now, node::isGone)
+        return now.voters().stream().anyMatch(this::isMissing)
+            ? removeVoter(now, this::isMissing)
             : propose(with(now.voters(), learner), without(now.learners(), learner));
       }
       if (complete) {
@@ -150,6 +150,16 @@ public final class MembershipChanger implements Leadership.Placement {
       }
     }
     return false;
+  }
+
+  /**
+   * Whether a voter is gone, or has shown no sign of life to this leader. A leader that restarted
+   * after a voter died has never seen it fail, and the ring does not watch it.
+   */
+  private boolean isMissing(Peer voter) {
+    return node.isGone(voter)
+        || (!node.presence.isWatched(voter)
+            && leadership.progress(voter).filter(each -> each.match() > 0).isEmpty());
   }
 
   /** Takes in one node that should be a member, under no id that is a member already. */

@@ -31,6 +31,10 @@ final class MembershipChangerTest {
   private static final Peer AFTER = peer(6);
   private static final Peer NEXT = peer(8);
   private static final Peer FAR = peer(10);
+
+  /** The ring knows it neither as a leaf nor as failed. */
+  private static final Peer UNSEEN = peer(12);
+
   private static final Arc OWN = Arc.owned(BEFORE.id(), SELF.id(), AFTER.id());
   private static final Duration STEP = Duration.ofMillis(10);
 
@@ -43,7 +47,7 @@ final class MembershipChangerTest {
 
   private void lead(Arc arc, List<Peer> voters, List<Peer> learners) {
     here = new ReplicaFixture(arc, voters, learners);
-    here.ring.see(List.of(BEFORE, SELF, AFTER, NEXT, FAR), List.of());
+    here.ring.see(List.of(BEFORE, SELF, AFTER, NEXT, FAR), List.of(UNSEEN.id()));
     here.replica.enterEpoch(1);
     here.lead(false);
     leadership =
@@ -118,6 +122,17 @@ final class MembershipChangerTest {
     pass(Duration.ofSeconds(20), BEFORE, AFTER);
     assertThat(changes).containsExactly("4 2 6");
     assertThat(here.replica.log.last()).isEqualTo(1);
+  }
+
+  /**
+   * Seed 7711183 of {@code sim store}: with the dead voter among four, the arc depended on the new
+   * one, whose disk then turned out to be an old copy.
+   */
+  @Test
+  void aVoterThatDiedBeforeTheLeaderStartedIsRemovedBeforeAnotherIsAdded() {
+    lead(OWN, List.of(SELF, BEFORE, UNSEEN), List.of(AFTER));
+    pass(Duration.ofSeconds(5), BEFORE, AFTER);
+    assertThat(changes).containsSequence("4 2 + 6", "4 2 6").doesNotContain("4 2 12 6");
   }
 
   /** It goes just before the other votes, so that the living are a majority at each moment. */

@@ -1,0 +1,55 @@
+package io.kringle.sim.stack;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.node.Schemas;
+import io.kringle.node.StackConfig;
+import io.kringle.ring.Codec;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.sim.DirectoryCopy;
+import io.kringle.sim.ExploreDice;
+import io.kringle.sim.ExploreNetwork;
+import io.kringle.sim.ExploreProcess;
+import io.kringle.sim.ExploreStage;
+import io.kringle.sim.ExploreStory;
+import io.kringle.sim.WorldFilter;
+import io.kringle.testkit.Simulation;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** The simulator recovers an arc only where health asks for it. */
+final class SimulatedOperatorTest {
+  private final Codec codec = new KryoCodec(Schemas.all());
+  private final Simulation simulation = ExploreNetwork.of(1, codec);
+  private final ExploreStage stage =
+      new ExploreStage(
+          simulation, new ExploreDice(1), WorldFilter.NONE, new ExploreStory(simulation));
+  private final StackExploration exploration =
+      new StackExploration(
+          stage,
+          new ExploredStack(codec, StackConfig.DEFAULT, WorldFilter.NONE, node -> {}),
+          3,
+          Duration.ofSeconds(1));
+
+  @Test
+  void arcsThatDependOnAnOldCopyAreRecovered() {
+    assertThat(exploration.grow(3)).isEmpty();
+    List<ExploreProcess<StackNode>> nodes = exploration.ring().processes();
+    ExploreProcess<StackNode> restored = nodes.get(1);
+    DirectoryCopy copy = restored.copyWithout(10, restored.node().orElseThrow().arcs());
+    simulation.run(Duration.ofSeconds(15));
+    nodes.get(2).kill();
+    restored.kill();
+    new SimulatedOperator(stage, exploration.ring()).begin();
+    simulation.run(Duration.ofMinutes(1));
+    assertThat(stage.story().lines()).noneMatch(line -> line.contains("operator"));
+
+    restored.putBack(copy);
+    restored.startIfDown();
+    simulation.run(Duration.ofSeconds(10));
+
+    assertThat(exploration.within(Duration.ofMinutes(2), exploration::unhealed)).isEmpty();
+    assertThat(stage.story().lines()).anyMatch(line -> line.contains("the operator recovers"));
+  }
+}
