@@ -1,9 +1,10 @@
 package io.kringle.cli;
 
-import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.identity.RingKey;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 import picocli.CommandLine.Command;
@@ -24,6 +25,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     subcommands = {
       RingKeyCommand.Create.class,
+      RingKeyCommand.PrintCertificate.class,
       RingKeyAdmitCommand.class,
       RingKeyInviteCommand.class,
       RingKeyAcceptCommand.class,
@@ -36,13 +38,14 @@ final class RingKeyCommand implements Runnable {
   @Override
   public void run() {
     throw new ParameterException(
-        spec.commandLine(), "say what to do: create, admit, invite, accept, revoke, or list");
+        spec.commandLine(),
+        "say what to do: create, certificate, admit, invite, accept, revoke, or list");
   }
 
   /** {@code ring-key create}. */
   @Command(
       name = "create",
-      description = "Make the key of a new ring.",
+      description = "Make the key of a new ring, or a replacement for the key of a ring.",
       mixinStandardHelpOptions = true)
   static final class Create implements Callable<Integer> {
     @Mixin private final RingKeyFile file = new RingKeyFile();
@@ -53,12 +56,47 @@ final class RingKeyCommand implements Runnable {
         description = "What the ring is called in certificates (default: kringle).")
     private String name = "kringle";
 
+    @Option(
+        names = "--replaces",
+        paramLabel = "FILE",
+        description =
+            "The previous ring key. Its lists are copied, so that nodes keep their ids and names"
+                + " and revoked nodes stay revoked. The key itself may be lost.")
+    private Optional<Path> replaces = Optional.empty();
+
     @Override
     public Integer call() {
       RingKey key = checked(() -> RingKey.create(name, Instant.now()));
+      Optional<RingKeyFile> previous = replaces.map(RingKeyFile::new);
+      List<RingKeyFile.Issued> known = previous.map(RingKeyFile::allIssued).orElse(List.of());
+      if (replaces.isPresent() && known.isEmpty()) {
+        throw CommandFailure.usage(
+            "%s.admitted lists no nodes: omit --replaces, and admit each node with --keep-id"
+                .formatted(replaces.get()));
+      }
       file.create(key);
+      known.forEach(file::issued);
+      previous.ifPresent(old -> file.revoke(key, known.stream().filter(old::isRevoked)));
       System.out.println(
           "the key of '" + key.name() + "' is in " + file.path() + ": keep it secret");
+      return Exit.DONE;
+    }
+  }
+
+  /** {@code ring-key certificate}. */
+  @Command(
+      name = "certificate",
+      description = {
+        "Print the certificate of the ring key, which is not secret.",
+        "A node trusts the ring keys in trusted.crt of its data directory, besides its own issuer."
+      },
+      mixinStandardHelpOptions = true)
+  static final class PrintCertificate implements Callable<Integer> {
+    @Mixin private final RingKeyFile file = new RingKeyFile();
+
+    @Override
+    public Integer call() {
+      System.out.print(file.read().certificatePem());
       return Exit.DONE;
     }
   }
@@ -67,7 +105,7 @@ final class RingKeyCommand implements Runnable {
   @Command(
       name = "revoke",
       description = {
-        "Print the statement that a node's certificates do not count any more.",
+        "Print the statement that revokes a node's key, and with it all its certificates.",
         "Added to the file revoked.txt in the data directory of any one node, it reaches all nodes"
             + " within seconds."
       },
@@ -77,7 +115,8 @@ final class RingKeyCommand implements Runnable {
 
     @Parameters(
         paramLabel = "NODE",
-        description = "The node's name, id or public key, or the number of one certificate.")
+        description =
+            "The node's name, id or public key, or the number of any of its certificates.")
     private String node = "";
 
     @Override
@@ -89,11 +128,7 @@ final class RingKeyCommand implements Runnable {
         throw new CommandFailure(
             Exit.NOT_FOUND, "this key has admitted no node '" + node + "': see 'ring-key list'");
       }
-      Instant now = Instant.now();
-      List<Revocation> statements =
-          meant.stream().map(issued -> key.revoke(issued.serial(), now)).toList();
-      file.revoked(statements);
-      statements.forEach(System.out::println);
+      file.revoke(key, meant.stream()).forEach(System.out::println);
       return Exit.DONE;
     }
   }

@@ -3,6 +3,7 @@ package io.kringle.cli;
 import io.kringle.node.SecretFile;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.identity.RingKey;
+import io.kringle.ring.identity.SigningKey;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.FileAlreadyExistsException;
@@ -11,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /**
@@ -59,6 +61,12 @@ final class RingKeyFile {
     }
   }
 
+  RingKeyFile() {}
+
+  RingKeyFile(Path file) {
+    this.file = file;
+  }
+
   Path path() {
     return file;
   }
@@ -105,7 +113,7 @@ final class RingKeyFile {
     return file.resolveSibling(file.getFileName() + ".revoked");
   }
 
-  void revoked(List<Revocation> statements) {
+  private void revoked(List<Revocation> statements) {
     try {
       SecretFile.append(
           revocations(),
@@ -115,11 +123,24 @@ final class RingKeyFile {
     }
   }
 
+  /** Signs and records one revocation for each node key among some certificates. */
+  List<Revocation> revoke(RingKey key, Stream<Issued> certificates) {
+    Instant now = Instant.now();
+    List<Revocation> statements =
+        certificates
+            .map(Issued::node)
+            .distinct()
+            .map(node -> key.revoke(SigningKey.publicKey(node), now))
+            .toList();
+    revoked(statements);
+    return statements;
+  }
+
   boolean isRevoked(Issued certificate) {
     try {
       return Files.exists(revocations())
           && Revocation.findAll(Files.readString(revocations())).stream()
-              .anyMatch(each -> each.serial().equals(certificate.serial()));
+              .anyMatch(each -> each.key().equals(certificate.node()));
     } catch (IOException unreadable) {
       throw failure("cannot read ", revocations(), unreadable);
     }

@@ -6,6 +6,7 @@ import io.kringle.node.NodeKeyFile;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.identity.Credentials;
 import io.kringle.ring.identity.Invitation;
+import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.testkit.Patience;
 import java.io.ByteArrayOutputStream;
@@ -79,7 +80,7 @@ class RingKeyCommandTest {
     assertThat(renewed.id()).isEqualTo(first.id()).isNotEqualTo(other.id());
     assertThat(Duration.between(Instant.now(), renewed.until()).toDays()).isEqualTo(89);
     assertThat(output("ring-key", "list", "--key", key()).lines()).hasSize(3);
-    assertThat(output("ring-key", "revoke", "--key", key(), "oven-1").lines()).hasSize(2);
+    assertThat(output("ring-key", "revoke", "--key", key(), "oven-1").lines()).hasSize(1);
     assertThat(run("ring-key", "revoke", "--key", key(), "oven-9")).isEqualTo(Exit.NOT_FOUND);
   }
 
@@ -98,6 +99,49 @@ class RingKeyCommandTest {
     String revoked = output("node-key", "--data", node(1).toString());
     assertThat(run("ring-key", "admit", "--key", key(), "--node", revoked)).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains("was revoked: delete node.key");
+  }
+
+  @Test
+  void revokingOneNameRevokesEveryCertificateOfTheKey() {
+    output("ring-key", "create", "--key", key());
+    admit(1, "--name", "a");
+    admit(1, "--name", "b");
+    admit(1);
+
+    assertThat(Revocation.parse(output("ring-key", "revoke", "--key", key(), "b")).key())
+        .isEqualTo(output("node-key", "--data", node(1).toString()));
+    assertThat(output("ring-key", "list", "--key", key()).lines())
+        .allMatch(line -> line.endsWith("revoked"))
+        .extracting(line -> line.split("\t", -1)[3])
+        .containsExactly("a", "b", "b");
+  }
+
+  @Test
+  void aReplacementKeyKeepsIdsNamesAndRevocations() throws IOException {
+    output("ring-key", "create", "--key", key());
+    Credentials before = admit(1, "--name", "kept");
+    admit(2, "--name", "gone");
+    output("ring-key", "revoke", "--key", key(), "gone");
+    Files.delete(Path.of(key()));
+    String next = directory.resolve("next.key").toString();
+
+    output("ring-key", "create", "--key", next, "--replaces", key());
+
+    String kept = output("node-key", "--data", node(1).toString());
+    Credentials after =
+        Credentials.admitted(
+            NodeKeyFile.readOrCreate(node(1)),
+            output("ring-key", "admit", "--key", next, "--node", kept));
+    assertThat(after.id()).isEqualTo(before.id());
+    assertThat(output("ring-key", "list", "--key", next).lines())
+        .last()
+        .asString()
+        .contains("\tkept\t");
+    assertThat(before.trusting(output("ring-key", "certificate", "--key", next)).issuerNames())
+        .hasSize(2)
+        .containsAll(after.issuerNames());
+    String gone = output("node-key", "--data", node(2).toString());
+    assertThat(run("ring-key", "admit", "--key", next, "--node", gone)).isEqualTo(Exit.USAGE);
   }
 
   @Test

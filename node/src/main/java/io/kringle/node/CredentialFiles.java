@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The files with the identity of a node: those of the settings, or else {@code node.crt} and {@code
- * node.key} of its data directory. Not thread-safe.
+ * node.key} of its data directory, with {@code trusted.crt} during a rotation of the ring key. Not
+ * thread-safe.
  */
 final class CredentialFiles {
   private final NodeConfig.Security settings;
@@ -31,6 +32,11 @@ final class CredentialFiles {
   /** The file that an admission by the ring's key is put in. */
   static Path admission(Path directory) {
     return directory.resolve("node.crt");
+  }
+
+  /** The optional file with the certificates of further ring keys that the node trusts. */
+  static Path trusted(Path directory) {
+    return directory.resolve("trusted.crt");
   }
 
   /** Whether a ring's key or an authority has admitted the node. */
@@ -59,7 +65,21 @@ final class CredentialFiles {
     if (settings.certificate().isPresent()) {
       return issued(settings.certificate().get());
     }
-    return sayAdmitted() ? admitted(admission(data.orElseThrow())) : Credentials.of(ownKey());
+    if (!sayAdmitted()) {
+      return Credentials.of(ownKey());
+    }
+    return trusting(admitted(admission(data.orElseThrow())), trusted(data.orElseThrow()));
+  }
+
+  private static Credentials trusting(Credentials own, Path file) {
+    try {
+      return Files.exists(file) ? own.trusting(Files.readString(file)) : own;
+    } catch (IOException | IllegalArgumentException unusable) {
+      throw ApiFailures.cannotStart(
+          "cannot use %s: %s; it must contain the output of 'kringle ring-key certificate'"
+              .formatted(file, reason(unusable)),
+          unusable);
+    }
   }
 
   private Credentials admitted(Path file) {
@@ -107,9 +127,8 @@ final class CredentialFiles {
         Stream.of(settings.certificate(), settings.key(), settings.issuers())
             .flatMap(Optional::stream)
             .map(Path::of);
-    return Stream.concat(configured, data.map(CredentialFiles::admission).stream())
-        .map(CredentialFiles::time)
-        .toList();
+    Stream<Path> own = data.stream().flatMap(path -> Stream.of(admission(path), trusted(path)));
+    return Stream.concat(configured, own).map(CredentialFiles::time).toList();
   }
 
   private static FileTime time(Path file) {

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@code node.key}: see {@link NodeKeyFile}
  *   <li>{@code node.nonce}: see {@link PublicIdentity}
  *   <li>{@code node.crt}: the certificate with which a ring has admitted the node
+ *   <li>{@code trusted.crt}: further ring keys that the node trusts during a rotation
  *   <li>{@code revoked.txt}: see {@link RevocationFile}
  *   <li>{@code peers.json}: see {@link PeersFile}
  *   <li>{@code endpoint.txt}: the address of the node when it was last in its ring

@@ -16,7 +16,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,6 +35,7 @@ final class NodeSecurity {
   private final NodeConfig config;
   private final CredentialFiles files;
   private final Mode mode;
+  private final boolean isExposed;
   private final Optional<PublicIdentity> inPublic;
   private final Identification identification;
   private final Optional<RevocationFile> revocations;
@@ -51,7 +54,8 @@ final class NodeSecurity {
     mode = config.security().mode().orElse(isAdmitted ? Mode.REQUIRE : Mode.OPEN);
     boolean isOpenToAll =
         mode == Mode.PUBLIC || config.security().mode().equals(Optional.of(Mode.OPEN));
-    if (!isAdmitted && !isOpenToAll && isReachedByOthers()) {
+    isExposed = isReachedByOthers();
+    if (!isAdmitted && !isOpenToAll && isExposed) {
       throw unprotected();
     }
     inPublic = mode == Mode.PUBLIC ? Optional.of(publicIdentity()) : Optional.empty();
@@ -160,7 +164,7 @@ final class NodeSecurity {
   }
 
   /**
-   * Looks for files that have changed: a renewed certificate is shown from the next connection on.
+   * Looks for files that have changed: renewed credentials take effect without a restart.
    *
    * @return revocations that an operator has added
    */
@@ -181,7 +185,10 @@ final class NodeSecurity {
       Credentials renewed = files.read();
       if (renewed.id().equals(before)) {
         identification.renew(renewed);
-        LOG.info("the node has a new certificate, valid until {}", renewed.until());
+        LOG.info(
+            "the node has a new certificate, valid until {}, and trusts {}",
+            renewed.until(),
+            renewed.issuerNames());
       } else {
         LOG.warn(
             "ignoring the new certificate: it admits node {}, and this is node {}: have it admitted"
@@ -196,7 +203,7 @@ final class NodeSecurity {
   }
 
   private void warnInTime() {
-    Optional<String> warning = warning();
+    Optional<String> warning = expiryWarning();
     long days = left().toDays();
     WARNED_AT_DAYS.stream()
         .filter(threshold -> warning.isPresent() && days <= threshold && threshold < warnedAt)
@@ -215,11 +222,44 @@ final class NodeSecurity {
     return Duration.between(identification.now(), identification.credentials().until());
   }
 
+  /** The security warnings for the health of the node. Thread-safe. */
+  List<String> warnings() {
+    return Stream.of(
+            modeWarning(),
+            rotationWarning(),
+            expiryWarning(),
+            revocations.flatMap(RevocationFile::warning))
+        .flatMap(Optional::stream)
+        .toList();
+  }
+
+  private Optional<String> modeWarning() {
+    boolean isUnprotected =
+        mode == Mode.PREFER || (mode == Mode.OPEN && (isExposed || files.sayAdmitted()));
+    return isUnprotected
+        ? Optional.of(
+            "kringle.security.mode is %s: nodes without a certificate and revoked nodes can join the ring; use require once all nodes have certificates"
+                .formatted(mode.name().toLowerCase(Locale.ROOT)))
+        : Optional.empty();
+  }
+
+  private Optional<String> rotationWarning() {
+    if (!files.sayAdmitted() || config.security().issuers().isPresent()) {
+      return Optional.empty();
+    }
+    List<String> keys = identification.credentials().issuerNames();
+    return keys.size() > 1
+        ? Optional.of(
+            "the node trusts %d ring keys, %s: delete trusted.crt once all nodes have certificates of the new key"
+                .formatted(keys.size(), keys))
+        : Optional.empty();
+  }
+
   /**
    * What the health of the node has to say about its certificate: that it expires within 30 days.
    * Where an authority renews short ones again and again, that is only news in their last third.
    */
-  Optional<String> warning() {
+  private Optional<String> expiryWarning() {
     if (!files.sayAdmitted()) {
       return Optional.empty();
     }

@@ -3,6 +3,7 @@ package io.kringle.node;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import java.security.SecureRandom;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,10 +44,10 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     drawnId = config.id().orElseGet(() -> Id.random(random));
   }
 
-  /** What the health of the node has to say about its certificate. */
-  Optional<String> warning() {
+  /** The security warnings for the health of the node. */
+  List<String> warnings() {
     NodeSecurity present = security;
-    return present == null ? Optional.empty() : present.warning();
+    return present == null ? List.of() : present.warnings();
   }
 
   /** Returns the effective value of {@code kringle.security.mode}. */

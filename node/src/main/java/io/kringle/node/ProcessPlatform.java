@@ -147,12 +147,16 @@ final class ProcessPlatform implements Platform {
         TimeUnit.NANOSECONDS);
     return ofTheLayers
         .applyToEither(stuck, health -> health)
-        .thenApply(health -> warned(health, runtime.watch().warning()))
-        .thenApply(health -> warned(health, instances.warning()));
+        .thenApply(health -> warned(health, runtime.watch().warning().stream().toList()))
+        .thenApply(health -> warned(health, instances.warnings()));
   }
 
-  private static Health warned(Health health, Optional<String> warning) {
-    return warning.map(told -> HealthCheck.warned(health, told)).orElse(health);
+  private static Health warned(Health health, List<String> warnings) {
+    Health result = health;
+    for (String warning : warnings) {
+      result = HealthCheck.warned(result, warning);
+    }
+    return result;
   }
 
   @Override

@@ -9,16 +9,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code revoked.txt} in a data directory: certificates that do not count any more, one a
- * line. An operator may add lines; the node adds those that it hears of, and takes none away. Not
- * thread-safe.
+ * The file {@code revoked.txt} in a data directory: revoked node keys, one per line. An operator
+ * may add lines; the node adds those that it hears of, and takes none away. Only {@link #warning}
+ * is thread-safe.
  */
 final class RevocationFile {
   private static final Logger LOG = LoggerFactory.getLogger(RevocationFile.class);
@@ -26,12 +29,22 @@ final class RevocationFile {
 
   private final Path file;
   private final Identification identification;
-  private List<Revocation> inFile = List.of();
-  private @Nullable FileTime read;
+  private final Set<Revocation> inFile = new HashSet<>();
+  private @Nullable Version read;
+  private Optional<String> invalidLines = Optional.empty();
+  private volatile Optional<String> warning = Optional.empty();
+
+  /** Includes the credentials, since the validity of a line depends on the trusted ring keys. */
+  private record Version(FileTime modified, long size, int credentials) {}
 
   RevocationFile(Path directory, Identification identification) {
     this.file = directory.resolve("revoked.txt");
     this.identification = identification;
+  }
+
+  /** Describes the invalid lines of the file, or why it is unusable, for as long as that lasts. */
+  Optional<String> warning() {
+    return warning;
   }
 
   /**
@@ -40,41 +53,77 @@ final class RevocationFile {
    * @return what was new in the file
    */
   List<Revocation> exchange() {
+    List<Revocation> fresh = new ArrayList<>();
     try {
-      List<Revocation> fresh = readNew();
-      List<Revocation> missing = new ArrayList<>(identification.revocations());
-      missing.removeAll(inFile);
-      if (!missing.isEmpty()) {
-        // The last line of an operator may have no end.
-        SecretFile.append(
-            file, missing.stream().map(each -> "\n" + each).collect(Collectors.joining()) + "\n");
-        inFile = identification.revocations();
-      }
-      return fresh;
+      readIfChanged(fresh);
+      appendMissing();
+      report(invalidLines);
     } catch (IOException unusable) {
-      LOG.warn("cannot use {}: {}", file, DataDirectory.reason(unusable));
-      return List.of();
+      report(Optional.of("cannot use " + file + ": " + DataDirectory.reason(unusable)));
+    }
+    return fresh;
+  }
+
+  private void report(Optional<String> current) {
+    if (!current.equals(warning)) {
+      warning = current;
+      current.ifPresent(LOG::warn);
     }
   }
 
-  private List<Revocation> readNew() throws IOException {
-    if (!Files.exists(file) || Files.getLastModifiedTime(file).equals(read)) {
-      return List.of();
+  private void readIfChanged(List<Revocation> fresh) throws IOException {
+    if (!Files.exists(file)) {
+      read = null;
+      inFile.clear();
+      invalidLines = Optional.empty();
+      return;
     }
-    read = Files.getLastModifiedTime(file);
-    if (Files.size(file) > LARGEST_BYTES) {
+    Version version =
+        new Version(Files.getLastModifiedTime(file), Files.size(file), identification.generation());
+    if (version.equals(read)) {
+      return;
+    }
+    if (version.size() > LARGEST_BYTES) {
       throw new IOException("it has more than " + LARGEST_BYTES + " bytes");
     }
     List<String> lines = Files.readAllLines(file, ISO_8859_1);
-    List<Revocation> found = new ArrayList<>();
+    read = version;
+    inFile.clear();
+    List<String> errors = new ArrayList<>();
     for (int i = 0; i < lines.size(); i++) {
-      List<Revocation> here = Revocation.findAll(lines.get(i));
-      if (here.isEmpty() && !lines.get(i).isBlank()) {
-        LOG.warn("line {} of {} is no revocation, and is ignored", i + 1, file);
-      }
-      found.addAll(here);
+      List<Revocation> found = Revocation.findAll(lines.get(i));
+      inFile.addAll(found);
+      fresh.addAll(identification.revoke(found));
+      int number = i + 1;
+      error(lines.get(i), found)
+          .ifPresent(
+              why -> errors.add("line %d of %s is invalid: %s".formatted(number, file, why)));
     }
-    inFile = found;
-    return identification.revoke(found);
+    String more = errors.size() > 1 ? " (" + errors.size() + " invalid lines in all)" : "";
+    invalidLines = errors.stream().findFirst().map(first -> first + more);
+  }
+
+  private Optional<String> error(String line, List<Revocation> found) {
+    String rest = line;
+    for (Revocation each : found) {
+      rest = rest.replace(each.toString(), "");
+    }
+    if (!rest.isBlank()) {
+      return Optional.of("expected 'revoked KEY TIME SIGNATURE' from 'kringle ring-key revoke'");
+    }
+    return found.stream().allMatch(identification::isInForce)
+        ? Optional.empty()
+        : Optional.of("no trusted ring key has signed it, or that key has revoked too many nodes");
+  }
+
+  private void appendMissing() throws IOException {
+    List<Revocation> missing =
+        identification.revocations().stream().filter(each -> !inFile.contains(each)).toList();
+    if (!missing.isEmpty()) {
+      // The last line of an operator may have no end.
+      SecretFile.append(
+          file, missing.stream().map(each -> "\n" + each).collect(Collectors.joining()) + "\n");
+      inFile.addAll(missing);
+    }
   }
 }

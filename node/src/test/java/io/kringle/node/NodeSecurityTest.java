@@ -13,10 +13,10 @@ import io.kringle.ring.identity.RingKey.Admission;
 import io.kringle.ring.identity.RingKey.Admitted;
 import io.kringle.ring.identity.SigningKey;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -274,35 +274,35 @@ class NodeSecurityTest {
     Instant now = Instant.now();
     Instant before = now.minus(QUARTER.minusDays(29));
     admit(Optional.empty(), QUARTER, before.minusSeconds(1));
-    assertThat(security().warning().orElseThrow()).contains("expires at " + 2);
+    assertThat(security().warnings()).singleElement().asString().contains("expires at " + 2);
     admit(Optional.empty(), QUARTER, now.minus(QUARTER).minusSeconds(1));
-    assertThat(security().warning().orElseThrow()).contains("has expired at");
+    assertThat(security().warnings()).singleElement().asString().contains("has expired at");
 
     admit(Optional.empty(), QUARTER);
-    assertThat(security().warning()).isEmpty();
+    assertThat(security().warnings()).isEmpty();
   }
 
   @Test
   void aShortCertificateIsWarnedOfInItsLastThird() throws IOException {
     Duration day = Duration.ofDays(1);
     admit(Optional.empty(), day);
-    assertThat(security().warning()).isEmpty();
+    assertThat(security().warnings()).isEmpty();
 
     admit(Optional.empty(), day, Instant.now().minus(Duration.ofHours(20)));
-    assertThat(security().warning()).isPresent();
+    assertThat(security().warnings()).hasSize(1);
   }
 
   @Test
   void revocationsAreReadFromAFileAndKeptThere() throws IOException {
-    Admitted admitted = admit(Optional.empty(), QUARTER);
+    admit(Optional.empty(), QUARTER);
     NodeSecurity security = security();
-    String line = ring.revoke(admitted.serial(), Instant.now()).toString();
+    String line = ring.revoke(anyKey(), Instant.now()).toString();
     Files.writeString(data().resolve("revoked.txt"), line + "\n");
 
     assertThat(security.refresh()).extracting(Object::toString).containsExactly(line);
     assertThat(security.refresh()).isEmpty();
 
-    security.identification().revoke(List.of(ring.revoke(BigInteger.TEN, Instant.now())));
+    security.identification().revoke(List.of(ring.revoke(anyKey(), Instant.now())));
     security.refresh();
     assertThat(Files.readAllLines(data().resolve("revoked.txt"))).contains(line);
     assertThat(security().identification().revocations()).hasSize(2);
@@ -313,14 +313,72 @@ class NodeSecurityTest {
     admit(Optional.empty(), QUARTER);
     NodeSecurity security = security();
     Path file = data().resolve("revoked.txt");
-    Revocation first = ring.revoke(BigInteger.ONE, Instant.now());
-    Revocation second = ring.revoke(BigInteger.TWO, Instant.now());
+    Revocation first = ring.revoke(anyKey(), Instant.now());
+    Revocation second = ring.revoke(anyKey(), Instant.now());
     Files.writeString(file, "j\u00fcnk\n" + first + second, ISO_8859_1);
 
     assertThat(security.refresh()).containsExactly(first, second);
-    security.identification().revoke(List.of(ring.revoke(BigInteger.TEN, Instant.now())));
+    security.identification().revoke(List.of(ring.revoke(anyKey(), Instant.now())));
     security.refresh();
     assertThat(Files.readString(file, ISO_8859_1)).startsWith("j\u00fcnk\n" + first + second);
     assertThat(security().identification().revocations()).hasSize(3);
+  }
+
+  private static PublicKey anyKey() {
+    return SigningKey.publicKey(SigningKey.create().publicText());
+  }
+
+  @Test
+  void anInvalidRevocationIsAWarningUntilItIsRemoved() throws IOException {
+    admit(Optional.empty(), QUARTER);
+    NodeSecurity security = security();
+    Path file = data().resolve("revoked.txt");
+    PublicKey key = anyKey();
+    String valid = ring.revoke(key, Instant.now()).toString();
+    String foreign = RingKey.create("other", Instant.now()).revoke(key, Instant.now()).toString();
+    String forged = valid.replace(SigningKey.text(key), SigningKey.text(anyKey()));
+
+    for (String invalid : List.of("oven-1", foreign, forged, valid.substring(0, 99), valid + "x")) {
+      Files.writeString(file, valid + "\n\n" + invalid + "\n");
+      security.refresh();
+      assertThat(security.warnings()).singleElement().asString().contains("line 3 of " + file);
+
+      Files.writeString(file, valid + "\n" + ring.revoke(key, Instant.EPOCH) + "\n");
+      security.refresh();
+      assertThat(security.warnings()).isEmpty();
+    }
+  }
+
+  @Test
+  void aModeThatAdmitsStrangersIsAWarning() throws IOException {
+    assertThat(security().warnings()).isEmpty();
+    assertThat(security("security.mode", "open", "advertise", "10.0.0.1:7400").warnings())
+        .hasSize(1);
+
+    admit(Optional.empty(), QUARTER);
+    assertThat(security("security.mode", "prefer").warnings())
+        .singleElement()
+        .asString()
+        .contains("mode is prefer", "revoked nodes can join");
+  }
+
+  @Test
+  void aSecondRingKeyIsTrustedWhileItsFileExists() throws IOException {
+    admit(Optional.empty(), QUARTER);
+    NodeSecurity security = security();
+    RingKey next = RingKey.create("next", Instant.now());
+    Revocation early = next.revoke(anyKey(), Instant.now());
+    Files.writeString(data().resolve("revoked.txt"), early + "\n");
+    assertThat(security.refresh()).isEmpty();
+
+    String own = Files.readString(CredentialFiles.admission(data()));
+    Files.writeString(CredentialFiles.trusted(data()), own + next.certificatePem());
+    assertThat(security.refresh()).containsExactly(early);
+    assertThat(security.warnings()).singleElement().asString().contains("trusts 2 ring keys");
+
+    Files.delete(CredentialFiles.trusted(data()));
+    security.refresh();
+    assertThat(security.identification().credentials().issuerNames()).containsExactly(ring.name());
+    assertThat(security.identification().revocations()).isEmpty();
   }
 }

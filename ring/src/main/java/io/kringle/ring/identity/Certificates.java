@@ -39,6 +39,8 @@ final class Certificates {
   private static final String BASIC_CONSTRAINTS = "2.5.29.19";
   private static final String KEY_USAGE = "2.5.29.15";
   private static final String ALTERNATIVE_NAMES = "2.5.29.17";
+  private static final String SUBJECT_KEY_ID = "2.5.29.14";
+  private static final String AUTHORITY_KEY_ID = "2.5.29.35";
   private static final byte DIGITAL_SIGNATURE = (byte) 0x80;
   private static final byte SIGN_CERTIFICATES = 0x04;
   private static final int URI = 6;
@@ -99,7 +101,7 @@ final class Certificates {
             Der.sequence(Der.time(content.from()), Der.time(content.until())),
             name(content.subject()),
             content.key().getEncoded(),
-            Der.explicit(3, extensions(content)));
+            Der.explicit(3, extensions(content, issuer.publicHalf())));
     byte[] signed = Der.sequence(statement, ED25519, Der.bits(0, issuer.sign(statement)));
     try {
       return parse(signed);
@@ -112,14 +114,19 @@ final class Certificates {
     return Der.sequence(Der.set(Der.sequence(Der.object(COMMON_NAME), Der.text(common))));
   }
 
-  private static byte[] extensions(Content content) {
+  private static byte[] extensions(Content content, PublicKey issuer) {
     byte[] constraints = content.isIssuer() ? Der.sequence(Der.truth()) : Der.sequence();
     byte[] usage =
         content.isIssuer() ? Der.bits(2, SIGN_CERTIFICATES) : Der.bits(7, DIGITAL_SIGNATURE);
-    Stream<byte[]> critical =
+    // RFC 5280 requires both identifiers (sections 4.2.1.1 and 4.2.1.2), as do strict verifiers.
+    byte[] subjectId = Der.octets(idOf(content.key()).toBytes());
+    byte[] authorityId = Der.sequence(Der.implicit(0, idOf(issuer).toBytes()));
+    Stream<byte[]> required =
         Stream.of(
             extension(BASIC_CONSTRAINTS, Der.truth(), constraints),
-            extension(KEY_USAGE, Der.truth(), usage));
+            extension(KEY_USAGE, Der.truth(), usage),
+            extension(SUBJECT_KEY_ID, new byte[0], subjectId),
+            extension(AUTHORITY_KEY_ID, new byte[0], authorityId));
     byte[][] names =
         Stream.concat(
                 content.uris().stream().map(uri -> Der.implicit(URI, uri.getBytes(US_ASCII))),
@@ -128,7 +135,7 @@ final class Certificates {
     Stream<byte[]> alternative =
         Stream.of(extension(ALTERNATIVE_NAMES, new byte[0], Der.sequence(names)))
             .filter(any -> names.length > 0);
-    return Der.sequence(Stream.concat(critical, alternative).toArray(byte[][]::new));
+    return Der.sequence(Stream.concat(required, alternative).toArray(byte[][]::new));
   }
 
   private static byte[] host(String host) {

@@ -81,6 +81,26 @@ public final class Credentials {
     return checked(key.secretHalf(), chain, new Issuers(issuer));
   }
 
+  /**
+   * Returns the same credentials, trusting further ring keys as well.
+   *
+   * @param pem certificates of ring keys; certificates of nodes among them are skipped
+   * @throws IllegalArgumentException if it is malformed, or has no certificate of a ring key
+   */
+  public Credentials trusting(String pem) {
+    List<X509Certificate> ringKeys =
+        Certificates.ofPem(pem).stream().filter(each -> each.getBasicConstraints() >= 0).toList();
+    if (ringKeys.isEmpty()) {
+      throw new IllegalArgumentException("it contains no certificate of a ring key");
+    }
+    return new Credentials(key, chain, id, issuers.with(ringKeys), asked);
+  }
+
+  /** The names of the trusted issuers, sorted. */
+  public List<String> issuerNames() {
+    return issuers.names();
+  }
+
   /** Those of the holder of a ring's key, which asks no admission of the other side. */
   static Credentials ofRing(SigningKey key, X509Certificate ring) {
     return new Credentials(

@@ -9,6 +9,7 @@ import java.security.GeneralSecurityException;
 import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
+import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
@@ -79,7 +80,7 @@ public record IdWork(int bits) {
     int done = hashes.work(nonce);
     Id id = hashes.id(nonce);
     return done >= bits
-        ? new Proven(id, id.toString(), BigInteger.valueOf(nonce), Certificates.NEVER)
+        ? new Proven(id, id.toString(), SigningKey.text(key), Optional.empty(), Certificates.NEVER)
         : new Unproven(
             "node %s has an id with %d bits of work, and this ring asks for %d (kringle.security.id-work)"
                 .formatted(id, done, bits));

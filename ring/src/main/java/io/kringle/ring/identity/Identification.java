@@ -10,6 +10,7 @@ import java.time.InstantSource;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import javax.net.ssl.KeyManager;
@@ -64,6 +65,7 @@ public final class Identification {
   private final Revocations revocations = new Revocations();
   private final Supplier<Credentials> source;
   private final AtomicReference<@Nullable Shown> shown = new AtomicReference<>();
+  private final AtomicInteger generation = new AtomicInteger();
 
   /** Credentials and the TLS context that shows them, with the sessions that can be resumed. */
   private record Shown(Credentials credentials, SSLContext context) {}
@@ -85,9 +87,16 @@ public final class Identification {
     return mode;
   }
 
-  /** Shows other credentials from the next connection on. */
+  /** Replaces the credentials. A transport then reopens its connections. */
   public void renew(Credentials renewed) {
     shown.set(new Shown(renewed, context(renewed)));
+    revocations.retain(renewed.issuers());
+    generation.incrementAndGet();
+  }
+
+  /** The number of times that the credentials were {@linkplain #renew renewed}. */
+  public int generation() {
+    return generation.get();
   }
 
   /** What the node shows now. */
@@ -164,9 +173,16 @@ public final class Identification {
     return (X509Certificate) certificate;
   }
 
-  /** Whether what a peer has proven has come to its end since. */
+  /** Whether what a peer has proven has expired, was revoked, or has lost its issuer. */
   public boolean isOver(Verdict.Proven proof) {
-    return revocations.contains(proof.serial()) || clock.instant().isAfter(proof.until());
+    return clock.instant().isAfter(proof.until())
+        || proof
+            .issuer()
+            .filter(
+                issuer ->
+                    !credentials().issuers().contains(issuer)
+                        || revocations.isRevoked(proof.key(), issuer))
+            .isPresent();
   }
 
   /**
@@ -176,6 +192,11 @@ public final class Identification {
    */
   public List<Revocation> revoke(Collection<Revocation> told) {
     return revocations.add(told, credentials().issuers());
+  }
+
+  /** Whether {@link #revoke} has accepted this revocation, or an equivalent one. */
+  public boolean isInForce(Revocation revocation) {
+    return revocations.isInForce(revocation, credentials().issuers());
   }
 
   /** All revocations known here. */

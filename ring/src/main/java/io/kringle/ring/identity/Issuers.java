@@ -4,11 +4,12 @@ import io.kringle.ring.Id;
 import io.kringle.ring.identity.Verdict.Proven;
 import io.kringle.ring.identity.Verdict.Unproven;
 import java.security.GeneralSecurityException;
-import java.security.PublicKey;
+import java.security.cert.CertPath;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertPathValidatorException.BasicReason;
 import java.security.cert.CertificateFactory;
+import java.security.cert.PKIXCertPathValidatorResult;
 import java.security.cert.PKIXParameters;
 import java.security.cert.PKIXReason;
 import java.security.cert.TrustAnchor;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Those that admit nodes to a ring: the ring's key, or certificate authorities of the operator's
@@ -40,11 +42,24 @@ final class Issuers {
             .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Whether the holder of one of their keys has signed a message. */
-  boolean haveSigned(byte[] message, byte[] signature) {
+  /** The issuer that has signed a message, if any. */
+  Optional<X509Certificate> signer(byte[] message, byte[] signature) {
     return certificates.stream()
-        .map(X509Certificate::getPublicKey)
-        .anyMatch(key -> SigningKey.isSigned(key, message, signature));
+        .filter(issuer -> SigningKey.isSigned(issuer.getPublicKey(), message, signature))
+        .findFirst();
+  }
+
+  /** Compares keys, since an authority may renew its own certificate. */
+  boolean contains(X509Certificate issuer) {
+    return certificates.stream().anyMatch(own -> own.getPublicKey().equals(issuer.getPublicKey()));
+  }
+
+  Issuers with(Collection<X509Certificate> more) {
+    return new Issuers(Stream.concat(certificates.stream(), more.stream()).toList());
+  }
+
+  List<String> names() {
+    return certificates.stream().map(Certificates::subject).sorted().toList();
   }
 
   /**
@@ -55,52 +70,52 @@ final class Issuers {
   Verdict check(List<X509Certificate> chain, Revocations revocations, Instant now) {
     X509Certificate node = chain.get(0);
     if (anchors.isEmpty()) {
-      PublicKey key = node.getPublicKey();
-      return proven(Certificates.idOf(key), node);
+      return proven(Certificates.idOf(node.getPublicKey()), node, Optional.empty());
     }
-    Optional<String> refusal = refusal(chain, now);
-    if (refusal.isPresent()) {
-      return new Unproven(refusal.get());
-    }
-    if (revocations.contains(node.getSerialNumber())) {
-      return new Unproven("the certificate of %s was revoked".formatted(named(node)));
-    }
-    return Certificates.admittedId(node)
-        .<Verdict>map(id -> proven(id, node))
-        .orElseGet(
-            () -> new Unproven("the certificate of %s names no node".formatted(named(node))));
-  }
-
-  private static Proven proven(Id id, X509Certificate node) {
-    return new Proven(
-        id, Certificates.subject(node), node.getSerialNumber(), node.getNotAfter().toInstant());
-  }
-
-  private static String named(X509Certificate node) {
-    return "'" + Certificates.subject(node) + "'";
-  }
-
-  private Optional<String> refusal(List<X509Certificate> chain, Instant now) {
-    X509Certificate node = chain.get(0);
     List<X509Certificate> path =
         chain.stream().filter(certificate -> !certificates.contains(certificate)).toList();
-    if (path.isEmpty()) {
-      return Optional.of("the certificate of an issuer is not that of a node");
+    if (certificates.contains(node)) {
+      return new Unproven("the certificate of an issuer is not that of a node");
     }
     try {
-      PKIXParameters parameters = new PKIXParameters(anchors);
-      parameters.setRevocationEnabled(false);
-      parameters.setDate(Date.from(now));
-      CertPathValidator.getInstance("PKIX")
-          .validate(CertificateFactory.getInstance("X.509").generateCertPath(path), parameters);
-      return Optional.empty();
+      X509Certificate issuer = validate(path, now);
+      if (revocations.isRevoked(SigningKey.text(node.getPublicKey()), issuer)) {
+        return unproven(node, "was revoked");
+      }
+      return Certificates.admittedId(node)
+          .<Verdict>map(id -> proven(id, node, Optional.of(issuer)))
+          .orElseGet(() -> unproven(node, "names no node"));
     } catch (CertPathValidatorException refused) {
-      return Optional.of("the certificate of %s %s".formatted(named(node), why(refused, node)));
+      return unproven(node, why(refused, node));
     } catch (GeneralSecurityException malformed) {
-      return Optional.of(
-          "the certificate of %s cannot be checked: %s"
-              .formatted(named(node), malformed.getMessage()));
+      return unproven(node, "cannot be checked: " + malformed.getMessage());
     }
+  }
+
+  private static Proven proven(Id id, X509Certificate node, Optional<X509Certificate> issuer) {
+    return new Proven(
+        id,
+        Certificates.subject(node),
+        SigningKey.text(node.getPublicKey()),
+        issuer,
+        node.getNotAfter().toInstant());
+  }
+
+  private static Unproven unproven(X509Certificate node, String why) {
+    return new Unproven("the certificate of '%s' %s".formatted(Certificates.subject(node), why));
+  }
+
+  /** Returns the issuer that a valid path leads to. */
+  private X509Certificate validate(List<X509Certificate> path, Instant now)
+      throws GeneralSecurityException {
+    PKIXParameters parameters = new PKIXParameters(anchors);
+    parameters.setRevocationEnabled(false);
+    parameters.setDate(Date.from(now));
+    CertPath certPath = CertificateFactory.getInstance("X.509").generateCertPath(path);
+    PKIXCertPathValidatorResult result =
+        (PKIXCertPathValidatorResult)
+            CertPathValidator.getInstance("PKIX").validate(certPath, parameters);
+    return result.getTrustAnchor().getTrustedCert();
   }
 
   private static String why(CertPathValidatorException refused, X509Certificate node) {

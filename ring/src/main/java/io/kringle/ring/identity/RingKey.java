@@ -116,6 +116,10 @@ public final class RingKey {
 
     /** Checks the ranges. */
     public Admission {
+      // Nodes are listed and revoked by the text of their key, which is unique for Ed25519 only.
+      if (!SigningKey.hasOneOwner(node)) {
+        throw new IllegalArgumentException("the key of a node must be a valid Ed25519 key");
+      }
       word("name", name);
       tags = List.copyOf(tags);
       tags.forEach(tag -> word("tag", tag));
@@ -132,7 +136,7 @@ public final class RingKey {
    *
    * @param id its place on the ring
    * @param name what it is called
-   * @param serial the number of its certificate, by which it can be {@linkplain #revoke revoked}
+   * @param serial the number of its certificate
    * @param until when it expires
    * @param pem the certificate of the node, then that of the ring: the file that the node needs
    */
@@ -163,9 +167,9 @@ public final class RingKey {
         Certificates.toPem(List.of(node, certificate)));
   }
 
-  /** States that the certificate with this number does not count any more. */
-  public Revocation revoke(BigInteger serial, Instant now) {
-    return Revocation.sign(serial, now, key);
+  /** Revokes all certificates of a node key, including any that are issued later. */
+  public Revocation revoke(PublicKey node, Instant now) {
+    return Revocation.sign(SigningKey.text(node), now, key);
   }
 
   private static String word(String what, String text) {

@@ -1,8 +1,9 @@
 package io.kringle.ring.identity;
 
 import io.kringle.ring.Id;
-import java.math.BigInteger;
+import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Optional;
 
 /** What the certificate of a peer proves. */
 public sealed interface Verdict {
@@ -11,10 +12,12 @@ public sealed interface Verdict {
    * The peer is the node of this id.
    *
    * @param name what its issuer calls it; its public key's id where it has none
-   * @param serial the number of its certificate
+   * @param key its public key, as {@link SigningKey#text} gives it
+   * @param issuer the trusted certificate that its own leads to; empty if the ring has no issuers
    * @param until when the certificate expires
    */
-  record Proven(Id id, String name, BigInteger serial, Instant until) implements Verdict {}
+  record Proven(Id id, String name, String key, Optional<X509Certificate> issuer, Instant until)
+      implements Verdict {}
 
   /**
    * The peer has proven nothing that counts here.

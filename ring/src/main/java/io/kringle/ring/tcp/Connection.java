@@ -466,7 +466,7 @@ final class Connection extends ByteToMessageDecoder {
   private void tickOpen(TcpConfig.Timeouts timeouts, long now) {
     Optional<String> failure = activity.failure(channel(), timeouts, now);
     if (introduction.isProofOver()) {
-      fail("its certificate has expired or was revoked");
+      fail("its certificate has expired, was revoked, or is no longer trusted");
     } else if (failure.isPresent()) {
       fail(failure.get());
     } else if (activity.needsPing(timeouts, now)) {

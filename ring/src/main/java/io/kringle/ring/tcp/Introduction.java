@@ -250,4 +250,9 @@ final class Introduction {
   boolean isProofOver() {
     return proof.isOver();
   }
+
+  /** Whether the handshake has to be repeated, so that the peer sees a renewed certificate. */
+  boolean isOutdated() {
+    return proof.isOutdated();
+  }
 }

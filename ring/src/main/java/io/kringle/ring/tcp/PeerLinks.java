@@ -443,20 +443,21 @@ final class PeerLinks implements ConnectionListener {
     return links.values().stream().filter(link -> link.dialling() == connection).findFirst();
   }
 
-  /** Checks the timeouts of all connections, and ends the unused ones in order. */
+  /** Checks the timeouts of all connections, and ends unused and outdated ones in order. */
   void tick() {
     long now = System.nanoTime();
     quota.keep(kept.get());
     List.copyOf(connections).forEach(connection -> connection.tick(now));
-    links.values().stream().filter(link -> isUnused(link, now)).forEach(PeerLinks::part);
+    links.values().stream().filter(link -> shouldPart(link, now)).forEach(PeerLinks::part);
   }
 
-  private boolean isUnused(PeerLink link, long now) {
+  private boolean shouldPart(PeerLink link, long now) {
     Connection current = link.current();
+    long idle = context.config().timeouts().idle().toNanos();
     return current != null
         && current.isOpen()
-        && link.isIdle()
-        && now - current.lastUse() > context.config().timeouts().idle().toNanos();
+        && (current.introduction().isOutdated()
+            || (link.isIdle() && now - current.lastUse() > idle));
   }
 
   @Override

@@ -27,11 +27,13 @@ final class PeerProof {
               + " its id (kringle.security.mode = public)");
 
   private final Identification identification;
+  private final int generation;
   private Verdict verdict;
 
   /** Each connection begins as a plain one. */
   PeerProof(Identification identification) {
     this.identification = identification;
+    this.generation = identification.generation();
     this.verdict = identification.mode() == Mode.PUBLIC ? NOT_PUBLIC : NOT_ADMITTED;
   }
 
@@ -71,6 +73,11 @@ final class PeerProof {
   /** Whether the certificate has expired or was revoked since it was shown. */
   boolean isOver() {
     return isRequired() && verdict instanceof Proven proven && identification.isOver(proven);
+  }
+
+  /** Whether this node has renewed its own credentials since the connection began. */
+  boolean isOutdated() {
+    return generation != identification.generation();
   }
 
   private boolean isRequired() {

@@ -6,6 +6,7 @@ import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.wire.CertificatesRevoked;
 import io.kringle.ring.wire.RevocationsKnown;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -42,8 +43,8 @@ final class RevocationSpread {
 
   private long digest() {
     return identification.revocations().stream()
-        .mapToLong(each -> each.serial().longValue() | 1)
-        .reduce(0, (all, next) -> all ^ next);
+        .mapToLong(each -> HexFormat.fromHexDigitsToLong(each.key(), 0, 2 * Long.BYTES))
+        .sum();
   }
 
   /**
@@ -69,9 +70,7 @@ final class RevocationSpread {
 
   /** Passes on what this node has learned in another way. */
   void pass(List<Revocation> fresh) {
-    fresh.forEach(
-        each ->
-            log.info("certificate {} was revoked at {}", each.serial().toString(16), each.at()));
+    fresh.forEach(each -> log.info("node key {} was revoked at {}", each.key(), each.at()));
     send(fresh, toAll);
   }
 

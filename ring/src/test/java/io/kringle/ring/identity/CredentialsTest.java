@@ -10,8 +10,8 @@ import io.kringle.ring.identity.Verdict.Proven;
 import io.kringle.ring.identity.Verdict.Unproven;
 import java.io.IOException;
 import java.io.InputStream;
-import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
+import java.security.PublicKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -19,6 +19,8 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -59,7 +61,12 @@ class CredentialsTest {
     assertThat(credentials.id()).isEqualTo(admitted.id());
     assertThat(check(credentials, credentials, NOW))
         .isEqualTo(
-            new Proven(admitted.id(), "oven-1", admitted.serial(), NOW.plus(Duration.ofDays(90))));
+            new Proven(
+                admitted.id(),
+                "oven-1",
+                node.publicText(),
+                Optional.of(ring.certificate()),
+                NOW.plus(Duration.ofDays(90))));
   }
 
   @Test
@@ -68,6 +75,48 @@ class CredentialsTest {
 
     assertThat(certificate.getSubjectAlternativeNames())
         .contains(List.of(2, "localhost"), List.of(7, "127.0.0.1"), List.of(7, "0:0:0:0:0:0:0:1"));
+  }
+
+  /** {@code openssl verify -x509_strict} rejects a chain without them. */
+  @Test
+  void theAuthorityKeyIdentifierOfANodeIsTheSubjectKeyIdentifierOfItsRing() {
+    List<X509Certificate> chain = Certificates.ofPem(admit(Optional.empty()).pem());
+    byte[] ringId = Certificates.idOf(chain.get(1).getPublicKey()).toBytes();
+
+    assertThat(chain.get(1).getExtensionValue("2.5.29.14")).endsWith(ringId);
+    assertThat(chain.get(0).getExtensionValue("2.5.29.35")).endsWith(ringId);
+    assertThat(chain.get(0).getExtensionValue("2.5.29.14")).endsWith(node.id().toBytes());
+  }
+
+  @Test
+  void onlyEd25519KeysAreAdmitted() throws IOException {
+    PublicKey rsa = Certificates.ofPem(resource("node-2.pem")).get(0).getPublicKey();
+
+    assertThatThrownBy(() -> Admission.of(rsa, Optional.empty(), "node", Duration.ofDays(1)))
+        .hasMessageContaining("must be a valid Ed25519 key");
+  }
+
+  @Test
+  void aRevocationCoversAllCertificatesOfItsSignerAndOfOlderRingKeys() {
+    RingKey newer = RingKey.create("bakery", NOW.plusSeconds(1));
+    Admission again =
+        Admission.of(node.publicHalf(), Optional.empty(), "other", Duration.ofDays(1));
+    List<Credentials> certificates =
+        Stream.of(admit(Optional.empty()), ring.admit(again, NOW), newer.admit(again, NOW))
+            .map(admitted -> Credentials.admitted(node, admitted.pem()))
+            .toList();
+    Issuers both = certificates.get(0).trusting(newer.certificatePem()).issuers();
+    Function<RingKey, List<Boolean>> validAfterRevocationBy =
+        signer -> {
+          Revocations revocations = new Revocations();
+          revocations.add(List.of(signer.revoke(node.publicHalf(), NOW)), both);
+          return certificates.stream()
+              .map(shown -> both.check(shown.chain(), revocations, NOW) instanceof Proven)
+              .toList();
+        };
+
+    assertThat(validAfterRevocationBy.apply(ring)).containsExactly(false, false, true);
+    assertThat(validAfterRevocationBy.apply(newer)).containsExactly(false, false, false);
   }
 
   @Test
@@ -150,13 +199,13 @@ class CredentialsTest {
   void aRevocationIsALineThatOnlyTheRingCanWrite() {
     Admitted admitted = admit(Optional.empty());
     Issuers issuers = Credentials.admitted(node, admitted.pem()).issuers();
-    Revocation revocation = ring.revoke(admitted.serial(), NOW);
+    Revocation revocation = ring.revoke(node.publicHalf(), NOW);
     Revocation changed =
-        new Revocation(admitted.serial().add(BigInteger.ONE), NOW, revocation.signature());
+        new Revocation(SigningKey.create().publicText(), NOW, revocation.signature());
 
     assertThat(Revocation.parse(revocation.toString())).isEqualTo(revocation);
-    assertThat(revocation.isSignedBy(issuers)).isTrue();
-    assertThat(changed.isSignedBy(issuers)).isFalse();
+    assertThat(revocation.signer(issuers)).contains(ring.certificate());
+    assertThat(changed.signer(issuers)).isEmpty();
     String noTime = revocation.toString().replace(NOW.toString(), "2050-99-99T99:99:99Z");
     assertThat(Revocation.findAll(noTime + revocation)).containsExactly(revocation);
     assertThatThrownBy(() -> Revocation.parse(noTime)).isInstanceOf(IllegalArgumentException.class);

@@ -25,6 +25,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.SocketException;
+import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -35,6 +36,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -55,8 +57,16 @@ class EncryptionTest {
       return admitted.id();
     }
 
+    PublicKey publicKey() {
+      return SigningKey.publicKey(key.publicText());
+    }
+
+    Credentials credentials() {
+      return Credentials.admitted(key, admitted.pem());
+    }
+
     Identification identification() {
-      return requiring(Credentials.admitted(key, admitted.pem()));
+      return requiring(credentials());
     }
   }
 
@@ -243,7 +253,7 @@ class EncryptionTest {
     assertThat(lost.send(a.self(), new Numbered(1))).isTrue();
     eventually(() -> a.count.get() + b.count.get() + c.count.get() == 3);
 
-    var statement = ring.revoke(revoked.admitted().serial(), CLOCK.instant());
+    var statement = ring.revoke(revoked.publicKey(), CLOCK.instant());
     c.on(
         transport -> {
           transport.revoked(identification.revoke(List.of(statement)));
@@ -262,7 +272,7 @@ class EncryptionTest {
   void aNodeThatReturnsLearnsWhatWasRevokedMeanwhile() {
     Member revoked = member("revoked");
     Identification informed = member("a").identification();
-    informed.revoke(List.of(ring.revoke(revoked.admitted().serial(), CLOCK.instant())));
+    informed.revoke(List.of(ring.revoke(revoked.publicKey(), CLOCK.instant())));
     Identification returning = member("b").identification();
     TestNode a = node(informed.credentials().id(), informed);
     TestNode b = node(returning.credentials().id(), returning);
@@ -274,14 +284,56 @@ class EncryptionTest {
   }
 
   @Test
+  void aRotationKeepsMembersConnectedAndDisconnectsHoldersOfTheOldKey() {
+    RingKey next = RingKey.create("test", CLOCK.instant());
+    List<Member> members = List.of(member("a"), member("b"));
+    List<Identification> own = members.stream().map(Member::identification).toList();
+    TestNode a = node(members.get(0).id(), own.get(0));
+    TestNode b = node(members.get(1).id(), own.get(1));
+    Credentials stolen = member("thief").credentials().trusting(next.certificatePem());
+    TestNode thief = node(stolen.id(), requiring(stolen));
+    Function<Member, Credentials> renewed =
+        member ->
+            Credentials.admitted(
+                member.key(),
+                next.admit(
+                        Admission.of(member.publicKey(), Optional.of(member.id()), "node", DAY),
+                        CLOCK.instant())
+                    .pem());
+    List<Function<Member, Credentials>> rounds =
+        List.of(
+            member -> member.credentials().trusting(next.certificatePem()),
+            renewed.andThen(credentials -> credentials.trusting(ring.certificatePem())),
+            renewed);
+
+    int sent = 0;
+    for (Function<Member, Credentials> round : rounds) {
+      int number = sent;
+      assertThat(thief.send(a.self(), new Numbered(number))).isTrue();
+      eventually(() -> a.numbers().contains(number));
+      for (int i = 0; i < members.size(); i++) {
+        own.get(i).renew(round.apply(members.get(i)));
+        eventually(() -> b.stats().connections() == 0);
+        int count = ++sent;
+        assertThat(a.send(b.self(), new Numbered(count))).isTrue();
+        eventually(() -> b.count.get() == count);
+      }
+    }
+
+    assertThat(b.unreachable).isEmpty();
+    eventually(() -> thief.stats().connections() == 0);
+    thief.contact(a.endpoint(), new Numbered(-1));
+    eventually(() -> !thief.contactRefused.isEmpty());
+    assertThat(a.numbers()).doesNotContain(-1);
+  }
+
+  @Test
   void onlyTheKeyOfTheRingRevokes() {
     Member member = member("a");
     RingKey other = RingKey.create("test", CLOCK.instant());
     Identification identification = member.identification();
 
-    assertThat(
-            identification.revoke(
-                List.of(other.revoke(member.admitted().serial(), CLOCK.instant()))))
+    assertThat(identification.revoke(List.of(other.revoke(member.publicKey(), CLOCK.instant()))))
         .isEmpty();
     assertThat(identification.revocations()).isEmpty();
   }
