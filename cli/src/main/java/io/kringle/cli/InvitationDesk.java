@@ -3,33 +3,47 @@ package io.kringle.cli;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.LogThrottle;
 import io.kringle.ring.identity.Credentials;
 import io.kringle.ring.identity.Identification;
 import io.kringle.ring.identity.Invitation;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
-import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketTimeoutException;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
-import javax.net.ssl.SSLServerSocket;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Waits for machines that were invited to a ring, and hands each its certificate: the machine sends
- * a line with the secret and its name, and reads the answer to its end. One after the other; each
- * has {@link #PATIENCE} for whatever it has to send next.
+ * Issues certificates to invited machines. A client sends one line over TLS, with the secret and
+ * optionally a name, and reads the response to its end.
+ *
+ * <p>Each connection has its own thread, within the limits of {@link PendingConnections}.
+ * Certificates are issued one at a time, and the invitation is checked again for each.
  */
 final class InvitationDesk implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
-  private static final int LONGEST_LINE = 200;
-  private static final int BACKLOG = 16;
-  private static final String REFUSED = "refused: ";
+  static final String REFUSED = "refused: ";
+
+  private static final int MAX_REQUEST_BYTES = 200;
+  private static final int POLL_MILLIS = 100;
+  private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
+
+  /** Twice the connections, since the thread of a closed connection takes a moment to end. */
+  private static final int MAX_THREADS = 2 * PendingConnections.MAX_CONNECTIONS;
 
   /**
    * The ring's key signs its side of each handshake. In older protocols a caller could choose how
@@ -37,119 +51,187 @@ final class InvitationDesk implements AutoCloseable {
    */
   private static final String[] PROTOCOLS = {"TLSv1.3"};
 
-  private final SSLServerSocket socket;
+  private final ServerSocket server;
+  private final SSLContext tls;
+  private final InstantSource clock;
+  private final PendingConnections pending = new PendingConnections();
+  private final LogThrottle log = new LogThrottle(LOG_INTERVAL, System.err::println);
 
   /**
    * Listens.
    *
    * @param credentials those of the ring's key: invited machines tell no other side the secret
    */
-  InvitationDesk(Endpoint at, Credentials credentials) throws IOException {
-    socket =
-        (SSLServerSocket)
-            identification(credentials)
-                .tls()
-                .getServerSocketFactory()
-                .createServerSocket(at.port(), BACKLOG, InetAddress.getByName(at.host()));
-    socket.setEnabledProtocols(PROTOCOLS);
-    socket.setNeedClientAuth(true);
+  InvitationDesk(Endpoint at, Credentials credentials, InstantSource clock) throws IOException {
+    this.tls = tls(credentials);
+    this.clock = clock;
+    server = new ServerSocket(at.port(), MAX_THREADS, InetAddress.getByName(at.host()));
+    server.setSoTimeout(POLL_MILLIS);
   }
 
-  private static Identification identification(Credentials credentials) {
+  static SSLContext tls(Credentials credentials) {
     return new Identification(
-        Identification.Mode.REQUIRE, () -> credentials, InstantSource.system());
+            Identification.Mode.REQUIRE, () -> credentials, InstantSource.system())
+        .tls();
+  }
+
+  /** Layers TLS on a socket. Closing the plain socket never blocks, unlike closing the result. */
+  static SSLSocket encrypt(SSLContext tls, Socket socket, boolean isClient) throws IOException {
+    String host = socket.getInetAddress().getHostAddress();
+    SSLSocket encrypted =
+        (SSLSocket) tls.getSocketFactory().createSocket(socket, host, socket.getPort(), true);
+    encrypted.setUseClientMode(isClient);
+    encrypted.setEnabledProtocols(PROTOCOLS);
+    encrypted.setNeedClientAuth(true);
+    return encrypted;
   }
 
   int port() {
-    return socket.getLocalPort();
+    return server.getLocalPort();
   }
 
   /**
-   * Waits until so many machines have their certificates, or the time is over.
+   * Serves until the invitation is used up or expires. May be called once.
    *
-   * @param admit gives the certificate for a key and a name
-   * @return how many have come
+   * @param admit returns the certificate for a key and an optional name; an {@link
+   *     IllegalArgumentException} refuses that client, and any other exception ends this call
+   * @return the number of certificates issued
    */
   int serve(
-      Invitation invitation, int uses, Instant until, BiFunction<PublicKey, String, String> admit)
+      Invitation invitation,
+      int uses,
+      Instant until,
+      BiFunction<PublicKey, Optional<String>, String> admit)
       throws IOException {
-    int used = 0;
-    while (used < uses && Instant.now().isBefore(until)) {
-      long left = Math.max(1, Duration.between(Instant.now(), until).toMillis());
-      socket.setSoTimeout((int) Math.min(Integer.MAX_VALUE, left));
-      try (SSLSocket machine = (SSLSocket) socket.accept()) {
-        machine.setSoTimeout((int) PATIENCE.toMillis());
-        used += answer(machine, invitation, admit) ? 1 : 0;
-      } catch (SocketTimeoutException over) {
-        // The loop ends, as the time is over, or goes on, as the machine was too slow.
-      } catch (IOException broken) {
-        System.err.println("a machine came in vain: " + broken.getMessage());
+    Issuer issuer = new Issuer(uses, until, admit);
+    ExecutorService threads =
+        new ThreadPoolExecutor(
+            0, MAX_THREADS, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), InvitationDesk::daemon);
+    try {
+      while (issuer.isOpen()) {
+        acceptOne(threads, invitation, issuer);
+        pending.closeExpired(clock.instant());
       }
+    } finally {
+      server.close();
+      pending.closeExpired(Instant.MAX);
+      awaitResponses(threads);
     }
-    return used;
+    return issuer.result();
   }
 
-  private static boolean answer(
-      SSLSocket machine, Invitation invitation, BiFunction<PublicKey, String, String> admit)
-      throws IOException {
-    String[] line = readLine(machine.getInputStream()).split(" ", -1);
-    String answer = REFUSED + "this is not the secret of the invitation";
-    if (line.length == 2 && invitation.isFor(line[0])) {
-      try {
-        answer = admit.apply(Invitation.keyOf(machine.getSession()), line[1]);
-      } catch (IllegalArgumentException wrong) {
-        answer = REFUSED + wrong.getMessage();
-      }
-    }
-    machine.getOutputStream().write(answer.getBytes(US_ASCII));
-    return !answer.startsWith(REFUSED);
+  private static Thread daemon(Runnable task) {
+    Thread thread = new Thread(task, "kringle-invitation");
+    thread.setDaemon(true);
+    return thread;
   }
 
-  private static String readLine(InputStream in) throws IOException {
+  private void acceptOne(ExecutorService threads, Invitation invitation, Issuer issuer)
+      throws IOException {
+    Socket socket;
+    try {
+      socket = server.accept();
+    } catch (SocketTimeoutException idle) {
+      return;
+    }
+    pending.add(socket, clock.instant());
+    try {
+      threads.execute(() -> handle(socket, invitation, issuer));
+    } catch (RejectedExecutionException overloaded) {
+      pending.close(socket);
+    }
+  }
+
+  private static void awaitResponses(ExecutorService threads) {
+    threads.shutdown();
+    try {
+      threads.awaitTermination(PendingConnections.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (InterruptedException interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void handle(Socket socket, Invitation invitation, Issuer issuer) {
+    try {
+      SSLSocket client = encrypt(tls, socket, false);
+      String[] request = readLine(client.getInputStream(), MAX_REQUEST_BYTES).split(" ", 2);
+      String response = REFUSED + "this is not the secret of the invitation";
+      if (!invitation.isFor(request[0])) {
+        logFailure(socket, "wrong secret");
+      } else if (pending.remove(socket)) {
+        Optional<String> name = request.length == 2 ? Optional.of(request[1]) : Optional.empty();
+        response = issuer.issue(Invitation.keyOf(client.getSession()), name);
+      }
+      client.getOutputStream().write(response.getBytes(US_ASCII));
+      client.shutdownOutput();
+    } catch (IOException broken) {
+      logFailure(socket, socket.isClosed() ? "closed before a request" : broken.toString());
+    } finally {
+      pending.close(socket);
+    }
+  }
+
+  private synchronized void logFailure(Socket socket, String reason) {
+    log.log(
+        System.nanoTime(), "no certificate for " + socket.getRemoteSocketAddress() + ": " + reason);
+  }
+
+  /** Reads up to a line feed or the end of the stream. */
+  static String readLine(InputStream in, int maxBytes) throws IOException {
     StringBuilder line = new StringBuilder();
-    for (int next = in.read(); next != '\n'; next = in.read()) {
-      if (next < 0 || line.length() == LONGEST_LINE) {
-        throw new IOException("it sent no line");
+    for (int next = in.read(); next >= 0 && next != '\n'; next = in.read()) {
+      if (line.length() == maxBytes) {
+        throw new IOException("the line is longer than " + maxBytes + " bytes");
       }
       line.append((char) next);
     }
     return line.toString();
   }
 
-  /**
-   * Goes to the desk of an invitation.
-   *
-   * @param own the key that the certificate is to be for
-   * @return the certificate, with that of the ring
-   * @throws CommandFailure if the desk refuses, or does not have the ring's key
-   */
-  static String fetch(Invitation invitation, Credentials own, String name) throws IOException {
-    Endpoint at = invitation.at();
-    int patience = (int) PATIENCE.toMillis();
-    try (SSLSocket socket =
-        (SSLSocket) identification(own).tls().getSocketFactory().createSocket()) {
-      socket.setSoTimeout(patience);
-      socket.connect(new InetSocketAddress(at.host(), at.port()), patience);
-      socket.startHandshake();
-      if (!invitation.isFrom(socket.getSession())) {
-        throw new CommandFailure(
-            Exit.FAILED,
-            at
-                + " does not prove that it has the key of the ring that the invitation is to"
-                + " ('ring-key invite' of an older release cannot)");
-      }
-      OutputStream out = socket.getOutputStream();
-      out.write((invitation.secret() + " " + name + "\n").getBytes(US_ASCII));
-      String answer = new String(socket.getInputStream().readAllBytes(), US_ASCII);
-      if (answer.startsWith(REFUSED) || answer.isEmpty()) {
-        throw new CommandFailure(Exit.FAILED, at + " " + (answer.isEmpty() ? "is gone" : answer));
-      }
-      return answer;
-    }
-  }
-
   @Override
   public void close() throws IOException {
-    socket.close();
+    server.close();
+  }
+
+  /** Issues at most {@code uses} certificates, and none from {@code until} on. */
+  private final class Issuer {
+    private final int uses;
+    private final Instant until;
+    private final BiFunction<PublicKey, Optional<String>, String> admit;
+    private int issued;
+    private @Nullable RuntimeException failure;
+
+    Issuer(int uses, Instant until, BiFunction<PublicKey, Optional<String>, String> admit) {
+      this.uses = uses;
+      this.until = until;
+      this.admit = admit;
+    }
+
+    synchronized boolean isOpen() {
+      return failure == null && issued < uses && clock.instant().isBefore(until);
+    }
+
+    synchronized String issue(PublicKey key, Optional<String> name) {
+      if (!isOpen()) {
+        return REFUSED + "the invitation is used up or has expired";
+      }
+      try {
+        String certificate = admit.apply(key, name);
+        issued++;
+        return certificate;
+      } catch (IllegalArgumentException invalid) {
+        return REFUSED + invalid.getMessage();
+      } catch (RuntimeException failed) {
+        failure = failed;
+        return REFUSED + "the certificate could not be issued";
+      }
+    }
+
+    synchronized int result() {
+      if (failure != null) {
+        throw failure;
+      }
+      return issued;
+    }
   }
 }

@@ -20,11 +20,21 @@ import picocli.CommandLine.Parameters;
     description = "Get the certificate of a node by an invitation, as 'ring-key invite' prints it.",
     mixinStandardHelpOptions = true)
 final class RingKeyAcceptCommand implements Callable<Integer> {
-  /** So many characters of its key name a node that has no other name. */
-  private static final int NAMED_BY = 8;
+  private static final int MAX_INVITATION_BYTES = 1_024;
 
-  @Parameters(paramLabel = "INVITATION", description = "The invitation.")
-  private String text = "";
+  @Parameters(
+      paramLabel = "INVITATION",
+      arity = "0..1",
+      description =
+          "The invitation; other users can see it in the process list. Omitted or '-': it is read"
+              + " from standard input.")
+  private Optional<String> argument = Optional.empty();
+
+  @Option(
+      names = "--invitation-file",
+      paramLabel = "FILE",
+      description = "A file with the invitation, readable by its owner only.")
+  private Optional<Path> invitationFile = Optional.empty();
 
   @Option(
       names = "--data",
@@ -37,16 +47,16 @@ final class RingKeyAcceptCommand implements Callable<Integer> {
       names = "--name",
       paramLabel = "NAME",
       description =
-          "What the node is called in certificates and logs (default: how its key begins).")
+          "What the node is called in certificates and logs (default: as before, or how its key"
+              + " begins).")
   private Optional<String> name = Optional.empty();
 
   @Override
   public Integer call() {
-    Invitation invitation = RingKeyCommand.checked(() -> Invitation.parse(text));
+    Invitation invitation = RingKeyCommand.checked(() -> Invitation.parse(invitationText()));
     try {
       SigningKey key = NodeKeyFile.readOrCreate(data);
-      String word = name.orElseGet(() -> key.publicText().substring(0, NAMED_BY));
-      String certificate = InvitationDesk.fetch(invitation, Credentials.of(key), word);
+      String certificate = InvitationClient.fetch(invitation, Credentials.of(key), name);
       Path file = NodeKeyFile.admit(data, certificate);
       System.out.println("the certificate is in " + file);
       return Exit.DONE;
@@ -58,6 +68,24 @@ final class RingKeyAcceptCommand implements Callable<Integer> {
     } catch (KringleException | IOException failed) {
       throw new CommandFailure(
           Exit.FAILED, "no certificate from " + invitation.at() + ": " + failed.getMessage());
+    }
+  }
+
+  private String invitationText() {
+    if (argument.isPresent() && invitationFile.isPresent()) {
+      throw CommandFailure.usage("give either INVITATION or --invitation-file, not both");
+    }
+    return invitationFile
+        .map(file -> PrivateText.read("the invitation", file))
+        .or(() -> argument.filter(text -> !text.equals("-")))
+        .orElseGet(RingKeyAcceptCommand::readStandardInput);
+  }
+
+  private static String readStandardInput() {
+    try {
+      return InvitationDesk.readLine(System.in, MAX_INVITATION_BYTES);
+    } catch (IOException unreadable) {
+      throw CommandFailure.usage("no invitation on standard input: " + unreadable.getMessage());
     }
   }
 }

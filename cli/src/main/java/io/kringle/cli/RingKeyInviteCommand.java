@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.security.PublicKey;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -58,11 +59,12 @@ final class RingKeyInviteCommand implements Callable<Integer> {
     } else if (uses < 1 || within.isZero()) {
       throw CommandFailure.usage("--uses is at least 1, and --within more than nothing");
     }
-    try (InvitationDesk desk = new InvitationDesk(wanted, key.credentials())) {
+    try (InvitationDesk desk =
+        new InvitationDesk(wanted, key.credentials(), InstantSource.system())) {
       Invitation invitation = Invitation.to(key, new Endpoint(wanted.host(), desk.port()));
       System.out.println(invitation);
       System.err.println(
-          "on each of the machines, until %s: kringle ring-key accept INVITATION --data DIR"
+          "on each of the machines, until %s: kringle ring-key accept --data DIR, with the invitation on standard input"
               .formatted(now.plus(within).truncatedTo(ChronoUnit.SECONDS)));
       int came =
           desk.serve(invitation, uses, now.plus(within), (node, name) -> admit(key, node, name));
@@ -77,8 +79,8 @@ final class RingKeyInviteCommand implements Callable<Integer> {
     }
   }
 
-  private String admit(RingKey key, PublicKey node, String name) {
-    Admitted admitted = terms.admit(file, key, node, Optional.of(name), Optional.empty());
+  private String admit(RingKey key, PublicKey node, Optional<String> name) {
+    Admitted admitted = terms.admit(file, key, node, name, Optional.empty());
     System.err.println("admitted " + admitted.name() + " as node " + admitted.id());
     return admitted.pem();
   }

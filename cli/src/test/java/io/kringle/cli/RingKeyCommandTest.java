@@ -3,14 +3,17 @@ package io.kringle.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.node.NodeKeyFile;
+import io.kringle.node.SecretFile;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.identity.Credentials;
 import io.kringle.ring.identity.Invitation;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.testkit.Patience;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -20,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -145,6 +149,38 @@ class RingKeyCommandTest {
   }
 
   @Test
+  void anInvitationFromAFileOrStandardInputRenewsWithoutRenaming() throws IOException {
+    output("ring-key", "create", "--key", key());
+    admit(1, "--name", "oven");
+    String data = node(1).toString();
+    PrintStream out = System.out;
+    InputStream in = System.in;
+    ByteArrayOutputStream printed = new ByteArrayOutputStream();
+    System.setOut(new PrintStream(printed, true, StandardCharsets.UTF_8));
+    try {
+      CompletableFuture<Integer> invite =
+          CompletableFuture.supplyAsync(
+              () -> run("ring-key", "invite", "--key", key(), "--at", "127.0.0.1:0", "--uses", "2"),
+              task -> new Thread(task, "invite").start());
+      Patience.await().until(() -> printed.toString(StandardCharsets.UTF_8).endsWith("\n"));
+      Path file = directory.resolve("invitation");
+      SecretFile.create(file, printed.toString(StandardCharsets.UTF_8));
+      System.setIn(new ByteArrayInputStream(printed.toByteArray()));
+
+      assertThat(run("ring-key", "accept", "--data", data)).isEqualTo(Exit.DONE);
+      assertThat(run("ring-key", "accept", "--data", data, "--invitation-file", file.toString()))
+          .isEqualTo(Exit.DONE);
+      assertThat(Patience.join(invite)).isEqualTo(Exit.DONE);
+    } finally {
+      System.setOut(out);
+      System.setIn(in);
+    }
+    assertThat(output("ring-key", "list", "--key", key()).lines())
+        .hasSize(3)
+        .allMatch(line -> line.contains("\toven\t"));
+  }
+
+  @Test
   void aKeyIsNotReplaced() throws IOException {
     output("ring-key", "create", "--key", key());
     String before = Files.readString(Path.of(key()));
@@ -168,7 +204,8 @@ class RingKeyCommandTest {
   void onlyMachinesWithTheInvitationGetACertificate() throws IOException {
     RingKey ring = RingKey.create("bakery", Instant.now());
     try (InvitationDesk desk =
-        new InvitationDesk(new Endpoint("127.0.0.1", 0), ring.credentials())) {
+        new InvitationDesk(
+            new Endpoint("127.0.0.1", 0), ring.credentials(), InstantSource.system())) {
       Invitation invitation = Invitation.to(ring, new Endpoint("127.0.0.1", desk.port()));
       CompletableFuture<Integer> came =
           CompletableFuture.supplyAsync(
@@ -198,7 +235,7 @@ class RingKeyCommandTest {
           Instant.now().plusSeconds(60),
           (key, name) ->
               ring.admit(
-                      RingKey.Admission.of(key, Optional.empty(), name, Duration.ofDays(1)),
+                      RingKey.Admission.of(key, Optional.empty(), "node", Duration.ofDays(1)),
                       Instant.now())
                   .pem());
     } catch (IOException broken) {
