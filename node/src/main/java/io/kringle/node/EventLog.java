@@ -36,6 +36,7 @@ final class EventLog {
           "replica-mended",
           "replica-half-given-up",
           "disk-full",
+          "memory-full",
           "connection-refused");
 
   private static final Logger LOG = LoggerFactory.getLogger(LOGGER);

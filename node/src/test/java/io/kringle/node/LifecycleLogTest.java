@@ -44,7 +44,13 @@ final class LifecycleLogTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"node-dead, WARN", "disk-full, WARN", "arc-unserved, WARN", "node-back, INFO"})
+  @CsvSource({
+    "node-dead, WARN",
+    "disk-full, WARN",
+    "memory-full, WARN",
+    "arc-unserved, WARN",
+    "node-back, INFO"
+  })
   void faultsAreWarnings(String event, String level) {
     EventLog.TO_SLF4J.accept(event + " a=b");
 
