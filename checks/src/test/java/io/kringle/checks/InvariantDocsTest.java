@@ -21,18 +21,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Documents name classes, messages, methods and tests that there are. */
 final class InvariantDocsTest {
-  /** Names that are not Kringle's: of libraries, and headers of HTTP. */
+  /** Packages of the JDK whose classes a document may name. */
+  private static final List<String> JDK_PACKAGES =
+      List.of("java.lang", "java.math", "java.time", "java.util");
+
+  /** Other names that are not Kringle's: of libraries, and headers of HTTP. */
   private static final Set<String> FOREIGN =
-      Set.of(
-          "ActorRef",
-          "AskPattern",
-          "AssertionError",
-          "Duration",
-          "LengthFieldBasedFrameDecoder",
-          "Map",
-          "Origin",
-          "ServiceLoader",
-          "Set");
+      Set.of("ActorRef", "AskPattern", "LengthFieldBasedFrameDecoder", "Origin");
 
   private static final Pattern INVARIANT =
       Pattern.compile("^\\| (\\d+) \\| [^|]+ \\| ([^|]+) \\|$");
@@ -91,6 +86,7 @@ final class InvariantDocsTest {
     return CODE.matcher(text)
         .results()
         .filter(code -> !FOREIGN.contains(code.group(1)))
+        .filter(code -> sources.containsKey(code.group(1)) || !isOfTheJdk(code.group(1)))
         .filter(
             code -> {
               Optional<String> source = Optional.ofNullable(sources.get(code.group(1)));
@@ -101,6 +97,11 @@ final class InvariantDocsTest {
             })
         .map(code -> code.group())
         .toList();
+  }
+
+  private static boolean isOfTheJdk(String type) {
+    return JDK_PACKAGES.stream()
+        .anyMatch(name -> Class.forName(Object.class.getModule(), name + "." + type) != null);
   }
 
   /** Whether the source has a method or a component of a record of this name. */

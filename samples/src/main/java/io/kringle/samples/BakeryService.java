@@ -17,13 +17,17 @@ public final class BakeryService {
 
   private BakeryService() {}
 
+  private static void handleOrders(Kringle node) {
+    KringleService<Order, Receipt> orders =
+        node.services().service("orders", Order.class, Receipt.class);
+    orders.handle((order, call) -> new Receipt(call.key(), order.loaves() * PRICE));
+  }
+
   /** Starts a ring of one node, and orders three loaves. */
   public static void main(String... none) {
-    try (Kringle node = Kringle.builder().startAndWait()) {
+    try (Kringle node = Kringle.builder().beforeJoin(BakeryService::handleOrders).startAndWait()) {
       KringleService<Order, Receipt> orders =
           node.services().service("orders", Order.class, Receipt.class);
-      orders.handle((order, call) -> new Receipt(call.key(), order.loaves() * PRICE));
-
       CompletionStage<Receipt> receipt = orders.call("table 4", new Order(3), Call.within("2s"));
       System.out.println(receipt.toCompletableFuture().join());
     }
