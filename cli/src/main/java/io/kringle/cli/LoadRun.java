@@ -40,7 +40,8 @@ final class LoadRun {
    */
   int load(Rows rows, BooleanSupplier isWorthTelling) throws IOException, InterruptedException {
     HttpNode http = node.connect();
-    http.getJson("/livez");
+    // Fails early if the node is unreachable or the token invalid; 403 is a valid, narrower token.
+    HttpNode.expect(http.send(http.request("/v1/ring").GET().build()), 200, 403);
     // What is read and not stored yet is not done.
     Progress progress =
         Progress.onStandardError("loaded", stored -> source.share() * counts.share());

@@ -171,4 +171,16 @@ class CommandsOnARealNodeTest {
     assertThat(run("put", "of a kind 3", "three", "--ttl", "a while")).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains("'a while' is no length of time");
   }
+
+  @Test
+  void anEmptyPrefixCreatesNoToken() {
+    for (String prefixes : List.of(",", "", "shop/,")) {
+      assertThat(run("token", "create", "t", "--role", "write", "--keys", prefixes))
+          .isEqualTo(Exit.USAGE);
+      assertThat(run("token", "create", "t", "--role", "read", "--topics", prefixes))
+          .isEqualTo(Exit.USAGE);
+    }
+    assertThat(run("token", "create", "t", "--role", "write", "--keys", "a,b"))
+        .isEqualTo(Exit.DONE);
+  }
 }

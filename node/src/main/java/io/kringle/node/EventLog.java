@@ -26,7 +26,7 @@ final class EventLog {
   static final String LOGGER = "io.kringle.events";
 
   /** The events that report a fault; all others are logged at INFO. */
-  static final Set<String> WARNINGS =
+  private static final Set<String> WARNINGS =
       Set.of(
           "node-dead",
           "node-failed",
