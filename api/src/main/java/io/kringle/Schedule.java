@@ -27,7 +27,7 @@ public record Schedule(String times, int missed, boolean overlaps) {
   /**
    * At times of day, in the dialect of Vixie cron's crontab(5). A fixed time that the clocks skip
    * in spring is due at the change, and one that they repeat in autumn is due the first time only.
-   * An expression whose minute or hour begins with {@code *} follows the local clock instead.
+   * With {@code *} at the start of the minute or hour, times follow the local clock instead.
    *
    * @param line minute, hour, day of the month, month and day of the week; or a nickname such as
    *     {@code @daily}
