@@ -89,7 +89,7 @@ final class Schedules {
         .min(Long::compare);
   }
 
-  /** Adds the tasks whose time has come. */
+  /** Adds the tasks that are due. */
   void look() {
     held.clear();
     for (Known known : List.copyOf(byName.values())) {
