@@ -340,7 +340,7 @@ public final class Simulation {
   }
 
   private void arrive(Peer from, SimulatedNode at, Message message) {
-    trace.add(now, from.id(), at.peer().id(), message);
+    trace.add(now, from.id(), at.peer().id());
     watcher.delivered(now, from, at.peer(), message);
     at.receive(from, message);
   }
