@@ -181,7 +181,5 @@ final class Jobs {
   /** Adds the state of a job to a change. */
   static void record(ShelfView.Draft draft, TaskItem.Job job) {
     draft.put(Places.JOB, job);
-    // A full disk accepts only changes with a removal, and these jobs are how its space is freed.
-    draft.remove(Places.UNUSED);
   }
 }

@@ -32,9 +32,6 @@ final class Places {
   static final String START_LOG = "q";
   static final String JOB = "j";
 
-  /** A key that never has an item. */
-  static final String UNUSED = "z";
-
   /** What is added to the priority of a task that is due at a time of day. */
   private static final int BY_DATE = 4;
 
