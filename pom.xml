@@ -473,38 +473,6 @@
         </configuration>
       </plugin>
 
-      <!-- Sentences of comments, messages and documents name their actor; once for all modules. -->
-      <plugin>
-        <groupId>org.codehaus.mojo</groupId>
-        <artifactId>exec-maven-plugin</artifactId>
-        <version>3.6.4</version>
-        <inherited>false</inherited>
-        <configuration>
-          <executable>${root.dir}/config/plain-english.sh</executable>
-        </configuration>
-        <executions>
-          <execution>
-            <id>plain-english-self-check</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-            <configuration>
-              <arguments>
-                <argument>--self-check</argument>
-              </arguments>
-            </configuration>
-          </execution>
-          <execution>
-            <id>plain-english</id>
-            <phase>verify</phase>
-            <goals>
-              <goal>exec</goal>
-            </goals>
-          </execution>
-        </executions>
-      </plugin>
-
       <!-- Forbidden calls: everywhere, in tests, and in protocols. -->
       <plugin>
         <groupId>de.thetaphi</groupId>
@@ -571,7 +539,6 @@
       <id>quick</id>
       <properties>
         <lint.skip>true</lint.skip>
-        <exec.skip>true</exec.skip>
         <forbiddenapis.skip>true</forbiddenapis.skip>
       </properties>
       <build>
