@@ -153,6 +153,15 @@ final class HttpGateway implements RequestHandler {
   }
 
   @Override
+  public boolean hasResponseTimeout(HttpRequest head) {
+    try {
+      return !routes.find(head.method(), RequestPath.parse(head.uri())).isLongRunning();
+    } catch (Problem.Refusal noRoute) {
+      return true;
+    }
+  }
+
+  @Override
   public Response refuse(int status, String why) {
     return BrowserRules.harden(Problem.of(status, why).response());
   }

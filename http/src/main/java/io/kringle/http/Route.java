@@ -13,6 +13,8 @@ import java.util.concurrent.CompletionStage;
  * @param statuses those that it answers, besides the ones that any call may answer
  * @param need what the caller has to be allowed
  * @param isStream whether it answers with a stream of events, which does not end by itself
+ * @param isLongRunning whether its duration depends on the amount of data, so that it has no
+ *     timeout
  */
 record Route(
     HttpMethod method,
@@ -22,6 +24,7 @@ record Route(
     List<Integer> statuses,
     Permission need,
     boolean isStream,
+    boolean isLongRunning,
     Handler handler) {
 
   /** Answers a request that the path matches. */

@@ -14,6 +14,7 @@ final class RouteBuilder {
   private final HttpMethod method;
   private final PathTemplate path;
   private final boolean isStream;
+  private boolean isLongRunning;
   private String does = "";
   private List<String> parameters = List.of();
   private List<Integer> statuses = List.of();
@@ -64,6 +65,12 @@ final class RouteBuilder {
   /** Any caller may do this, without a token. */
   RouteBuilder needsNothing() {
     need = Optional.of(Permission.NOTHING);
+    return this;
+  }
+
+  /** Exempts the route from the response timeout. Its handler must fail if it makes no progress. */
+  RouteBuilder longRunning() {
+    isLongRunning = true;
     return this;
   }
 
@@ -121,6 +128,7 @@ final class RouteBuilder {
     }
     Permission needed =
         need.orElseThrow(() -> new IllegalArgumentException(path + " does not say what it needs"));
-    return new Route(method, path, does, parameters, statuses, needed, isStream, handler);
+    return new Route(
+        method, path, does, parameters, statuses, needed, isStream, isLongRunning, handler);
   }
 }

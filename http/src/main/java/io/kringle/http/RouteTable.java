@@ -209,6 +209,7 @@ final class RouteTable {
               .does("retries all [dead tasks](#removing-tasks-and-queues)")
               .needs(Scope.TOPIC, Role.PUBLISH)
               .answers(200)
+              .longRunning()
               .by(Resources::cleanup, QueueCleanupResource::retryDead),
           delete("/v1/queues/{queue}/dead/{task}")
               .does("removes a dead task")
@@ -219,16 +220,19 @@ final class RouteTable {
               .does("removes all dead tasks")
               .needs(Scope.TOPIC, Role.ADMIN)
               .answers(200)
+              .longRunning()
               .by(Resources::cleanup, QueueCleanupResource::removeAllDead),
           post("/v1/queues/{queue}/purge")
               .does("[removes](#removing-tasks-and-queues) all waiting tasks")
               .needs(Scope.TOPIC, Role.ADMIN)
               .answers(200)
+              .longRunning()
               .by(Resources::cleanup, QueueCleanupResource::purge),
           delete("/v1/queues/{queue}")
               .does("[deletes](#removing-tasks-and-queues) a queue with all that is in it")
               .needs(Scope.TOPIC, Role.ADMIN)
               .answers(204, 404)
+              .longRunning()
               .by(Resources::cleanup, QueueCleanupResource::delete),
           get("/v1/schedules")
               .does("lists the [schedules](#schedules) of all queues")

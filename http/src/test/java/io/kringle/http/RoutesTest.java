@@ -95,6 +95,7 @@ class RoutesTest {
                         List.of(),
                         Permission.NOTHING,
                         false,
+                        false,
                         (resources, request) -> {
                           throw new AssertionError("not called");
                         }))

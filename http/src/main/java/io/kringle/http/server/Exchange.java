@@ -202,7 +202,8 @@ final class Exchange {
       body.fail("it was not sent within " + limits.body().toSeconds() + " s");
     } else if (answer.isEmpty()
         && body.isOver()
-        && now - body.lastPart() > limits.answer().toNanos()) {
+        && now - body.lastPart() > limits.answer().toNanos()
+        && handler.hasResponseTimeout(head)) {
       answer(handler.late(head));
     } else {
       sendIfDue();

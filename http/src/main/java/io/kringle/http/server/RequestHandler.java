@@ -23,6 +23,11 @@ public interface RequestHandler {
   /** The answer to a request that the server rejects by itself; the connection ends with it. */
   Response refuse(int status, String why);
 
+  /**
+   * Returns whether a request gets {@link #late} at the timeout; if not, the handler must end it.
+   */
+  boolean hasResponseTimeout(HttpRequest head);
+
   /** The answer to a request that {@link #answer} has not answered in time. */
   Response late(HttpRequest head);
 }

@@ -29,12 +29,19 @@ final class TestServer implements RequestHandler, AutoCloseable {
   /** The target of each request, followed by its body. */
   final BlockingQueue<String> executed = new LinkedBlockingQueue<>();
 
+  /** The response to {@code /long}, which has no timeout. */
+  final CompletableFuture<Response> longResponse = new CompletableFuture<>();
+
   private final List<Socket> clients = new ArrayList<>();
   private final HttpServer server;
 
   TestServer(int connections, Duration head, Duration body) {
+    this(connections, head, body, NEVER);
+  }
+
+  TestServer(int connections, Duration head, Duration body, Duration response) {
     InetSocketAddress at = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
-    ConnectionLimits limits = new ConnectionLimits(connections, head, NEVER, body, NEVER);
+    ConnectionLimits limits = new ConnectionLimits(connections, head, NEVER, body, response);
     server = HttpServer.start(at, limits, Optional.empty(), this).toCompletableFuture().join();
   }
 
@@ -69,9 +76,11 @@ final class TestServer implements RequestHandler, AutoCloseable {
         .thenRunAsync(() -> executed.add(request.toString()), thread)
         .thenCompose(
             done ->
-                head.uri().equals("/hang")
-                    ? new CompletableFuture<Response>()
-                    : CompletableFuture.completedFuture(Response.of(200)))
+                head.uri().equals("/long")
+                    ? longResponse
+                    : head.uri().equals("/hang")
+                        ? new CompletableFuture<Response>()
+                        : CompletableFuture.completedFuture(Response.of(200)))
         .exceptionally(incomplete -> Response.of(400));
   }
 
@@ -83,6 +92,11 @@ final class TestServer implements RequestHandler, AutoCloseable {
   @Override
   public Response refuse(int status, String why) {
     return Response.of(status);
+  }
+
+  @Override
+  public boolean hasResponseTimeout(HttpRequest head) {
+    return !head.uri().equals("/long");
   }
 
   @Override
