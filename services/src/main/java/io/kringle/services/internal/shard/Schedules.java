@@ -289,7 +289,6 @@ final class Schedules {
     } else if (request.ends()) {
       ShelfView.Draft draft = shard.items.draft();
       draft.remove(key(request.name()));
-      draft.markAddsData();
       answer(shard.change(draft, 0), () -> byName.remove(request.name()), () -> told, answer);
     } else {
       TaskItem.Recurring item = known.get().item();
@@ -305,6 +304,10 @@ final class Schedules {
       TaskItem.Recurring item, Recurrence times, Supplier<Message> told, Consumer<Message> answer) {
     ShelfView.Draft draft = shard.items.draft();
     draft.put(key(item.name()), item);
+    Known stored = byName.get(item.name());
+    if (stored == null || !stored.item().task().equals(item.task())) {
+      draft.markAddsData();
+    }
     answer(
         shard.change(draft, 0),
         () -> byName.put(item.name(), new Known(item, times)),
