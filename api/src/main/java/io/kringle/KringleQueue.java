@@ -159,8 +159,8 @@ public interface KringleQueue<T> {
   CompletionStage<Boolean> retry(String id);
 
   /**
-   * Retries all tasks that are dead now, in the order in which they died. A task whose unique key
-   * belongs to another task by now stays dead. A task of a lane goes to the end of its lane.
+   * Retries all tasks that are dead now, in the order in which they died. A task with a unique key
+   * that belongs to another task by now stays dead. A task of a lane goes to the end of its lane.
    *
    * @return the number of tasks that were retried; completes and fails as {@link #purge} does
    */

@@ -153,7 +153,10 @@ public final class ShelfView {
     List<Found<T>> found = new ArrayList<>();
     String after = before(from);
     boolean isMore = true;
-    int pageBytes = (int) Math.min(PAGE_BYTES, (long) most * USUAL_BYTES);
+    // A page reads past the prefix, and perhaps across many deleted rows, which is slow. So a read
+    // of all items first checks whether there is any.
+    int pageBytes =
+        most == Integer.MAX_VALUE ? 1 : (int) Math.min(PAGE_BYTES, (long) most * USUAL_BYTES);
     while (isMore && found.size() < most) {
       List<Shelves.Item> page = node.shelves().items(shelf, after, pageBytes);
       String last = page.isEmpty() ? prefix + '\uffff' : page.get(page.size() - 1).key();

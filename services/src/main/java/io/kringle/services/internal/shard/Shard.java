@@ -73,13 +73,16 @@ final class Shard implements Line.Source {
           .find(TaskItem.Waiting.class, Places.TASK + claim.place())
           .ifPresent(task -> begun(new Attempt(task, claim)));
     }
-    discoverLines();
     this.tally = items.find(TaskItem.Tally.class, Places.TALLY).orElse(TaskItem.Tally.NONE);
+    discoverLines();
     this.sequence = tally.sequence();
     this.clock = clocks.begin(shelf, tally);
   }
 
   private void discoverLines() {
+    if (tally.open() == 0) {
+      return; // Avoids a scan across the deleted rows of a backlog.
+    }
     String from = Places.TASK;
     List<ShelfView.Found<TaskItem.Waiting>> first = waiting(from, 1);
     while (!first.isEmpty()) {
