@@ -31,7 +31,7 @@ public record AnycastOptions(Order order, Duration timeout, boolean idempotent) 
      */
     RANDOM,
     /** In turn, as far as the number of subscribers is known. */
-    ALL_IN_TURN
+    ROUND_ROBIN
   }
 
   /** Checks the ranges. */
@@ -48,7 +48,7 @@ public record AnycastOptions(Order order, Duration timeout, boolean idempotent) 
   }
 
   /** Returns these options with another timeout. */
-  public AnycastOptions within(Duration other) {
+  public AnycastOptions withTimeout(Duration other) {
     return new AnycastOptions(order, other, idempotent);
   }
 

@@ -10,7 +10,7 @@ import java.util.List;
  * @param lastIndex the index of the last entry in the replica's log. A recovery loses all later
  *     entries
  * @param lastEpoch the epoch of that entry
- * @param filled whether the replica has all records up to that entry
+ * @param caughtUp whether the replica has all records up to that entry
  * @param members the state of each member, this node included
  * @param obstacles why the replica must not be recovered, one line each; empty if it can be
  * @param recovered whether the replica was recovered
@@ -19,7 +19,7 @@ public record ArcRecovery(
     NodeInfo.Replica arc,
     long lastIndex,
     long lastEpoch,
-    boolean filled,
+    boolean caughtUp,
     List<Member> members,
     List<String> obstacles,
     boolean recovered) {

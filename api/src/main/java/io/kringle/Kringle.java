@@ -170,9 +170,9 @@ public interface Kringle extends AutoCloseable {
    * Leaves the ring for good, as {@link #leave()} does.
    *
    * @param forced whether the node leaves although arcs then have too few copies, or are lost
-   * @param within the time for it, positive; when it is over, the node stays
+   * @param timeout the time for it, positive; when it is over, the node stays
    */
-  CompletionStage<Void> leave(boolean forced, Duration within);
+  CompletionStage<Void> leave(boolean forced, Duration timeout);
 
   /**
    * Begins to {@link #leave(boolean, Duration) leave}, and does not wait for the end. {@link
@@ -180,7 +180,7 @@ public interface Kringle extends AutoCloseable {
    *
    * @return the progress at the beginning; fails with {@code REFUSED}
    */
-  CompletionStage<LeaveProgress> beginLeaving(boolean forced, Duration within);
+  CompletionStage<LeaveProgress> beginLeaving(boolean forced, Duration timeout);
 
   /** Returns the progress of {@link #leave}. */
   CompletionStage<LeaveProgress> leaving();

@@ -76,11 +76,11 @@ public final class KringleActors {
   private record ActorHandler(ActorRef<TopicDelivery> actor) implements TopicHandler {
     @Override
     public void received(TopicMessage message) {
-      take(message);
+      accept(message);
     }
 
     @Override
-    public CompletionStage<?> take(TopicMessage message) {
+    public CompletionStage<?> accept(TopicMessage message) {
       CompletableFuture<Void> done = new CompletableFuture<>();
       actor.tell(new TopicDelivery.Message(message, () -> done.complete(null)));
       return done;

@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  */
 public interface KringleQueue<T> {
   /** How many tasks a node runs at a time unless it is told otherwise. */
-  int USUALLY_AT_ONCE = 16;
+  int DEFAULT_CONCURRENCY = 16;
 
   /** The largest task, as JSON. */
   int MAX_TASK_BYTES = 256 << 10;
@@ -23,7 +23,7 @@ public interface KringleQueue<T> {
   int MAX_RESULT_BYTES = 64 << 10;
 
   /** So many tasks are listed at a time. */
-  int MOST_LISTED = 100;
+  int MAX_PAGE_SIZE = 100;
 
   /** The maximum number of tasks in one call of {@link #enqueueAll}. */
   int MAX_BATCH_SIZE = 4_096;
@@ -80,30 +80,30 @@ public interface KringleQueue<T> {
 
   /**
    * Returns the same queue, for work in which each task takes so much of {@code kringle.capacity}
-   * until a blocking handler has returned, or the stage of {@link #workLater} is complete or
+   * until a blocking handler has returned, or the stage of {@link #workAsync} is complete or
    * cancelled. Tasks and {@linkplain KringleService#needs requests} share that room, and stand in
    * one line for it. A task that finds no room goes to another node or waits, and loses no attempt.
    * At a node that has too little even when idle, beginning to work throws {@link
    * IllegalArgumentException}.
    */
-  KringleQueue<T> needs(Need... needs);
+  KringleQueue<T> needs(ResourceRequest... needs);
 
   /** Works on the tasks of the queue at this node, from now on; as below. */
   default Registration work(Consumer<T> handler) {
-    return work((task, run) -> handler.accept(task), USUALLY_AT_ONCE);
+    return work((task, run) -> handler.accept(task), DEFAULT_CONCURRENCY);
   }
 
   /**
    * Works on the tasks of the queue at this node, from now on.
    *
    * @param handler may block. The attempt has succeeded when it returns, and has failed if it
-   *     throws; it is interrupted if it takes longer than {@link TaskOptions#runWithin}, or if the
+   *     throws; it is interrupted if it takes longer than {@link TaskOptions#timeout}, or if the
    *     task is cancelled
    * @param atOnce how many tasks this node runs at a time; positive
    * @return takes no more tasks when closed; those that have begun go on
    */
-  default Registration work(BiConsumer<T, TaskRun> handler, int atOnce) {
-    return workOut(
+  default Registration work(BiConsumer<T, TaskContext> handler, int atOnce) {
+    return workWithResult(
         (task, run) -> {
           handler.accept(task, run);
           return Optional.empty();
@@ -117,17 +117,18 @@ public interface KringleQueue<T> {
    * @param handler returns a result, which {@link #find} tells while the outcome is kept. One of
    *     more than {@link #MAX_RESULT_BYTES} is left out: the task is done all the same
    */
-  Registration workOut(BiFunction<T, TaskRun, Optional<?>> handler, int atOnce);
+  Registration workWithResult(BiFunction<T, TaskContext, Optional<?>> handler, int atOnce);
 
   /**
    * Works as above, with handlers that end later.
    *
    * @param handler returns a stage. The attempt has succeeded when that completes, with a result if
    *     there is one; it has failed if the stage fails. The stage is cancelled if it takes longer
-   *     than {@link TaskOptions#runWithin}, or if the task is cancelled. A stage that does not
+   *     than {@link TaskOptions#timeout}, or if the task is cancelled. A stage that does not
    *     complete when cancelled counts towards {@code atOnce} until it does
    */
-  Registration workLater(BiFunction<T, TaskRun, CompletionStage<Optional<?>>> handler, int atOnce);
+  Registration workAsync(
+      BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int atOnce);
 
   /**
    * Finds out about a task. Outcomes are kept for seven days, up to the last 10 000 of each
@@ -141,10 +142,10 @@ public interface KringleQueue<T> {
    * Lists tasks, without their bodies and results.
    *
    * @param after the id of the last one of the list before; empty for the first list
-   * @param most how many, 1 to {@value #MOST_LISTED}
+   * @param limit how many, 1 to {@value #MAX_PAGE_SIZE}
    * @return fewer only if there are no more
    */
-  CompletionStage<List<TaskStatus>> list(TaskKind kind, String after, int most);
+  CompletionStage<List<TaskStatus>> list(TaskFilter filter, String after, int limit);
 
   /**
    * Cancels a task that has no outcome yet. Returns false if there is none such, and none that was

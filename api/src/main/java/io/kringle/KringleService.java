@@ -21,11 +21,11 @@ import java.util.function.Function;
  * @param <A> the type of answers
  */
 public interface KringleService<Q, A> {
-  /** The shortest time for which answers are {@linkplain #remembered remembered}. */
-  Duration LEAST_REMEMBERED = Duration.ofSeconds(1);
+  /** The shortest time for which answers are {@linkplain #deduplicated remembered}. */
+  Duration MIN_DEDUPLICATION_WINDOW = Duration.ofSeconds(1);
 
   /** The longest. */
-  Duration MOST_REMEMBERED = Duration.ofDays(30);
+  Duration MAX_DEDUPLICATION_WINDOW = Duration.ofDays(30);
 
   /**
    * Answers requests at this node.
@@ -40,7 +40,7 @@ public interface KringleService<Q, A> {
   }
 
   /** Answers requests at this node by what is known of each, as {@link #handle(Function)} does. */
-  Registration handle(BiFunction<Q, ReceivedCall, A> handler);
+  Registration handle(BiFunction<Q, CallContext, A> handler);
 
   /**
    * Answers requests at this node later on.
@@ -50,24 +50,25 @@ public interface KringleService<Q, A> {
    * @return removes the service from this node when closed
    * @throws IllegalArgumentException if this node has a service of that name
    */
-  Registration handleLater(BiFunction<Q, ReceivedCall, CompletionStage<A>> handler);
+  Registration handleAsync(BiFunction<Q, CallContext, CompletionStage<A>> handler);
 
   /**
    * The same service, with answers that are remembered: the handlers that it is given from then on
    * handle each request once. A majority of the replicas of its key knows that it has begun, and
-   * what was answered, or why it was refused. A call with the same {@linkplain Call#once name}, or
-   * the same call sent again, gets that answer, also if every process has ended meanwhile. If a
-   * node is lost while it handles a request, calls fail with {@code OUTCOME_UNKNOWN}.
+   * what was answered, or why it was refused. A call with the same {@linkplain
+   * CallOptions#idempotencyKey name}, or the same call sent again, gets that answer, also if every
+   * process has ended meanwhile. If a node is lost while it handles a request, calls fail with
+   * {@code OUTCOME_UNKNOWN}.
    *
    * <p>Of one key the last 1 000 answers are kept. Of one above 256 KiB only that there was one.
    *
    * @param keep how long from when the request came; a second to 30 days
    */
-  KringleService<Q, A> remembered(Duration keep);
+  KringleService<Q, A> deduplicated(Duration keep);
 
   /**
    * The same service for requests that may be handled again: if a node is lost while it handles one
-   * that is {@linkplain #remembered remembered}, another node does so.
+   * that is {@linkplain #deduplicated remembered}, another node does so.
    */
   KringleService<Q, A> idempotent();
 
@@ -79,7 +80,7 @@ public interface KringleService<Q, A> {
    * node again that has refused, until it may have room: see {@link KringleException#retryAfter}.
    * Needs of one resource are added up.
    */
-  KringleService<Q, A> needs(Need... needs);
+  KringleService<Q, A> needs(ResourceRequest... needs);
 
   /**
    * The same service for requests that any node may handle: what the owner of the key has no room
@@ -95,5 +96,5 @@ public interface KringleService<Q, A> {
    * @return the answer of the service
    * @throws IllegalArgumentException if Jackson cannot write the request
    */
-  CompletionStage<A> call(String key, Q request, Call how);
+  CompletionStage<A> call(String key, Q request, CallOptions how);
 }

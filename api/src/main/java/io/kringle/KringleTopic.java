@@ -22,7 +22,7 @@ public interface KringleTopic<M> {
    *
    * @throws IllegalArgumentException if Jackson cannot write the message
    */
-  CompletionStage<Published> publish(M message);
+  CompletionStage<PublishResult> publish(M message);
 
   /**
    * Publishes a message, unless the topic has one with the same key already, as {@link
@@ -30,7 +30,7 @@ public interface KringleTopic<M> {
    *
    * @throws IllegalArgumentException if Jackson cannot write the message
    */
-  CompletionStage<Published> publishOnce(String key, M message);
+  CompletionStage<PublishResult> publishOnce(String key, M message);
 
   /** Subscribes to the topic, from now on. */
   default CompletionStage<TopicSubscription> subscribe(Consumer<M> handler) {

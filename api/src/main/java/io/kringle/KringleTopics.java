@@ -62,9 +62,9 @@ public interface KringleTopics {
    * Joins a group, which shares a topic as a queue: each message goes to one member of the group.
    *
    * <p><b>Acknowledgement.</b> A message is acknowledged when {@link TopicHandler#received}
-   * returns, or when the stage of {@link TopicHandler#take} completes. If the handler throws or the
-   * stage fails, or if the member dies or does not acknowledge in time, the message is delivered
-   * again: to another member, or to the same one.
+   * returns, or when the stage of {@link TopicHandler#accept} completes. If the handler throws or
+   * the stage fails, or if the member dies or does not acknowledge in time, the message is
+   * delivered again: to another member, or to the same one.
    *
    * <p><b>Promise.</b> Each message is handled at least once, as long as the group has members and
    * the topic keeps the message. It is handled more than once only if a member fails, is cut off or
@@ -73,7 +73,7 @@ public interface KringleTopics {
    *
    * <p><b>Failures.</b> A message that failed waits before it is delivered again, longer each time;
    * other messages do not wait for it. {@link TopicMessage#delivery} counts the deliveries. After
-   * {@link GroupOptions#attempts} the message becomes a dead letter of the group; see {@link
+   * {@link GroupOptions#maxAttempts} the message becomes a dead letter of the group; see {@link
    * #deadLetters}.
    *
    * @param group the name of the group, 1 to 1 024 bytes of UTF-8
@@ -94,7 +94,7 @@ public interface KringleTopics {
    *     UNAVAILABLE} if the message was not and will not be published, and with {@code
    *     OUTCOME_UNKNOWN} if it may have been
    */
-  CompletionStage<Published> publish(String topic, byte[] payload);
+  CompletionStage<PublishResult> publish(String topic, byte[] payload);
 
   /**
    * Publishes a message, unless the topic has one with the same key already. So a caller that does
@@ -106,7 +106,7 @@ public interface KringleTopics {
    * @param payload is not compared with that of the earlier message
    * @return the message with this key: the new or the earlier one
    */
-  CompletionStage<Published> publishOnce(String topic, String key, byte[] payload);
+  CompletionStage<PublishResult> publishOnce(String topic, String key, byte[] payload);
 
   /**
    * Returns the name of the topic that has the dead letters of a group: the messages that no member
@@ -130,10 +130,10 @@ public interface KringleTopics {
    * @param number the number of the dead letter
    * @return empty if there is no dead letter with this number
    */
-  CompletionStage<Optional<Published>> republish(String topic, String group, long number);
+  CompletionStage<Optional<PublishResult>> republish(String topic, String group, long number);
 
   /** Publishes text as UTF-8. */
-  default CompletionStage<Published> publish(String topic, String text) {
+  default CompletionStage<PublishResult> publish(String topic, String text) {
     return publish(topic, text.getBytes(StandardCharsets.UTF_8));
   }
 
@@ -144,7 +144,7 @@ public interface KringleTopics {
    * @param timeout positive, at most {@link AnycastOptions#MAX_TIMEOUT}
    */
   default CompletionStage<byte[]> anycast(String topic, byte[] payload, Duration timeout) {
-    return anycast(topic, payload, AnycastOptions.DEFAULT.within(timeout));
+    return anycast(topic, payload, AnycastOptions.DEFAULT.withTimeout(timeout));
   }
 
   /**

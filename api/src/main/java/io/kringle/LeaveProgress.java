@@ -6,14 +6,14 @@ import java.util.List;
  * The progress of a node that leaves its ring for good.
  *
  * @param state the state
- * @param arcsAtFirst how many arcs the node kept when it began to leave; 0 if it has not begun
+ * @param initialArcs how many arcs the node kept when it began to leave; 0 if it has not begun
  * @param arcs how many arcs it still keeps
  * @param leading how many of these it leads
  * @param obstacles what spoke against leaving when the node began, one line each
  * @param detail why the node stays, in words; empty unless the state is {@link State#STAYS}
  */
 public record LeaveProgress(
-    State state, int arcsAtFirst, int arcs, int leading, List<String> obstacles, String detail) {
+    State state, int initialArcs, int arcs, int leading, List<String> obstacles, String detail) {
 
   /** The states of a node that may leave. */
   public enum State {

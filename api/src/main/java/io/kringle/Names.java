@@ -20,24 +20,24 @@ public final class Names {
 
   /** Returns whether a text can be a name. */
   public static boolean isName(String text) {
-    return whyNot(text).isEmpty();
+    return validate(text).isEmpty();
   }
 
   /**
    * Returns why a text cannot be a name, as the end of a sentence that begins with the name; empty
    * if it can.
    */
-  public static Optional<String> whyNot(String text) {
+  public static Optional<String> validate(String text) {
     if (text.isEmpty()) {
       return Optional.of("is empty");
     }
     return text.startsWith(RESERVED)
         ? Optional.of("begins with U+10FFFF, which is no character")
-        : whyNotPrefix(text);
+        : validatePrefix(text);
   }
 
   /** Returns likewise why no name can begin with a text; any can begin with the empty one. */
-  public static Optional<String> whyNotPrefix(String text) {
+  public static Optional<String> validatePrefix(String text) {
     int bytes = text.length() > MAX_BYTES ? MAX_BYTES + 1 : 0;
     for (int i = 0; i < text.length() && bytes <= MAX_BYTES; i++) {
       char next = text.charAt(i);
@@ -68,14 +68,14 @@ public final class Names {
    * @throws IllegalArgumentException if it cannot be one
    */
   public static void check(String name) {
-    Optional<String> wrong = whyNot(name);
+    Optional<String> wrong = validate(name);
     if (wrong.isPresent()) {
-      throw new IllegalArgumentException("the name " + brief(name) + " " + wrong.get());
+      throw new IllegalArgumentException("the name " + abbreviate(name) + " " + wrong.get());
     }
   }
 
   /** Returns a name for a message: quoted, and shortened if it is long. */
-  public static String brief(String name) {
+  public static String abbreviate(String name) {
     return name.length() <= SHOWN ? "'" + name + "'" : "'" + name.substring(0, SHOWN) + "…'";
   }
 }

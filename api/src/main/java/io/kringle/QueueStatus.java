@@ -13,7 +13,7 @@ import java.time.Duration;
  * @param oldest how long the first task has been due
  * @param isPaused whether no task begins until the queue is resumed
  * @param limits how many tasks may run and begin
- * @param why the tasks wait, in words; empty if none waits
+ * @param reason the tasks wait, in words; empty if none waits
  */
 public record QueueStatus(
     String name,
@@ -25,4 +25,4 @@ public record QueueStatus(
     Duration oldest,
     boolean isPaused,
     QueueLimits limits,
-    String why) {}
+    String reason) {}

@@ -3,7 +3,7 @@ package io.kringle;
 /** Which losses the caller of {@link Kringle#recover} accepts. */
 public enum RecoveryConsent {
   /** None: the arc is not recovered. The answer says what a recovery would do. */
-  LOOK,
+  DRY_RUN,
 
   /** The writes that this replica has not received. */
   LOSE_WRITES,

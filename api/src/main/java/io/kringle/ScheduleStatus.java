@@ -11,9 +11,9 @@ import java.util.Optional;
  * @param last for which time a task was added last
  * @param lastTask the id of that
  * @param added how many tasks have been added
- * @param leftOut how many times were left out: missed, expired, or while the task before had no
+ * @param skipped how many times were left out: missed, expired, or while the task before had no
  *     outcome
- * @param why it adds no task now, in words
+ * @param reason it adds no task now, in words
  */
 public record ScheduleStatus(
     String name,
@@ -23,5 +23,5 @@ public record ScheduleStatus(
     Optional<Instant> last,
     Optional<String> lastTask,
     long added,
-    long leftOut,
-    String why) {}
+    long skipped,
+    String reason) {}

@@ -17,9 +17,9 @@ import java.util.Optional;
  *     characters
  * @param priority 0 to 3; tasks of 0 are begun eight times as often as those of 3 while both wait,
  *     1 four times and 2 twice
- * @param attempts after so many that failed the task is dead; 1 to {@link #MAX_ATTEMPTS}
- * @param runWithin how long one attempt may take before it has failed; up to {@link #MAX_TIME}
- * @param startWithin after which the task has expired, unless an attempt has begun; it counts from
+ * @param maxAttempts after so many that failed the task is dead; 1 to {@link #MAX_ATTEMPTS}
+ * @param timeout how long one attempt may take before it has failed; up to {@link #MAX_TIME}
+ * @param expireAfter after which the task has expired, unless an attempt has begun; it counts from
  *     when the task is due, which is after its delay. Empty: never
  * @param lane whose tasks run one after the other, in the order in which they were added; the next
  *     one begins when the one before has its outcome. A unique key is one of its lane then. 1 to
@@ -31,14 +31,14 @@ public record TaskOptions(
     Optional<String> unique,
     String tenant,
     int priority,
-    int attempts,
-    Duration runWithin,
-    Optional<Duration> startWithin,
+    int maxAttempts,
+    Duration timeout,
+    Optional<Duration> expireAfter,
     Optional<String> lane) {
   /** The longest of all times. */
   public static final Duration MAX_TIME = Duration.ofDays(3_650);
 
-  /** The most {@link #attempts}. */
+  /** The most {@link #maxAttempts}. */
   public static final int MAX_ATTEMPTS = 1_000;
 
   /** At once, up to ten attempts of five minutes. */
@@ -62,8 +62,8 @@ public record TaskOptions(
   /** Checks the ranges. */
   public TaskOptions {
     check("delay", delay, Duration.ZERO);
-    check("runWithin", runWithin, Duration.ofMillis(1));
-    startWithin.ifPresent(time -> check("startWithin", time, Duration.ofMillis(1)));
+    check("timeout", timeout, Duration.ofMillis(1));
+    expireAfter.ifPresent(time -> check("expireAfter", time, Duration.ofMillis(1)));
     require(
         at.filter(time -> time.isBefore(Instant.EPOCH) || time.isAfter(LATEST)).isEmpty(),
         "at is from 1970 to 4000");
@@ -73,8 +73,8 @@ public record TaskOptions(
     require(tenant.length() <= MAX_NAME, "tenant has up to " + MAX_NAME + " characters");
     require(priority >= 0 && priority <= LOWEST_PRIORITY, "priority is 0 to 3, was " + priority);
     require(
-        attempts >= 1 && attempts <= MAX_ATTEMPTS,
-        "attempts is 1 to " + MAX_ATTEMPTS + ", was " + attempts);
+        maxAttempts >= 1 && maxAttempts <= MAX_ATTEMPTS,
+        "attempts is 1 to " + MAX_ATTEMPTS + ", was " + maxAttempts);
   }
 
   private static void checkKey(String name, Optional<String> given) {
@@ -122,9 +122,9 @@ public record TaskOptions(
         unique,
         tenant,
         priority,
-        attempts,
-        runWithin,
-        startWithin,
+        maxAttempts,
+        timeout,
+        expireAfter,
         lane);
   }
 
@@ -136,51 +136,51 @@ public record TaskOptions(
         unique,
         tenant,
         priority,
-        attempts,
-        runWithin,
-        startWithin,
+        maxAttempts,
+        timeout,
+        expireAfter,
         lane);
   }
 
   /** Is the only one with this key. */
   public TaskOptions unique(String key) {
     return new TaskOptions(
-        delay, at, Optional.of(key), tenant, priority, attempts, runWithin, startWithin, lane);
+        delay, at, Optional.of(key), tenant, priority, maxAttempts, timeout, expireAfter, lane);
   }
 
   /** Is on behalf of this tenant. */
   public TaskOptions tenant(String newTenant) {
     return new TaskOptions(
-        delay, at, unique, newTenant, priority, attempts, runWithin, startWithin, lane);
+        delay, at, unique, newTenant, priority, maxAttempts, timeout, expireAfter, lane);
   }
 
   /** Has this priority. */
   public TaskOptions priority(int newPriority) {
     return new TaskOptions(
-        delay, at, unique, tenant, newPriority, attempts, runWithin, startWithin, lane);
+        delay, at, unique, tenant, newPriority, maxAttempts, timeout, expireAfter, lane);
   }
 
   /** Is tried so often. */
-  public TaskOptions attempts(int newAttempts) {
+  public TaskOptions maxAttempts(int newAttempts) {
     return new TaskOptions(
-        delay, at, unique, tenant, priority, newAttempts, runWithin, startWithin, lane);
+        delay, at, unique, tenant, priority, newAttempts, timeout, expireAfter, lane);
   }
 
   /** Gives each attempt so much time, such as {@code 30s}. */
-  public TaskOptions runWithin(String time) {
+  public TaskOptions timeout(String time) {
     return new TaskOptions(
-        delay, at, unique, tenant, priority, attempts, time(time), startWithin, lane);
+        delay, at, unique, tenant, priority, maxAttempts, time(time), expireAfter, lane);
   }
 
   /** Expires unless it has begun so long after it was due. */
-  public TaskOptions startWithin(String time) {
+  public TaskOptions expireAfter(String time) {
     return new TaskOptions(
-        delay, at, unique, tenant, priority, attempts, runWithin, Optional.of(time(time)), lane);
+        delay, at, unique, tenant, priority, maxAttempts, timeout, Optional.of(time(time)), lane);
   }
 
   /** Runs after all tasks that were added to this lane before. */
   public TaskOptions lane(String name) {
     return new TaskOptions(
-        delay, at, unique, tenant, priority, attempts, runWithin, startWithin, Optional.of(name));
+        delay, at, unique, tenant, priority, maxAttempts, timeout, expireAfter, Optional.of(name));
   }
 }

@@ -16,5 +16,5 @@ public sealed interface TopicDelivery {
   record Missed(MissedMessages messages) implements TopicDelivery {}
 
   /** The subscription has ended without being cancelled. Nothing follows. */
-  record Ended(KringleException why) implements TopicDelivery {}
+  record Ended(KringleException reason) implements TopicDelivery {}
 }

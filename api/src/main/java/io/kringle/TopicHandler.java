@@ -20,7 +20,7 @@ public interface TopicHandler {
    * before the stage has completed, as many as {@link SubscribeOptions} or {@link GroupOptions}
    * allow.
    */
-  default CompletionStage<?> take(TopicMessage message) {
+  default CompletionStage<?> accept(TopicMessage message) {
     received(message);
     return CompletableFuture.completedFuture(null);
   }

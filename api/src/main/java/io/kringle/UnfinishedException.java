@@ -7,11 +7,11 @@ package io.kringle;
 public final class UnfinishedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final boolean hasBegun;
+  private final boolean hasStarted;
 
   private UnfinishedException(String why, boolean hasBegun) {
     super(why);
-    this.hasBegun = hasBegun;
+    this.hasStarted = hasBegun;
   }
 
   /**
@@ -19,7 +19,7 @@ public final class UnfinishedException extends RuntimeException {
    * remembered. A task costs no attempt and is handed out again at once, so the handler closes its
    * {@link Registration} first.
    */
-  public static UnfinishedException notBegun(String why) {
+  public static UnfinishedException notStarted(String why) {
     return new UnfinishedException(why, false);
   }
 
@@ -32,7 +32,7 @@ public final class UnfinishedException extends RuntimeException {
   }
 
   /** Returns whether the work may have had an effect. */
-  public boolean hasBegun() {
-    return hasBegun;
+  public boolean hasStarted() {
+    return hasStarted;
   }
 }

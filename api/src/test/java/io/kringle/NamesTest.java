@@ -15,8 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class NamesTest {
   @Test
   void anEmptyTextIsNoNameAndBeginsEachName() {
-    assertThat(Names.whyNot("")).contains("is empty");
-    assertThat(Names.whyNotPrefix("")).isEmpty();
+    assertThat(Names.validate("")).contains("is empty");
+    assertThat(Names.validatePrefix("")).isEmpty();
   }
 
   @ParameterizedTest
@@ -26,13 +26,13 @@ class NamesTest {
     String longest = character.repeat(1024 / length) + "a".repeat(1024 % length);
 
     assertThat(Names.isName(longest)).isTrue();
-    assertThat(Names.whyNot(longest + "a")).contains("has more than 1024 bytes of UTF-8");
+    assertThat(Names.validate(longest + "a")).contains("has more than 1024 bytes of UTF-8");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"\uD83D", "ab\uDE00", "\uDE00\uD83D", "\uD83D\uD83D\uDE00"})
   void halfASurrogatePairIsNamedWithItsPlace(String text) {
-    assertThat(Names.whyNot(text).orElseThrow())
+    assertThat(Names.validate(text).orElseThrow())
         .matches("has half a surrogate pair, U\\+D[8E]..?.?, at index \\d");
   }
 

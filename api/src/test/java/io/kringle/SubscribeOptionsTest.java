@@ -11,6 +11,6 @@ class SubscribeOptionsTest {
   void aRefusedNameSaysWhatIsWrongWithIt(String name) {
     assertThatThrownBy(() -> SubscribeOptions.DEFAULT.durable(name))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("durable subscription " + Names.whyNot(name).orElseThrow());
+        .hasMessageContaining("durable subscription " + Names.validate(name).orElseThrow());
   }
 }

@@ -8,7 +8,7 @@ import java.util.Optional;
  */
 public final class MediaType {
   /** The largest number of characters. */
-  public static final int MOST = 255;
+  public static final int MAX_LENGTH = 255;
 
   private MediaType() {}
 
@@ -16,9 +16,9 @@ public final class MediaType {
    * Returns whether a text can be a content type: neither blank nor too long, without control
    * characters.
    */
-  public static boolean isOne(String text) {
+  public static boolean isValid(String text) {
     return !text.isBlank()
-        && text.length() <= MOST
+        && text.length() <= MAX_LENGTH
         && text.chars().noneMatch(Character::isISOControl);
   }
 
@@ -28,9 +28,9 @@ public final class MediaType {
    * @throws IllegalArgumentException if it is malformed
    */
   public static Optional<String> check(Optional<String> contentType) {
-    if (!contentType.map(MediaType::isOne).orElse(true)) {
+    if (!contentType.map(MediaType::isValid).orElse(true)) {
       throw new IllegalArgumentException(
-          "a content type has 1 to " + MOST + " characters, and no control characters");
+          "a content type has 1 to " + MAX_LENGTH + " characters, and no control characters");
     }
     return contentType;
   }

@@ -1,10 +1,10 @@
 package io.kringle.bench;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Durability;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -36,7 +36,7 @@ public final class OverloadBenchmark {
 
   private static final int SLOWED = 10;
   private static final int KEYS = 64;
-  private static final Call CALL = Call.within(Duration.ofSeconds(2));
+  private static final CallOptions CALL = CallOptions.timeout(Duration.ofSeconds(2));
   private static final Duration SETTLE = Duration.ofMinutes(2);
 
   private static final double GOODPUT_MARK = 0.9;
@@ -91,12 +91,12 @@ public final class OverloadBenchmark {
   }
 
   private static KringleService<String, String> service(Kringle node, String name) {
-    return node.services().service(name, String.class, String.class).needs(Need.cpu(1));
+    return node.services().service(name, String.class, String.class).needs(ResourceRequest.cpu(1));
   }
 
   /** Answers later by the id of the node, without a processor. */
   private static void handle(KringleService<String, String> service, String id, Duration takes) {
-    service.handleLater(
+    service.handleAsync(
         (request, call) ->
             new CompletableFuture<String>()
                 .completeOnTimeout(id, takes.toNanos(), TimeUnit.NANOSECONDS));

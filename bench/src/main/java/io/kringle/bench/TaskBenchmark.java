@@ -109,7 +109,7 @@ public final class TaskBenchmark {
     CompletionStage<Optional<?>> done = CompletableFuture.completedFuture(Optional.empty());
     node.tasks()
         .queue(QUEUE, byte[].class)
-        .workLater(
+        .workAsync(
             (task, run) -> {
               arrivals.came(task, 0);
               return done;

@@ -53,7 +53,7 @@ final class AnycastCommand implements Callable<Integer> {
   private boolean idempotent;
 
   @Option(
-      names = "--takers",
+      names = "--acceptors",
       paramLabel = "N",
       description = "To the first N that accept; a line for each reply, exit 3 if they are fewer.")
   private Optional<Integer> takers = Optional.empty();
@@ -64,7 +64,7 @@ final class AnycastCommand implements Callable<Integer> {
     if (!ORDERS.contains(order)) {
       throw CommandFailure.usage("--order must be near, random or in-turn, was '" + order + "'");
     }
-    takers.ifPresent(count -> Wanted.atLeast(1, "--takers", count));
+    takers.ifPresent(count -> Wanted.atLeast(1, "--acceptors", count));
     HttpNode http = node.connect();
     HttpRequest request =
         http.request(HttpNode.topic(topic) + "/anycast" + query())
@@ -91,7 +91,7 @@ final class AnycastCommand implements Callable<Integer> {
         + timeout.toMillis()
         + "ms"
         + (idempotent ? "&idempotent" : "")
-        + takers.map(count -> "&takers=" + count).orElse("");
+        + takers.map(count -> "&acceptors=" + count).orElse("");
   }
 
   private int replies(JsonNode answer, int wanted) {

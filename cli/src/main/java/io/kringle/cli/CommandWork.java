@@ -108,7 +108,7 @@ final class CommandWork {
    * @param grace how long the commands that run then may go on
    */
   int forever(String path, Query query, Duration grace) throws InterruptedException {
-    query.add("at-once", Optional.of(atOnce));
+    query.add("concurrency", Optional.of(atOnce));
     query.add("confirm", Optional.of(true));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(grace), "kringle-finish"));
     try {

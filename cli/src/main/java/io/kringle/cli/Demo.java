@@ -190,7 +190,7 @@ final class Demo {
 
   private String leaderOf(String key, HttpNode node) throws InterruptedException {
     JsonNode place = node.getJson("/v1/locate/" + HttpNode.segment(key));
-    return ring.nameOf(place.path("daddy").path("id").asText());
+    return ring.nameOf(place.path("leader").path("id").asText());
   }
 
   private void readBack(List<UnicodeRecords.Row> records) throws InterruptedException {

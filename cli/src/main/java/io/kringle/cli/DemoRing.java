@@ -162,8 +162,8 @@ final class DemoRing implements AutoCloseable {
     String id = view.path("id").asText();
     boolean leads = false;
     for (JsonNode arc : view.path("arcs")) {
-      leads |= arc.path("daddy").asText().equals(id) && arc.path("members").size() >= members;
-      if (!arc.path("learners").isEmpty() || !arc.hasNonNull("daddy")) {
+      leads |= arc.path("leader").asText().equals(id) && arc.path("members").size() >= members;
+      if (!arc.path("learners").isEmpty() || !arc.hasNonNull("leader")) {
         return false;
       }
     }

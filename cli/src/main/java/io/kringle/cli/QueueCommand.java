@@ -54,7 +54,7 @@ final class QueueCommand implements Runnable {
     }
 
     private static String line(JsonNode queue) {
-      String why = queue.path("why").asText();
+      String why = queue.path("reason").asText();
       int partitions = queue.path("partitions").asInt();
       return "%s: %d waiting, %d running, %d dead, %s%s%s"
           .formatted(

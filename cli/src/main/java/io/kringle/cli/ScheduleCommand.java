@@ -53,8 +53,8 @@ final class ScheduleCommand implements Runnable {
   /** A schedule in a line. */
   static String line(JsonNode schedule) {
     String next = schedule.path("next").asText();
-    String why = schedule.path("why").asText();
-    long leftOut = schedule.path("leftOut").asLong();
+    String why = schedule.path("reason").asText();
+    long leftOut = schedule.path("skipped").asLong();
     return "%s: %s, %s, %s so far%s%s"
         .formatted(
             Escaped.text(schedule.path("schedule").asText()),

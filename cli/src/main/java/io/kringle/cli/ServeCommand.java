@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
           + " input is the request, its standard output the answer; if it exits with another code"
           + " than 0, the caller is told that it failed, with the end of its standard error.",
       "A command that takes longer than the caller waits gets a signal to end (SIGTERM), and is"
-          + " killed if it has not ended five seconds later. With --remembered it has an hour"
+          + " killed if it has not ended five seconds later. With --deduplicate it has an hour"
           + " more.",
       "The command finds the key in $$KRINGLE_KEY, and the id of the request in $$KRINGLE_REQUEST."
           + " It inherits the environment, except for $$KRINGLE_TOKEN.",
@@ -39,13 +39,13 @@ final class ServeCommand implements Callable<Integer> {
   private List<String> command = List.of();
 
   @Option(
-      names = "--at-once",
+      names = "--concurrency",
       paramLabel = "N",
       description = "So many requests are handled at a time. Default: as many as processors.")
   private int atOnce = Runtime.getRuntime().availableProcessors();
 
   @Option(
-      names = "--remembered",
+      names = "--deduplicate",
       paramLabel = "TIME",
       description =
           "Handle each request once, and remember its answer for so long, such as 24h: a caller"
@@ -55,7 +55,7 @@ final class ServeCommand implements Callable<Integer> {
   @Option(
       names = "--idempotent",
       description =
-          "With --remembered: a request may be handled again if its node or this process is lost.")
+          "With --deduplicate: a request may be handled again if its node or this process is lost.")
   private boolean isIdempotent;
 
   @Option(
@@ -72,9 +72,9 @@ final class ServeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Wanted.name("service", service);
-    Wanted.atLeast(1, "--at-once", atOnce);
+    Wanted.atLeast(1, "--concurrency", atOnce);
     Query query = new Query();
-    query.add("remembered", remembered);
+    query.add("deduplicate", remembered);
     query.add("idempotent", Optional.of(isIdempotent).filter(is -> is));
     query.add("needs", needs);
     query.add("anywhere", Optional.of(isAnywhere).filter(is -> is));

@@ -55,7 +55,7 @@ final class SubscribeCommand implements Callable<Integer> {
   private String group = "";
 
   @Option(
-      names = "--attempts",
+      names = "--max-attempts",
       paramLabel = "N",
       description =
           "Of a group: after so many deliveries that failed a message goes to its dead letters"
@@ -69,7 +69,7 @@ final class SubscribeCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     Wanted.name("topic", topic);
     Wanted.beginning(from);
-    attempts.ifPresent(number -> Wanted.atLeast(1, "--attempts", number));
+    attempts.ifPresent(number -> Wanted.atLeast(1, "--max-attempts", number));
     HttpNode http = node.connect();
     boolean keepsPlace = durable.isPresent() || !group.isEmpty();
     acknowledging = Optional.of(http).filter(there -> keepsPlace).map(Acknowledging::new);
@@ -78,7 +78,7 @@ final class SubscribeCommand implements Callable<Integer> {
             + ("?from=" + HttpNode.segment(from))
             + durable.map(name -> "&durable=" + HttpNode.segment(name)).orElse("")
             + (group.isEmpty() ? "" : "&group=" + HttpNode.segment(group))
-            + attempts.map(number -> "&attempts=" + number).orElse("")
+            + attempts.map(number -> "&max-attempts=" + number).orElse("")
             + (keepsPlace ? "&acknowledge" : "")
             + (acceptAnycast ? "&accept=anycast" : "");
     return new Listening(http, path, this::goOn, this::print).forever();

@@ -77,8 +77,10 @@ final class TaskCommand implements Runnable {
       }
       System.out.printf(
           "%s, attempt %d of %d%n",
-          task.path("state").asText(), task.path("attempt").asInt(), task.path("attempts").asInt());
-      for (String more : new String[] {"why", "body", "result", "base64"}) {
+          task.path("state").asText(),
+          task.path("attempt").asInt(),
+          task.path("maxAttempts").asInt());
+      for (String more : new String[] {"reason", "body", "result", "base64"}) {
         if (!task.path(more).asText().isEmpty()) {
           System.out.println(more + ": " + Escaped.text(task.path(more).asText()));
         }

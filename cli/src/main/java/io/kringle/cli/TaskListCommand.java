@@ -63,9 +63,9 @@ final class TaskListCommand implements Callable<Integer> {
             task.path("id").asText(),
             task.path("state").asText(),
             task.path("attempt").asInt(),
-            task.path("attempts").asInt(),
-            task.path("why").asText().isEmpty()
+            task.path("maxAttempts").asInt(),
+            task.path("reason").asText().isEmpty()
                 ? ""
-                : ": " + Escaped.text(task.path("why").asText()));
+                : ": " + Escaped.text(task.path("reason").asText()));
   }
 }

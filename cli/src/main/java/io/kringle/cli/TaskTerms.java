@@ -30,22 +30,22 @@ final class TaskTerms {
   private Optional<Integer> priority = Optional.empty();
 
   @Option(
-      names = "--attempts",
+      names = "--max-attempts",
       paramLabel = "N",
       description = "After so many that failed the task is dead. Default: 10.")
   private Optional<Integer> attempts = Optional.empty();
 
   @Option(
-      names = "--run-within",
+      names = "--timeout",
       paramLabel = "TIME",
       description = "How long an attempt may take. Default: 5m.")
-  private Optional<String> runWithin = Optional.empty();
+  private Optional<String> timeout = Optional.empty();
 
   @Option(
-      names = "--start-within",
+      names = "--expire-after",
       paramLabel = "TIME",
       description = "If it has not begun so long after it was due, it is dropped.")
-  private Optional<String> startWithin = Optional.empty();
+  private Optional<String> expireAfter = Optional.empty();
 
   void addTo(Query query) {
     query.add("in", delay);
@@ -53,8 +53,8 @@ final class TaskTerms {
     query.add("tenant", tenant);
     query.add("lane", lane);
     query.add("priority", priority);
-    query.add("attempts", attempts);
-    query.add("run-within", runWithin);
-    query.add("start-within", startWithin);
+    query.add("max-attempts", attempts);
+    query.add("timeout", timeout);
+    query.add("expire-after", expireAfter);
   }
 }

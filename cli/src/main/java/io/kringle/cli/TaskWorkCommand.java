@@ -37,7 +37,7 @@ final class TaskWorkCommand implements Callable<Integer> {
   private List<String> command = List.of();
 
   @Option(
-      names = "--at-once",
+      names = "--concurrency",
       paramLabel = "N",
       description = "So many tasks are run at a time. Default: as many as processors.")
   private int atOnce = Runtime.getRuntime().availableProcessors();
@@ -51,7 +51,7 @@ final class TaskWorkCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Wanted.name("queue", queue);
-    Wanted.atLeast(1, "--at-once", atOnce);
+    Wanted.atLeast(1, "--concurrency", atOnce);
     Query query = new Query();
     query.add("needs", needs);
     Executables.require(command.get(0));

@@ -115,7 +115,7 @@ class MainTest {
         "subscribe t --from -1 | -1",
         "subscribe t --from 1.5 | 1.5",
         "anycast t m --order banana | banana",
-        "anycast t m --takers 0 | --takers",
+        "anycast t m --acceptors 0 | --acceptors",
         "broadcast m --flood -1 | --flood",
         "scan --limit 0 | --limit",
         "topic retain t --items 0 | --items",
@@ -232,7 +232,7 @@ class MainTest {
         "publish t m",
         "anycast t m",
         "broadcast m",
-        "anycast t m --takers 3 --order random --timeout 2s --idempotent"
+        "anycast t m --acceptors 3 --order random --timeout 2s --idempotent"
       })
   void aNodeThatIsNotThereExitsWithFiveAndIsNamed(String arguments) {
     List<String> all = new ArrayList<>(List.of(arguments.split(" ")));

@@ -146,9 +146,9 @@ class QueueCommandTest {
   @Test
   void deadTasksAreShownRetriedAndRemoved() {
     KringleQueue<byte[]> queue = node.tasks().queue("dying", byte[].class);
-    String text = output("task", "add", "dying", "to ann\n", "--attempts=1").strip();
+    String text = output("task", "add", "dying", "to ann\n", "--max-attempts=1").strip();
     String binary =
-        Patience.join(queue.enqueue(new byte[] {-1}, TaskOptions.DEFAULT.attempts(1))).id();
+        Patience.join(queue.enqueue(new byte[] {-1}, TaskOptions.DEFAULT.maxAttempts(1))).id();
     Registration work =
         queue.work(
             task -> {
@@ -223,7 +223,7 @@ class QueueCommandTest {
       })
   void aScheduleSaysWhatItHasLeftOut(long added, long leftOut, String line) {
     ObjectNode schedule = CommandJson.MAPPER.createObjectNode().put("schedule", "s");
-    schedule.put("times", "every 1h").put("added", added).put("leftOut", leftOut);
+    schedule.put("times", "every 1h").put("added", added).put("skipped", leftOut);
     assertThat(ScheduleCommand.line(schedule)).isEqualTo(line);
   }
 

@@ -3,7 +3,7 @@ package io.kringle.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
@@ -67,11 +67,12 @@ class ServeCommandTest {
 
   private static String ask(String service, String request) {
     return new String(
-        Patience.join(service(service).call("a key", request.getBytes(UTF_8), Call.within("1m"))),
+        Patience.join(
+            service(service).call("a key", request.getBytes(UTF_8), CallOptions.timeout("1m"))),
         UTF_8);
   }
 
-  private static String refusal(String service, Call how) {
+  private static String refusal(String service, CallOptions how) {
     return Patience.join(
         service(service)
             .call("k", new byte[0], how)
@@ -83,7 +84,7 @@ class ServeCommandTest {
     Path count = directory.resolve("count");
     serve(
         "shout",
-        "--remembered",
+        "--deduplicate",
         "1h",
         "--",
         "sh",
@@ -93,7 +94,10 @@ class ServeCommandTest {
       byte[] answer =
           Patience.join(
               service("shout")
-                  .call("a key", "hello".getBytes(UTF_8), Call.within("1m").once("order 1")));
+                  .call(
+                      "a key",
+                      "hello".getBytes(UTF_8),
+                      CallOptions.timeout("1m").idempotencyKey("order 1")));
       assertThat(answer).asString(UTF_8).isEqualTo("HELLO a key");
     }
     assertThat(count).hasSize(1);
@@ -115,23 +119,23 @@ class ServeCommandTest {
   @Test
   void aCommandThatFailsIsToldTheCaller() throws IOException {
     serve("broken", "--", "sh", "-c", "echo no flour >&2; exit 3");
-    assertThat(refusal("broken", Call.within("1m")))
+    assertThat(refusal("broken", CallOptions.timeout("1m")))
         .contains("the command exited with 3: no flour");
 
     Throwable nul =
         Patience.join(
             service("broken")
-                .call("a\0b", new byte[0], Call.within("1m"))
+                .call("a\0b", new byte[0], CallOptions.timeout("1m"))
                 .handle((answer, failure) -> failure));
     assertThat(nul).hasMessageContaining("$KRINGLE_KEY cannot contain a NUL character");
-    assertThat(refusal("broken", Call.within("1m"))).contains("the command exited with 3");
+    assertThat(refusal("broken", CallOptions.timeout("1m"))).contains("the command exited with 3");
   }
 
   @Test
   void aCommandThatTakesTooLongEndsWithWhatItHasStarted() throws IOException {
     Path began = directory.resolve("began");
     Path log = serve("slow", "--", "sh", "-c", "sleep 1000 & echo $! > " + began + "; wait");
-    assertThat(refusal("slow", Call.within("3s"))).isNotEmpty();
+    assertThat(refusal("slow", CallOptions.timeout("3s"))).isNotEmpty();
     Patience.await().until(() -> Files.readString(log).contains("a command was ended"));
     long sleeper = Long.parseLong(Files.readString(began).strip());
     Patience.await()

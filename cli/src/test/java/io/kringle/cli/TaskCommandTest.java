@@ -91,7 +91,8 @@ class TaskCommandTest {
   /** Has a shell run a script for each task, one at a time; returns what it complains of. */
   private Path work(String queue, String script) {
     Path log = directory.resolve(queue + ".log");
-    List<String> command = List.of("task", "work", "--at-once", "1", "--node", url(), queue, "--");
+    List<String> command =
+        List.of("task", "work", "--concurrency", "1", "--node", url(), queue, "--");
     List<String> all = new ArrayList<>(command);
     all.addAll(List.of("sh", "-c", script));
     running.add(JvmNode.launch(log, Main.class.getName(), all));
@@ -108,15 +109,15 @@ class TaskCommandTest {
                 + directory
                 + "/$body; while [ $body != good ]; do sleep 1; done");
     String late =
-        add("ending", "late\n", TaskOptions.DEFAULT.attempts(1).runWithin("1s").priority(0));
-    assertThat(await("ending", late, TaskState.DEAD).why()).contains("longer than 1000 ms");
+        add("ending", "late\n", TaskOptions.DEFAULT.maxAttempts(1).timeout("1s").priority(0));
+    assertThat(await("ending", late, TaskState.DEAD).reason()).contains("longer than 1000 ms");
 
     String stubborn = add("ending", "stubborn\n", TaskOptions.DEFAULT);
     Patience.await().until(() -> Files.exists(directory.resolve("stubborn")));
     assertThat(Patience.join(queue("ending").cancel(stubborn))).isTrue();
 
     // Its timeout is shorter than the time for which the stubborn command keeps the only slot.
-    TaskOptions brief = TaskOptions.DEFAULT.attempts(1).runWithin("4s");
+    TaskOptions brief = TaskOptions.DEFAULT.maxAttempts(1).timeout("4s");
     await("ending", add("ending", "good\n", brief), TaskState.DONE);
     for (String name : List.of("late", "stubborn")) {
       List<String> shells = Files.readAllLines(directory.resolve(name));
@@ -142,10 +143,10 @@ class TaskCommandTest {
         "read body; [ \"$body\" != bad ] && echo \"$body by $KRINGLE_ATTEMPT\" || { echo \"$body"
             + " task\" >&2; false; }");
     String good = add("shell", "good", TaskOptions.DEFAULT);
-    String bad = add("shell", "bad", TaskOptions.DEFAULT.attempts(1));
+    String bad = add("shell", "bad", TaskOptions.DEFAULT.maxAttempts(1));
 
     assertThat(await("shell", good, TaskState.DONE).result()).hasValue("good by 1\n");
-    assertThat(await("shell", bad, TaskState.DEAD).why())
+    assertThat(await("shell", bad, TaskState.DEAD).reason())
         .isEqualTo("the command exited with 1: bad task");
     assertThat(run("task", "show", "shell", bad)).isEqualTo(Exit.DONE);
     assertThat(run("task", "retry", "shell", bad)).isEqualTo(Exit.DONE);
@@ -167,15 +168,16 @@ class TaskCommandTest {
   @Test
   void theWorkerOfTheDocumentsWorks() throws IOException {
     python(url(), "");
-    String large = add("mail", "x".repeat(70_000), TaskOptions.DEFAULT.attempts(1));
+    String large = add("mail", "x".repeat(70_000), TaskOptions.DEFAULT.maxAttempts(1));
     await("mail", large, TaskState.DONE);
     String good = add("mail", "to ann", TaskOptions.DEFAULT);
     String bytes =
-        Patience.join(queue("mail").enqueue(new byte[] {-1, -2}, TaskOptions.DEFAULT.attempts(1)))
+        Patience.join(
+                queue("mail").enqueue(new byte[] {-1, -2}, TaskOptions.DEFAULT.maxAttempts(1)))
             .id();
 
     assertThat(await("mail", good, TaskState.DONE).result()).hasValue("TO ANN");
-    assertThat(await("mail", bytes, TaskState.DEAD).why()).isEqualTo("'value'");
+    assertThat(await("mail", bytes, TaskState.DEAD).reason()).isEqualTo("'value'");
   }
 
   /** It takes the address as {@code ready} prints it, and sends its token. */

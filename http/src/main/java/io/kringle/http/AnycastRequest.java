@@ -26,7 +26,7 @@ record AnycastRequest(AnycastOptions options, OptionalInt takers) {
             order(query.text("order").orElse("near")),
             query.time("timeout").map(time -> inRange(time, longest)).orElse(usualTimeout),
             query.flag("idempotent"));
-    Optional<Integer> takers = query.count("takers");
+    Optional<Integer> takers = query.count("acceptors");
     return new AnycastRequest(
         options, takers.isPresent() ? OptionalInt.of(takers.get()) : OptionalInt.empty());
   }
@@ -35,7 +35,7 @@ record AnycastRequest(AnycastOptions options, OptionalInt takers) {
     return switch (text) {
       case "near" -> AnycastOptions.Order.NEAR_AND_IDLE;
       case "random" -> AnycastOptions.Order.RANDOM;
-      case "in-turn" -> AnycastOptions.Order.ALL_IN_TURN;
+      case "in-turn" -> AnycastOptions.Order.ROUND_ROBIN;
       default ->
           throw new Problem.Refusal(400, "order is near, random or in-turn, not '" + text + "'");
     };

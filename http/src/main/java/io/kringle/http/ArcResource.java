@@ -44,7 +44,7 @@ final class ArcResource {
       }
     }
     if (!json.path("acceptDataLoss").asBoolean()) {
-      return RecoveryConsent.LOOK;
+      return RecoveryConsent.DRY_RUN;
     }
     return json.path("halfFilled").asBoolean()
         ? RecoveryConsent.LOSE_RECORDS
@@ -52,7 +52,7 @@ final class ArcResource {
   }
 
   private static Response answer(ArcRecovery found, RecoveryConsent consent) {
-    if (found.recovered() || consent == RecoveryConsent.LOOK) {
+    if (found.recovered() || consent == RecoveryConsent.DRY_RUN) {
       return Json.response(200, json(found));
     }
     String why =
@@ -70,7 +70,7 @@ final class ArcResource {
         .put("records", found.arc().records())
         .put("lastIndex", found.lastIndex())
         .put("lastEpoch", found.lastEpoch())
-        .put("filled", found.filled());
+        .put("filled", found.caughtUp());
     ArrayNode members = json.putArray("members");
     for (ArcRecovery.Member member : found.members()) {
       members

@@ -97,10 +97,10 @@ sealed interface BatchOperation {
   }
 
   private static String mediaType(BatchFields fields, String text) {
-    if (!MediaType.isOne(text)) {
+    if (!MediaType.isValid(text)) {
       throw fields.refusal(
           "'contentType' has up to "
-              + MediaType.MOST
+              + MediaType.MAX_LENGTH
               + " characters, is not blank, and has no control characters");
     }
     return text;

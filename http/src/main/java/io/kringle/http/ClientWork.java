@@ -110,11 +110,11 @@ final class ClientWork {
         return;
       }
     }
-    asked.fail(UnfinishedException.notBegun("no client had room while the caller waited"));
+    asked.fail(UnfinishedException.notStarted("no client had room while the caller waited"));
   }
 
   private static UnfinishedException noClient() {
-    return UnfinishedException.notBegun("its last client went before the request began");
+    return UnfinishedException.notStarted("its last client went before the request began");
   }
 
   /** A client answers requests from now on. */

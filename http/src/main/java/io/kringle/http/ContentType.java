@@ -42,8 +42,9 @@ final class ContentType {
               + given.orElseThrow()
               + "'");
     }
-    if (!given.map(MediaType::isOne).orElse(true)) {
-      throw new Problem.Refusal(400, "a Content-Type has up to " + MediaType.MOST + " characters");
+    if (!given.map(MediaType::isValid).orElse(true)) {
+      throw new Problem.Refusal(
+          400, "a Content-Type has up to " + MediaType.MAX_LENGTH + " characters");
     }
     return given;
   }

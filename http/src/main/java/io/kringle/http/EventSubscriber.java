@@ -52,7 +52,7 @@ final class EventSubscriber implements TopicHandler {
   }
 
   @Override
-  public CompletionStage<?> take(TopicMessage message) {
+  public CompletionStage<?> accept(TopicMessage message) {
     if (!options.isAcknowledged()) {
       return put(text(message));
     }
@@ -73,7 +73,7 @@ final class EventSubscriber implements TopicHandler {
       if (options.group().isPresent()) {
         // The time begins when the message is sent. Until it is up, this stream does not send
         // the message a second time.
-        long within = options.join().acknowledgeWithin().toMillis();
+        long within = options.join().ackTimeout().toMillis();
         var unused = sent.thenRun(() -> acknowledged.orTimeout(within, TimeUnit.MILLISECONDS));
       }
     }

@@ -1,9 +1,9 @@
 package io.kringle.http;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kringle.ReceivedCall;
+import io.kringle.CallContext;
 import io.kringle.StoreChange;
-import io.kringle.TaskRun;
+import io.kringle.TaskContext;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -85,7 +85,7 @@ final class EventText {
    *
    * @param until when its caller gives up, by {@link System#nanoTime}
    */
-  static QueuedEvent request(long number, byte[] body, ReceivedCall call, long until) {
+  static QueuedEvent request(long number, byte[] body, CallContext call, long until) {
     return work(
         number,
         "request",
@@ -99,7 +99,7 @@ final class EventText {
   }
 
   /** A task that the client is to run; as above. */
-  static QueuedEvent task(long number, byte[] body, TaskRun run) {
+  static QueuedEvent task(long number, byte[] body, TaskContext run) {
     return work(
         number,
         "task",
@@ -108,7 +108,7 @@ final class EventText {
             Json.object()
                 .put("task", run.key())
                 .put("attempt", run.attempt())
-                .put("attempts", run.attempts()));
+                .put("maxAttempts", run.maxAttempts()));
   }
 
   /** A request, or an attempt at a task, is over before the client has answered. */

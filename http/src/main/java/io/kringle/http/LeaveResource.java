@@ -65,7 +65,7 @@ final class LeaveResource {
     ObjectNode json =
         Json.object()
             .put("state", now.state().name().toLowerCase(Locale.ROOT).replace('_', '-'))
-            .put("arcsAtFirst", now.arcsAtFirst())
+            .put("arcsAtFirst", now.initialArcs())
             .put("arcs", now.arcs())
             .put("leading", now.leading())
             .put("detail", now.detail());

@@ -6,7 +6,7 @@ import io.kringle.KringleQueue;
 import io.kringle.KringleTasks;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
-import io.kringle.TaskKind;
+import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskStatus;
 import io.kringle.http.access.Role;
@@ -57,9 +57,9 @@ final class QueueResource {
           query.text("unique"),
           query.text("tenant").orElse(usual.tenant()),
           query.count("priority").orElse(usual.priority()),
-          query.count("attempts").orElse(usual.attempts()),
-          query.time("run-within", SHORTEST, TaskOptions.MAX_TIME).orElse(usual.runWithin()),
-          query.time("start-within", SHORTEST, TaskOptions.MAX_TIME),
+          query.count("max-attempts").orElse(usual.maxAttempts()),
+          query.time("timeout", SHORTEST, TaskOptions.MAX_TIME).orElse(usual.timeout()),
+          query.time("expire-after", SHORTEST, TaskOptions.MAX_TIME),
           query.text("lane"));
     } catch (IllegalArgumentException outOfRange) {
       throw new Problem.Refusal(400, String.valueOf(outOfRange.getMessage()));
@@ -80,8 +80,8 @@ final class QueueResource {
             .put("id", task.id())
             .put("state", state(task))
             .put("attempt", task.attempt())
-            .put("attempts", task.attempts())
-            .put("why", task.why());
+            .put("maxAttempts", task.maxAttempts())
+            .put("reason", task.reason());
     task.output().ifPresent(output -> Json.putText(json, "result", output));
     task.body().ifPresent(body -> Json.putText(json, "body", body));
     return json;
@@ -93,16 +93,16 @@ final class QueueResource {
 
   CompletionStage<Response> list(Request request, String queue) {
     Parameters query = request.query();
-    TaskKind kind =
+    TaskFilter kind =
         switch (query.text("kind").orElse("open")) {
-          case "open" -> TaskKind.OPEN;
-          case "ended" -> TaskKind.ENDED;
-          case "dead" -> TaskKind.DEAD;
+          case "open" -> TaskFilter.OPEN;
+          case "ended" -> TaskFilter.ENDED;
+          case "dead" -> TaskFilter.DEAD;
           default -> throw new Problem.Refusal(400, "kind is open, ended or dead");
         };
-    int most = query.count("limit").orElse(KringleQueue.MOST_LISTED);
-    if (most < 1 || most > KringleQueue.MOST_LISTED) {
-      throw new Problem.Refusal(400, "limit is 1 to " + KringleQueue.MOST_LISTED);
+    int most = query.count("limit").orElse(KringleQueue.MAX_PAGE_SIZE);
+    if (most < 1 || most > KringleQueue.MAX_PAGE_SIZE) {
+      throw new Problem.Refusal(400, "limit is 1 to " + KringleQueue.MAX_PAGE_SIZE);
     }
     return queue(queue)
         .list(kind, query.text("after").orElse(""), most)
@@ -149,7 +149,7 @@ final class QueueResource {
         .put("nodes", queue.nodes())
         .put("oldestMillis", queue.oldest().toMillis())
         .put("paused", queue.isPaused())
-        .put("why", queue.why())
+        .put("reason", queue.reason())
         .set("limits", limits);
   }
 

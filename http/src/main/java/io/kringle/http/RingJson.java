@@ -20,7 +20,7 @@ final class RingJson {
     replica
         .leader()
         .flatMap(leader -> find(replica.members(), leader))
-        .ifPresent(leader -> json.set("daddy", member(leader)));
+        .ifPresent(leader -> json.set("leader", member(leader)));
     json.set("members", members(replica, replica.members()));
     json.set("learners", members(replica, replica.learners()));
     health(replica, json);
@@ -59,7 +59,7 @@ final class RingJson {
         arc(replica.from(), replica.to())
             .put("number", replica.number())
             .put("epoch", replica.epoch());
-    replica.leader().ifPresent(leader -> json.put("daddy", leader));
+    replica.leader().ifPresent(leader -> json.put("leader", leader));
     json.set("members", members(replica, replica.members()));
     json.set("learners", members(replica, replica.learners()));
     json.put("records", replica.records()).put("applied", replica.applied());

@@ -70,8 +70,8 @@ final class RouteTable {
                   "durable",
                   "group",
                   "within",
-                  "attempts",
-                  "pause",
+                  "max-attempts",
+                  "retry-delay",
                   "acknowledge",
                   "accept")
               .answers(200)
@@ -85,7 +85,7 @@ final class RouteTable {
           post("/v1/topics/{topic}/anycast")
               .does("offers a message to subscribers until [one takes it](#anycast)")
               .needs(Scope.TOPIC, Role.PUBLISH)
-              .parameters("order", "timeout", "idempotent", "takers")
+              .parameters("order", "timeout", "idempotent", "acceptors")
               .answers(200, 404, 413, 415)
               .by(Resources::topics, TopicResource::anycast),
           put("/v1/topics/{topic}/retention")
@@ -120,7 +120,8 @@ final class RouteTable {
           stream("/v1/services/{service}")
               .does("[serves](#serving): the client answers requests to this node")
               .needs(Scope.TOPIC, Role.WORK)
-              .parameters("at-once", "confirm", "remembered", "idempotent", "needs", "anywhere")
+              .parameters(
+                  "concurrency", "confirm", "deduplicate", "idempotent", "needs", "anywhere")
               .answers(200, 409)
               .by(Resources::work, WorkStreams::serve),
           get("/v1/queues")
@@ -171,9 +172,9 @@ final class RouteTable {
                   "tenant",
                   "lane",
                   "priority",
-                  "attempts",
-                  "run-within",
-                  "start-within")
+                  "max-attempts",
+                  "timeout",
+                  "expire-after")
               .answers(200, 201, 413, 415)
               .by(Resources::queues, QueueResource::add),
           post("/v1/queues/{queue}/tasks:batch")
@@ -185,9 +186,9 @@ final class RouteTable {
                   "tenant",
                   "lane",
                   "priority",
-                  "attempts",
-                  "run-within",
-                  "start-within")
+                  "max-attempts",
+                  "timeout",
+                  "expire-after")
               .answers(200, 413, 415)
               .by(Resources::taskBatches, TaskBatchResource::add),
           get("/v1/queues/{queue}/tasks/{task}")
@@ -256,9 +257,9 @@ final class RouteTable {
                   "overlaps",
                   "tenant",
                   "priority",
-                  "attempts",
-                  "run-within",
-                  "start-within")
+                  "max-attempts",
+                  "timeout",
+                  "expire-after")
               .answers(200, 413, 415)
               .by(Resources::schedules, ScheduleResource::put),
           get("/v1/queues/{queue}/schedules/{schedule}")
@@ -284,7 +285,7 @@ final class RouteTable {
           stream("/v1/queues/{queue}/work")
               .does("[works](#working-on-tasks) on the tasks of a queue")
               .needs(Scope.TOPIC, Role.WORK)
-              .parameters("at-once", "confirm", "needs")
+              .parameters("concurrency", "confirm", "needs")
               .answers(200, 409)
               .by(Resources::work, WorkStreams::work),
           post("/v1/work/{stream}/{number}")

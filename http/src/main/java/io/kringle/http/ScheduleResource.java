@@ -107,8 +107,8 @@ final class ScheduleResource {
             .put("times", schedule.times())
             .put("paused", schedule.isPaused())
             .put("added", schedule.added())
-            .put("leftOut", schedule.leftOut())
-            .put("why", schedule.why());
+            .put("skipped", schedule.skipped())
+            .put("reason", schedule.reason());
     schedule.next().ifPresent(time -> json.put("next", time.toString()));
     schedule.last().ifPresent(time -> json.put("last", time.toString()));
     schedule.lastTask().ifPresent(task -> json.put("lastTask", task));

@@ -1,6 +1,6 @@
 package io.kringle.http;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.KringleException;
 import io.kringle.KringleServices;
 import io.kringle.http.server.Response;
@@ -35,9 +35,13 @@ final class ServiceResource {
   CompletionStage<Response> call(Request request, String service, String key) {
     Duration timeout =
         request.query().time("timeout").map(time -> inRange(time, longest)).orElse(usualTimeout);
-    Call how = Call.within(timeout);
-    Call call =
-        request.header("Idempotency-Key").map(ServiceResource::name).map(how::once).orElse(how);
+    CallOptions how = CallOptions.timeout(timeout);
+    CallOptions call =
+        request
+            .header("Idempotency-Key")
+            .map(ServiceResource::name)
+            .map(how::idempotencyKey)
+            .orElse(how);
     return bodies
         .read(
             request,

@@ -1,7 +1,7 @@
 package io.kringle.http;
 
 import io.kringle.KringleService;
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -18,14 +18,19 @@ import java.util.stream.Stream;
  * @param isAnywhere whether another node may handle what this one has no room for
  */
 record ServingTerms(
-    Optional<Duration> keep, boolean isIdempotent, List<Need> needs, boolean isAnywhere) {
+    Optional<Duration> keep,
+    boolean isIdempotent,
+    List<ResourceRequest> needs,
+    boolean isAnywhere) {
   private static final Pattern NEED = Pattern.compile("\\s*([^=\\s]{1,64})\\s*=\\s*(.+)");
 
   static ServingTerms of(Parameters query) {
     ServingTerms terms =
         new ServingTerms(
             query.time(
-                "remembered", KringleService.LEAST_REMEMBERED, KringleService.MOST_REMEMBERED),
+                "deduplicate",
+                KringleService.MIN_DEDUPLICATION_WINDOW,
+                KringleService.MAX_DEDUPLICATION_WINDOW),
             query.flag("idempotent"),
             List.of(needs(query)),
             query.flag("anywhere"));
@@ -39,22 +44,22 @@ record ServingTerms(
   }
 
   /** What the parameter {@code needs} says, of a service or of a queue. */
-  static Need[] needs(Parameters query) {
+  static ResourceRequest[] needs(Parameters query) {
     return query.text("needs").stream()
         .flatMap(all -> Stream.of(all.split(",", -1)))
         .map(ServingTerms::need)
-        .toArray(Need[]::new);
+        .toArray(ResourceRequest[]::new);
   }
 
-  private static Need need(String text) {
+  private static ResourceRequest need(String text) {
     Matcher need = NEED.matcher(text);
     if (!need.matches()) {
       throw noNeed(text);
     }
     try {
       return need.group(1).equals("memory")
-          ? Need.memory(need.group(2))
-          : Need.of(need.group(1), Double.parseDouble(need.group(2)));
+          ? ResourceRequest.memory(need.group(2))
+          : ResourceRequest.of(need.group(1), Double.parseDouble(need.group(2)));
     } catch (IllegalArgumentException noAmount) {
       throw noNeed(text);
     }
@@ -67,7 +72,7 @@ record ServingTerms(
 
   KringleService<byte[], byte[]> applyTo(KringleService<byte[], byte[]> plain) {
     KringleService<byte[], byte[]> service =
-        keep.map(plain::remembered).orElse(plain).needs(needs.toArray(Need[]::new));
+        keep.map(plain::deduplicated).orElse(plain).needs(needs.toArray(ResourceRequest[]::new));
     service = isIdempotent ? service.idempotent() : service;
     return isAnywhere ? service.anywhere() : service;
   }

@@ -37,7 +37,7 @@ record StreamRequest(
       throw new Problem.Refusal(
           400, "acknowledge needs a place to move: name a durable subscription or a group");
     }
-    for (String ofGroup : List.of("within", "attempts", "pause")) {
+    for (String ofGroup : List.of("within", "max-attempts", "retry-delay")) {
       if (query.text(ofGroup).isPresent() && group.isEmpty()) {
         throw new Problem.Refusal(
             400, ofGroup + " is for members of a group, and the query names none");
@@ -68,14 +68,15 @@ record StreamRequest(
 
   private static GroupOptions join(Parameters query, Start start, GatewaySettings config) {
     GroupOptions usual = GroupOptions.DEFAULT;
-    GroupOptions here = usual.from(start).room(Math.min(usual.room(), config.eventBuffer()));
+    GroupOptions here =
+        usual.from(start).concurrency(Math.min(usual.concurrency(), config.eventBuffer()));
     Optional<Duration> within =
-        query.time("within", GroupOptions.LEAST_WITHIN, GroupOptions.MOST_WITHIN);
+        query.time("within", GroupOptions.MIN_ACK_TIMEOUT, GroupOptions.MAX_ACK_TIMEOUT);
     Optional<Duration> pause =
-        query.time("pause", GroupOptions.LEAST_PAUSE, GroupOptions.MOST_PAUSE);
-    return here.acknowledgeWithin(within.orElse(usual.acknowledgeWithin()))
-        .pause(pause.orElse(usual.pause()))
-        .attempts(query.count("attempts").orElse(usual.attempts()));
+        query.time("retry-delay", GroupOptions.MIN_RETRY_DELAY, GroupOptions.MAX_RETRY_DELAY);
+    return here.ackTimeout(within.orElse(usual.ackTimeout()))
+        .retryDelay(pause.orElse(usual.retryDelay()))
+        .maxAttempts(query.count("max-attempts").orElse(usual.maxAttempts()));
   }
 
   private static Start start(Request request) {

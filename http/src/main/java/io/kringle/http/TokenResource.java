@@ -105,7 +105,7 @@ final class TokenResource {
               + " access to all");
     }
     for (String prefix : prefixes) {
-      Optional<String> invalid = Names.whyNotPrefix(prefix);
+      Optional<String> invalid = Names.validatePrefix(prefix);
       if (invalid.isPresent()) {
         throw new Problem.Refusal(400, "one of " + field + " " + invalid.get());
       }
@@ -180,7 +180,9 @@ final class TokenResource {
                     ? Response.of(204)
                     : Problem.of(
                             404,
-                            "no token has the id " + Names.brief(id) + "; GET /v1/tokens names all")
+                            "no token has the id "
+                                + Names.abbreviate(id)
+                                + "; GET /v1/tokens names all")
                         .response());
   }
 }

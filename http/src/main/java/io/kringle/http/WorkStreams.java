@@ -1,13 +1,13 @@
 package io.kringle.http;
 
+import io.kringle.CallContext;
 import io.kringle.KringleQueue;
 import io.kringle.KringleServices;
 import io.kringle.KringleTasks;
-import io.kringle.Need;
-import io.kringle.ReceivedCall;
 import io.kringle.Registration;
+import io.kringle.ResourceRequest;
+import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
-import io.kringle.TaskRun;
 import io.kringle.UnfinishedException;
 import io.kringle.http.access.Role;
 import io.kringle.http.server.Response;
@@ -80,7 +80,7 @@ final class WorkStreams {
 
   /** A client runs tasks of a queue. */
   CompletionStage<Response> work(Request request, String queue) {
-    Need[] needs = ServingTerms.needs(request.query());
+    ResourceRequest[] needs = ServingTerms.needs(request.query());
     boolean confirms = request.query().flag("confirm");
     return open(
         request,
@@ -92,7 +92,7 @@ final class WorkStreams {
               tasks
                   .queue(queue, byte[].class)
                   .needs(needs)
-                  .workLater((body, run) -> attempt(work, body, run), atOnce);
+                  .workAsync((body, run) -> attempt(work, body, run), atOnce);
           return new Begun(
               queue,
               offer,
@@ -108,7 +108,8 @@ final class WorkStreams {
    * An attempt that a client makes. The node cancels it when it is over, but it completes only when
    * the client has a free slot again: until then the node starts no task in its place.
    */
-  private static CompletionStage<Optional<?>> attempt(ClientWork work, byte[] body, TaskRun run) {
+  private static CompletionStage<Optional<?>> attempt(
+      ClientWork work, byte[] body, TaskContext run) {
     ClientWork.Answer answer =
         work.ask(
             number -> EventText.task(number, body, run),
@@ -142,7 +143,7 @@ final class WorkStreams {
     /** A client that hands work back gets no more, or the same would come again for ever. */
     boolean handBack(long request) {
       retire.run();
-      return offer.refuse(request, UnfinishedException.notBegun("its client handed it back"));
+      return offer.refuse(request, UnfinishedException.notStarted("its client handed it back"));
     }
   }
 
@@ -153,9 +154,9 @@ final class WorkStreams {
 
   private CompletionStage<Response> open(Request request, Beginning beginning) {
     int most = config.eventBuffer();
-    int atOnce = request.query().count("at-once").orElse(USUALLY_AT_ONCE);
+    int atOnce = request.query().count("concurrency").orElse(USUALLY_AT_ONCE);
     if (atOnce < 1 || atOnce > most) {
-      throw new Problem.Refusal(400, "at-once is 1 to " + most + ", not " + atOnce);
+      throw new Problem.Refusal(400, "concurrency is 1 to " + most + ", not " + atOnce);
     }
     StreamSlots.Slot slot = slots.take();
     String name = UUID.randomUUID().toString();
@@ -197,7 +198,7 @@ final class WorkStreams {
       Registration registration =
           terms
               .applyTo(services.service(service, byte[].class, byte[].class))
-              .handleLater((body, call) -> ask(requests, terms, body, call));
+              .handleAsync((body, call) -> ask(requests, terms, body, call));
       served.put(service, new Served(requests, terms, registration));
     }
     return offer;
@@ -205,7 +206,7 @@ final class WorkStreams {
 
   /** A request whose answer is remembered goes on without its caller, which may ask again. */
   private static CompletionStage<byte[]> ask(
-      ClientWork requests, ServingTerms terms, byte[] body, ReceivedCall call) {
+      ClientWork requests, ServingTerms terms, byte[] body, CallContext call) {
     Duration time = call.timeLeft().isZero() ? LONGEST : call.timeLeft();
     long until = System.nanoTime() + time.toNanos();
     return requests.ask(

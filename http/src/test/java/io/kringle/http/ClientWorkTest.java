@@ -78,7 +78,7 @@ final class ClientWorkTest {
             each ->
                 each.handle(
                         (answer, why) ->
-                            why instanceof UnfinishedException rest && !rest.hasBegun())
+                            why instanceof UnfinishedException rest && !rest.hasStarted())
                     .getNow(false));
     assertThat(read()).containsExactly("request 1");
     assertThat(events.isOver()).isFalse();

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What failures of the Java API are over HTTP. */
 final class ProblemTest {
   private static Response response(Kind kind) {
-    return Problem.response(new KringleException(kind, "why"));
+    return Problem.response(new KringleException(kind, "reason"));
   }
 
   @ParameterizedTest
@@ -47,7 +47,7 @@ final class ProblemTest {
   @CsvSource({"3, 1", "2000, 2", "2001, 3"})
   void theTimeToComeBackIsRoundedUp(long millis, String seconds) {
     assertThat(
-            Problem.response(KringleException.overloaded("why", Duration.ofMillis(millis)))
+            Problem.response(KringleException.overloaded("reason", Duration.ofMillis(millis)))
                 .header("Retry-After"))
         .hasValue(seconds);
   }

@@ -1,8 +1,8 @@
 package io.kringle.node;
 
 import io.kringle.KringleClock;
-import io.kringle.Need;
 import io.kringle.Registration;
+import io.kringle.ResourceRequest;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -65,7 +65,7 @@ final class Admission {
    */
   record Entrant(
       String service,
-      List<Need> needs,
+      List<ResourceRequest> needs,
       int priority,
       long withinMillis,
       Consumer<Runnable> begin,
@@ -123,7 +123,7 @@ final class Admission {
    * @return completes with what gives the room back, to be run once; cancelling it gives the place
    *     up
    */
-  CompletableFuture<Runnable> await(String name, List<Need> needs, int priority) {
+  CompletableFuture<Runnable> await(String name, List<ResourceRequest> needs, int priority) {
     CompletableFuture<Runnable> place = new CompletableFuture<>();
     Consumer<Runnable> begin =
         giveBack -> {
@@ -161,7 +161,7 @@ final class Admission {
    *
    * @throws IllegalArgumentException if not one does
    */
-  int fitting(List<Need> needs) {
+  int fitting(List<ResourceRequest> needs) {
     Optional<String> never = room.alwaysLacking(needs);
     if (never.isPresent()) {
       throw new IllegalArgumentException(tooLarge("task", never.get()));

@@ -1,6 +1,6 @@
 package io.kringle.node;
 
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -49,7 +49,7 @@ record Capacity(Map<String, Double> declared) {
       return heap * share / PERCENT;
     }
     try {
-      return Need.memory(text).amount();
+      return ResourceRequest.memory(text).amount();
     } catch (IllegalArgumentException notASize) {
       throw wrong("memory", "a size such as 2GB, or a share of the heap such as 60%", text);
     }

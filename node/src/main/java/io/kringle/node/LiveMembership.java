@@ -159,8 +159,8 @@ final class LiveMembership implements GroupMembership {
   private CompletionStage<?> take(TopicMessage message) {
     try {
       return closed
-          ? CompletableFuture.failedFuture(UnfinishedException.notBegun("it has left"))
-          : Objects.requireNonNull(handler.take(message), "it returned null");
+          ? CompletableFuture.failedFuture(UnfinishedException.notStarted("it has left"))
+          : Objects.requireNonNull(handler.accept(message), "it returned null");
     } catch (RuntimeException mistake) {
       return CompletableFuture.failedFuture(mistake);
     }

@@ -3,14 +3,14 @@ package io.kringle.node;
 import io.kringle.EnqueuedTask;
 import io.kringle.KringleQueue;
 import io.kringle.KringleSchedules;
-import io.kringle.Need;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.Registration;
-import io.kringle.TaskKind;
+import io.kringle.ResourceRequest;
+import io.kringle.TaskContext;
+import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
-import io.kringle.TaskRun;
 import io.kringle.TaskStatus;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
@@ -31,9 +31,14 @@ final class LiveQueue<T> implements KringleQueue<T> {
   private final Calls calls;
   private final String name;
   private final PayloadType<T> types;
-  private final List<Need> needs;
+  private final List<ResourceRequest> needs;
 
-  LiveQueue(LiveTasks tasks, Calls calls, String name, PayloadType<T> types, List<Need> needs) {
+  LiveQueue(
+      LiveTasks tasks,
+      Calls calls,
+      String name,
+      PayloadType<T> types,
+      List<ResourceRequest> needs) {
     this.tasks = tasks;
     this.calls = calls;
     this.name = name;
@@ -42,7 +47,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
   }
 
   @Override
-  public KringleQueue<T> needs(Need... newNeeds) {
+  public KringleQueue<T> needs(ResourceRequest... newNeeds) {
     return new LiveQueue<>(tasks, calls, name, types, Room.sums(List.of(newNeeds)));
   }
 
@@ -90,15 +95,15 @@ final class LiveQueue<T> implements KringleQueue<T> {
   }
 
   @Override
-  public Registration workOut(BiFunction<T, TaskRun, Optional<?>> handler, int atOnce) {
+  public Registration workWithResult(BiFunction<T, TaskContext, Optional<?>> handler, int atOnce) {
     Objects.requireNonNull(handler, "the handler is null");
-    return workLater(
+    return workAsync(
         (task, run) -> CompletableFuture.completedFuture(handler.apply(task, run)), atOnce);
   }
 
   @Override
-  public Registration workLater(
-      BiFunction<T, TaskRun, CompletionStage<Optional<?>>> handler, int atOnce) {
+  public Registration workAsync(
+      BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int atOnce) {
     Objects.requireNonNull(handler, "the handler is null");
     if (atOnce < 1) {
       throw new IllegalArgumentException("atOnce is at least 1, was " + atOnce);
@@ -108,8 +113,8 @@ final class LiveQueue<T> implements KringleQueue<T> {
         atOnce,
         needs,
         run -> {
-          TaskRun told =
-              new TaskRun(
+          TaskContext told =
+              new TaskContext(
                   name,
                   run.id(),
                   run.attempt(),
@@ -130,11 +135,11 @@ final class LiveQueue<T> implements KringleQueue<T> {
   }
 
   @Override
-  public CompletionStage<List<TaskStatus>> list(TaskKind kind, String after, int most) {
+  public CompletionStage<List<TaskStatus>> list(TaskFilter kind, String after, int most) {
     Objects.requireNonNull(kind, "the kind is null");
     Objects.requireNonNull(after, "the id is null");
-    if (most < 1 || most > MOST_LISTED) {
-      throw new IllegalArgumentException("most is 1 to " + MOST_LISTED + ", was " + most);
+    if (most < 1 || most > MAX_PAGE_SIZE) {
+      throw new IllegalArgumentException("most is 1 to " + MAX_PAGE_SIZE + ", was " + most);
     }
     return calls
         .<List<TaskQueues.Status>>ask(

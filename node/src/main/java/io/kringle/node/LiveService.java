@@ -1,10 +1,10 @@
 package io.kringle.node;
 
-import io.kringle.Call;
+import io.kringle.CallContext;
+import io.kringle.CallOptions;
 import io.kringle.KringleService;
-import io.kringle.Need;
-import io.kringle.ReceivedCall;
 import io.kringle.Registration;
+import io.kringle.ResourceRequest;
 import io.kringle.store.MalformedEntityException;
 import java.time.Duration;
 import java.util.List;
@@ -44,7 +44,7 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
   }
 
   @Override
-  public KringleService<Q, A> remembered(Duration keep) {
+  public KringleService<Q, A> deduplicated(Duration keep) {
     return new LiveService<>(services, name, requests, answers, terms.keeping(keep));
   }
 
@@ -54,7 +54,7 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
   }
 
   @Override
-  public KringleService<Q, A> needs(Need... needs) {
+  public KringleService<Q, A> needs(ResourceRequest... needs) {
     return new LiveService<>(services, name, requests, answers, terms.needing(List.of(needs)));
   }
 
@@ -71,15 +71,15 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
   }
 
   @Override
-  public Registration handle(BiFunction<Q, ReceivedCall, A> handler) {
-    return handleLater(
+  public Registration handle(BiFunction<Q, CallContext, A> handler) {
+    return handleAsync(
         (request, call) ->
             CompletableFuture.completedFuture(
                 Objects.requireNonNull(handler.apply(request, call), "it returned null")));
   }
 
   @Override
-  public Registration handleLater(BiFunction<Q, ReceivedCall, CompletionStage<A>> handler) {
+  public Registration handleAsync(BiFunction<Q, CallContext, CompletionStage<A>> handler) {
     Objects.requireNonNull(handler);
     return services.register(
         name,
@@ -102,7 +102,7 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
   }
 
   @Override
-  public CompletionStage<A> call(String key, Q request, Call how) {
+  public CompletionStage<A> call(String key, Q request, CallOptions how) {
     byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
     return services.call(Checks.key(key), name, bytes, how, answers::read);
   }

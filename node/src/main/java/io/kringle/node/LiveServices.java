@@ -1,6 +1,6 @@
 package io.kringle.node;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.KringleService;
 import io.kringle.KringleServices;
 import io.kringle.Registration;
@@ -101,7 +101,7 @@ final class LiveServices implements KringleServices {
    * @param answer reads the answer; throws {@link MalformedEntityException} if it does not fit
    */
   <A> CompletionStage<A> call(
-      String key, String service, byte[] request, Call how, Function<byte[], A> answer) {
+      String key, String service, byte[] request, CallOptions how, Function<byte[], A> answer) {
     return ask(
         Id.ofKey(key),
         stack ->
@@ -109,9 +109,9 @@ final class LiveServices implements KringleServices {
                 service,
                 Bytes.of(request),
                 key,
-                how.once().orElseGet(() -> stack.drawId().toString()),
+                how.idempotencyKey().orElseGet(() -> stack.drawId().toString()),
                 how.timeout().toMillis(),
-                how.once().isPresent(),
+                how.idempotencyKey().isPresent(),
                 how.priority(),
                 Addressees.ANY),
         how.timeout(),

@@ -246,7 +246,7 @@ final class LiveSubscription implements TopicSubscription {
   }
 
   private CompletionStage<?> taken(TopicMessage message) {
-    return Objects.requireNonNull(handler.take(message), "it returned null");
+    return Objects.requireNonNull(handler.accept(message), "it returned null");
   }
 
   /** Asks the handler about an anycast. The stage never fails. */

@@ -3,9 +3,9 @@ package io.kringle.node;
 import io.kringle.KringleClock;
 import io.kringle.KringleQueue;
 import io.kringle.KringleTasks;
-import io.kringle.Need;
 import io.kringle.QueueStatus;
 import io.kringle.Registration;
+import io.kringle.ResourceRequest;
 import io.kringle.RingNodes;
 import java.util.ArrayList;
 import java.util.List;
@@ -88,7 +88,8 @@ final class LiveTasks implements KringleTasks {
   }
 
   /** Begins to work on a queue. */
-  Registration begin(String queue, int atOnce, List<Need> needs, LiveWork.Handler handler) {
+  Registration begin(
+      String queue, int atOnce, List<ResourceRequest> needs, LiveWork.Handler handler) {
     int fitting = Math.min(atOnce, admission.fitting(needs));
 
     TaskRoom room = new TaskRoom(admission, clock, queue, needs);

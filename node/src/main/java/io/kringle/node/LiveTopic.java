@@ -4,7 +4,7 @@ import io.kringle.GroupMembership;
 import io.kringle.GroupOptions;
 import io.kringle.KringleTopic;
 import io.kringle.KringleTopics;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
@@ -26,12 +26,12 @@ final class LiveTopic<M> implements KringleTopic<M> {
   }
 
   @Override
-  public CompletionStage<Published> publish(M message) {
+  public CompletionStage<PublishResult> publish(M message) {
     return topics.publish(name, write(message));
   }
 
   @Override
-  public CompletionStage<Published> publishOnce(String key, M message) {
+  public CompletionStage<PublishResult> publishOnce(String key, M message) {
     return topics.publishOnce(name, key, write(message));
   }
 

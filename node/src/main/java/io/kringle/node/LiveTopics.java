@@ -6,7 +6,7 @@ import io.kringle.GroupOptions;
 import io.kringle.KringleTopic;
 import io.kringle.KringleTopics;
 import io.kringle.ManycastReplies;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
 import io.kringle.TopicEvent;
@@ -96,16 +96,17 @@ final class LiveTopics implements KringleTopics {
   }
 
   @Override
-  public CompletionStage<Published> publish(String topic, byte[] payload) {
+  public CompletionStage<PublishResult> publish(String topic, byte[] payload) {
     return publish(topic, Optional.empty(), payload);
   }
 
   @Override
-  public CompletionStage<Published> publishOnce(String topic, String key, byte[] payload) {
+  public CompletionStage<PublishResult> publishOnce(String topic, String key, byte[] payload) {
     return publish(topic, Optional.of(Checks.key(key)), payload);
   }
 
-  private CompletionStage<Published> publish(String topic, Optional<String> once, byte[] payload) {
+  private CompletionStage<PublishResult> publish(
+      String topic, Optional<String> once, byte[] payload) {
     Checks.topic(topic);
     Bytes bytes = Bytes.of(Checks.bytes(payload));
     return calls.ask("publish", (stack, done) -> stack.topics().publish(topic, once, bytes, done));
@@ -130,7 +131,8 @@ final class LiveTopics implements KringleTopics {
   }
 
   @Override
-  public CompletionStage<Optional<Published>> republish(String topic, String group, long number) {
+  public CompletionStage<Optional<PublishResult>> republish(
+      String topic, String group, long number) {
     String once = "dead letter " + number + " of " + group;
     return deadLetters(topic, group, number - 1)
         .thenCompose(

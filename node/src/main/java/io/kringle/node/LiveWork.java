@@ -268,7 +268,7 @@ final class LiveWork implements Registration {
   }
 
   private static TaskQueues.Outcome outcomeOf(Throwable thrown) {
-    return ApiFailures.unfinished(thrown).filter(work -> !work.hasBegun()).isPresent()
+    return ApiFailures.unfinished(thrown).filter(work -> !work.hasStarted()).isPresent()
         ? new TaskQueues.Outcome.Returned()
         : new TaskQueues.Outcome.Failed(ApiFailures.why(thrown));
   }

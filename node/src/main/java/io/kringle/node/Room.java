@@ -1,6 +1,6 @@
 package io.kringle.node;
 
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,10 +22,12 @@ final class Room {
   }
 
   /** The same needs with each resource named once. */
-  static List<Need> sums(List<Need> needs) {
+  static List<ResourceRequest> sums(List<ResourceRequest> needs) {
     Map<String, Double> sums = new LinkedHashMap<>();
     needs.forEach(need -> sums.merge(need.resource(), need.amount(), Double::sum));
-    return sums.entrySet().stream().map(sum -> Need.of(sum.getKey(), sum.getValue())).toList();
+    return sums.entrySet().stream()
+        .map(sum -> ResourceRequest.of(sum.getKey(), sum.getValue()))
+        .toList();
   }
 
   Room copy() {
@@ -35,31 +37,31 @@ final class Room {
   }
 
   /** The first resource of which too little is left. The needs name each resource once. */
-  Optional<String> lacking(List<Need> needs) {
+  Optional<String> lacking(List<ResourceRequest> needs) {
     return needs.stream()
         .filter(need -> used(need.resource()) + need.amount() > declared(need) + ROUNDING)
-        .map(Need::resource)
+        .map(ResourceRequest::resource)
         .findFirst();
   }
 
   /** The first resource of which the node has too little even when idle. */
-  Optional<String> alwaysLacking(List<Need> needs) {
+  Optional<String> alwaysLacking(List<ResourceRequest> needs) {
     return new Room(capacity).lacking(needs);
   }
 
   /** How many times so much the node has; any number of nothing. */
-  int fitting(List<Need> needs) {
+  int fitting(List<ResourceRequest> needs) {
     return needs.stream()
         .mapToInt(need -> (int) ((declared(need) + ROUNDING) / need.amount()))
         .min()
         .orElse(Integer.MAX_VALUE);
   }
 
-  void take(List<Need> needs) {
+  void take(List<ResourceRequest> needs) {
     needs.forEach(need -> used.merge(need.resource(), need.amount(), Double::sum));
   }
 
-  void giveBack(List<Need> needs) {
+  void giveBack(List<ResourceRequest> needs) {
     needs.forEach(need -> used.merge(need.resource(), -need.amount(), Double::sum));
   }
 
@@ -67,12 +69,12 @@ final class Room {
     return used.getOrDefault(resource, 0.0);
   }
 
-  private double declared(Need need) {
+  private double declared(ResourceRequest need) {
     return capacity.declared().getOrDefault(need.resource(), 0.0);
   }
 
   /** The use of the resources that are needed, in words. */
-  String describe(List<Need> needs) {
+  String describe(List<ResourceRequest> needs) {
     return needs.stream()
         .map(
             need ->

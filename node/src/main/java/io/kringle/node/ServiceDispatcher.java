@@ -1,7 +1,7 @@
 package io.kringle.node;
 
-import io.kringle.Call;
-import io.kringle.ReceivedCall;
+import io.kringle.CallContext;
+import io.kringle.CallOptions;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -38,7 +38,7 @@ final class ServiceDispatcher {
   /** So many other nodes may be asked instead of this one. */
   private static final int OTHERS = 3;
 
-  private static final Duration LONGEST_CALL = Call.MAX_TIMEOUT;
+  private static final Duration LONGEST_CALL = CallOptions.MAX_TIMEOUT;
 
   private final Map<String, Service> services = new ConcurrentHashMap<>();
   private final Calls calls;
@@ -70,7 +70,7 @@ final class ServiceDispatcher {
      *
      * @param call tells what is known of the request; asked for when the handler begins, if at all
      */
-    CompletionStage<byte[]> answer(byte[] request, Supplier<ReceivedCall> call);
+    CompletionStage<byte[]> answer(byte[] request, Supplier<CallContext> call);
   }
 
   /** A service, and the threads on which it runs. */
@@ -84,7 +84,7 @@ final class ServiceDispatcher {
       Id caller,
       Service service,
       NodeMessage.ServiceRequest request,
-      Supplier<ReceivedCall> call,
+      Supplier<CallContext> call,
       Answer answer) {}
 
   /**
@@ -192,7 +192,7 @@ final class ServiceDispatcher {
     if (take(request.payload().size())) {
       long until = nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(request.withinMillis());
       Answer answer = new Answer(responder, request.payload().size());
-      Supplier<ReceivedCall> call = () -> describe(delivery, request, until);
+      Supplier<CallContext> call = () -> describe(delivery, request, until);
       Job job =
           new Job(stack, delivery.key(), delivery.origin().id(), service, request, call, answer);
       if (service.terms().remembers() && !request.id().isEmpty()) {
@@ -229,8 +229,8 @@ final class ServiceDispatcher {
     return true;
   }
 
-  private ReceivedCall describe(Delivery delivery, NodeMessage.ServiceRequest request, long until) {
-    return new ReceivedCall(
+  private CallContext describe(Delivery delivery, NodeMessage.ServiceRequest request, long until) {
+    return new CallContext(
         request.key().isEmpty() ? delivery.key().toString() : request.key(),
         request.id(),
         delivery.origin().id().toString(),
@@ -313,7 +313,7 @@ final class ServiceDispatcher {
   // Justification for the broad catch: a handler's mistake is an answer, and must not end the node.
   @SuppressWarnings("IllegalCatch")
   private static CompletionStage<byte[]> answer(
-      Answering answering, byte[] request, Supplier<ReceivedCall> call) {
+      Answering answering, byte[] request, Supplier<CallContext> call) {
     try {
       return Objects.requireNonNull(answering.answer(request, call), "it returned null");
     } catch (RuntimeException mistake) {
@@ -410,7 +410,8 @@ final class ServiceDispatcher {
     }
     Failure.Kind kind =
         ApiFailures.unfinished(thrown)
-            .map(work -> work.hasBegun() ? Failure.Kind.OUTCOME_UNKNOWN : Failure.Kind.UNAVAILABLE)
+            .map(
+                work -> work.hasStarted() ? Failure.Kind.OUTCOME_UNKNOWN : Failure.Kind.UNAVAILABLE)
             .orElse(Failure.Kind.REFUSED);
     return Result.failed(kind, message);
   }

@@ -1,6 +1,6 @@
 package io.kringle.node;
 
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import java.time.Duration;
 import java.util.List;
 
@@ -25,11 +25,11 @@ final class ServiceLoad {
 
   private boolean isMeasured;
   private boolean isQueue;
-  private List<Need> needs = List.of();
+  private List<ResourceRequest> needs = List.of();
   private int running;
   private int waiting;
 
-  void joined(List<Need> newNeeds) {
+  void joined(List<ResourceRequest> newNeeds) {
     needs = newNeeds;
     waiting++;
   }
@@ -58,11 +58,14 @@ final class ServiceLoad {
   }
 
   /** Whether requests of this service have, or wait for, a resource among those needed. */
-  boolean competesFor(List<Need> others) {
+  boolean competesFor(List<ResourceRequest> others) {
     return !isIdle()
         && needs.stream()
             .anyMatch(
-                need -> others.stream().map(Need::resource).anyMatch(need.resource()::equals));
+                need ->
+                    others.stream()
+                        .map(ResourceRequest::resource)
+                        .anyMatch(need.resource()::equals));
   }
 
   /** Tasks may run for hours, and a request waits only for quick ones. */

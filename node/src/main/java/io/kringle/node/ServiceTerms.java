@@ -2,7 +2,7 @@ package io.kringle.node;
 
 import io.kringle.DurationText;
 import io.kringle.KringleService;
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import java.time.Duration;
 import java.util.List;
 
@@ -14,7 +14,8 @@ import java.util.List;
  * @param needs what a request takes while it is handled; needs of one resource are added up
  * @param isAnywhere whether another node may handle what this one has no room for
  */
-record ServiceTerms(Duration keep, boolean isIdempotent, List<Need> needs, boolean isAnywhere) {
+record ServiceTerms(
+    Duration keep, boolean isIdempotent, List<ResourceRequest> needs, boolean isAnywhere) {
   static final ServiceTerms USUAL = new ServiceTerms(Duration.ZERO, false, List.of(), false);
 
   ServiceTerms {
@@ -22,8 +23,8 @@ record ServiceTerms(Duration keep, boolean isIdempotent, List<Need> needs, boole
   }
 
   ServiceTerms keeping(Duration newKeep) {
-    if (newKeep.compareTo(KringleService.LEAST_REMEMBERED) < 0
-        || newKeep.compareTo(KringleService.MOST_REMEMBERED) > 0) {
+    if (newKeep.compareTo(KringleService.MIN_DEDUPLICATION_WINDOW) < 0
+        || newKeep.compareTo(KringleService.MAX_DEDUPLICATION_WINDOW) > 0) {
       throw new IllegalArgumentException(
           "answers are remembered for a second to 30 days, not " + DurationText.of(newKeep));
     }
@@ -34,7 +35,7 @@ record ServiceTerms(Duration keep, boolean isIdempotent, List<Need> needs, boole
     return new ServiceTerms(keep, true, needs, isAnywhere);
   }
 
-  ServiceTerms needing(List<Need> newNeeds) {
+  ServiceTerms needing(List<ResourceRequest> newNeeds) {
     return new ServiceTerms(keep, isIdempotent, newNeeds, isAnywhere);
   }
 

@@ -1,7 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.KringleClock;
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -26,7 +26,7 @@ final class TaskRoom {
   private final Admission admission;
   private final KringleClock clock;
   private final String name;
-  private final List<Need> needs;
+  private final List<ResourceRequest> needs;
 
   /** The place in the line, or room that no task has yet. */
   private Optional<CompletableFuture<Runnable>> place = Optional.empty();
@@ -34,7 +34,7 @@ final class TaskRoom {
   /** Completes, on any thread, when the queue is to ask again after its latest question. */
   private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
 
-  TaskRoom(Admission admission, KringleClock clock, String queue, List<Need> needs) {
+  TaskRoom(Admission admission, KringleClock clock, String queue, List<ResourceRequest> needs) {
     this.admission = admission;
     this.clock = clock;
     this.name = "queue '" + queue + "'";

@@ -101,11 +101,11 @@ final class TopicPublisher implements Flow.Publisher<TopicEvent> {
 
     @Override
     public void received(TopicMessage message) {
-      take(message);
+      accept(message);
     }
 
     @Override
-    public CompletionStage<?> take(TopicMessage message) {
+    public CompletionStage<?> accept(TopicMessage message) {
       return put(message);
     }
 

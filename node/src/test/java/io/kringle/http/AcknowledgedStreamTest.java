@@ -184,7 +184,8 @@ class AcknowledgedStreamTest {
   void whatTheOnlyMemberDoesNotAcknowledgeComesAgainAndIsADeadLetterInTheEnd()
       throws IOException, InterruptedException {
     // The pause outlasts the way to the client, by which its time ends later than the group's.
-    String path = "/v1/topics/poison?group=crew&acknowledge&within=1500ms&attempts=2&pause=1s";
+    String path =
+        "/v1/topics/poison?group=crew&acknowledge&within=1500ms&max-attempts=2&retry-delay=1s";
     try (Stream only = new Stream(at(path))) {
       publish("poison", "bad");
       assertThat(only.next()).isEqualTo("1 bad");

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** What no member of a group could handle, in Java and over HTTP. */
 final class DeadLettersHttpTest extends GatewayTest {
   private static final GroupOptions HASTY =
-      GroupOptions.DEFAULT.attempts(3).pause(Duration.ofMillis(1));
+      GroupOptions.DEFAULT.maxAttempts(3).retryDelay(Duration.ofMillis(1));
 
   private static byte[] utf8(String text) {
     return text.getBytes(StandardCharsets.UTF_8);

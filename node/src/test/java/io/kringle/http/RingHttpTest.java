@@ -94,7 +94,7 @@ final class RingHttpTest extends GatewayTest {
     assertThat(self.path("ringId").asText()).hasSize(40);
     assertThat(self.path("endpoint").asText()).isEqualTo(node.endpoint());
     assertThat(self.path("arcs").size()).isEqualTo(1);
-    assertThat(self.path("arcs").path(0).path("daddy").asText()).isEqualTo(node.id());
+    assertThat(self.path("arcs").path(0).path("leader").asText()).isEqualTo(node.id());
 
     JsonNode ring = json(get("/v1/ring/nodes"));
     assertThat(ring.path("nodes").size()).isEqualTo(1);
@@ -125,8 +125,8 @@ final class RingHttpTest extends GatewayTest {
     JsonNode place = json(get("/v1/locate/some%2Fkey"));
 
     assertThat(place.path("key").asText()).isEqualTo("some/key");
-    assertThat(place.path("daddy").path("id").asText()).isEqualTo(node.id());
-    assertThat(place.path("daddy").path("endpoint").asText()).isEqualTo(node.endpoint());
+    assertThat(place.path("leader").path("id").asText()).isEqualTo(node.id());
+    assertThat(place.path("leader").path("endpoint").asText()).isEqualTo(node.endpoint());
     assertThat(place.path("members").size()).isEqualTo(1);
     assertThat(place.path("health").asText()).isEqualTo("ok");
     assertThat(place.path("hops").asInt(-1)).isZero();

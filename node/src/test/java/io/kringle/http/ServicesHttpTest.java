@@ -175,7 +175,7 @@ final class ServicesHttpTest {
     assertThat(refused.statusCode()).isEqualTo(409);
     assertThat(
             CLIENT
-                .send(at("/v1/services/other?at-once=0").build(), BodyHandlers.ofString())
+                .send(at("/v1/services/other?concurrency=0").build(), BodyHandlers.ofString())
                 .statusCode())
         .isEqualTo(400);
     own.close();
@@ -188,7 +188,7 @@ final class ServicesHttpTest {
     handled.add(
         node.services()
             .service("charge", byte[].class, byte[].class)
-            .remembered(Duration.ofHours(1))
+            .deduplicated(Duration.ofHours(1))
             .handle(body -> ("charge " + count.incrementAndGet()).getBytes(UTF_8)));
     handled.add(node.services().register("forgetful", CompletableFuture::completedFuture));
     for (int i = 0; i < 3; i++) {

@@ -34,13 +34,13 @@ final class TasksHttpTest extends GatewayTest {
   @Test
   void aWorkerIsToldThatItsAttemptIsOverAndItsAnswerComesTooLate() throws IOException {
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/over/work")) {
-      String late = add("over/tasks?run-within=1500ms&attempts=1");
+      String late = add("over/tasks?timeout=1500ms&max-attempts=1");
       JsonNode attempt = worker.next();
       JsonNode over = worker.next();
       assertThat(over.path("event").asText()).isEqualTo("over");
       assertThat(over.path("number")).isEqualTo(attempt.path("number"));
       assertThat(worker.answer(attempt, "", "done")).isEqualTo(404);
-      assertThat(await(late, "dead").path("why").asText()).contains("longer than 1500 ms");
+      assertThat(await(late, "dead").path("reason").asText()).contains("longer than 1500 ms");
 
       String cancelled = add("over/tasks");
       JsonNode second = worker.next();
@@ -105,14 +105,14 @@ final class TasksHttpTest extends GatewayTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "POST /v1/queues/q/tasks?run-within=0s",
-        "POST /v1/queues/q/tasks?start-within=0s",
-        "PUT /v1/queues/q/schedules/s?every=1h&run-within=0s",
+        "POST /v1/queues/q/tasks?timeout=0s",
+        "POST /v1/queues/q/tasks?expire-after=0s",
+        "PUT /v1/queues/q/schedules/s?every=1h&timeout=0s",
         "PUT /v1/topics/t/retention?age=0s",
         "PUT /v1/kv/k?ttl=0s",
         "GET /v1/topics/t?group=g&within=0s",
-        "GET /v1/topics/t?group=g&pause=0s",
-        "GET /v1/services/s?remembered=0s",
+        "GET /v1/topics/t?group=g&retry-delay=0s",
+        "GET /v1/services/s?deduplicate=0s",
       })
   void aTimeOutOfRangeIsNamedAsTheClientWroteIt(String call) {
     String[] words = call.split(" ", 2);

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.TaskOptions;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Work that is at a client when its caller, that client or the node goes. */
 final class UnfinishedWorkTest {
-  private static final String PAY = "/v1/services/pay?remembered=1h";
+  private static final String PAY = "/v1/services/pay?deduplicate=1h";
   private static final String MAIL = "/v1/queues/mail/work";
 
   private final Kringle node =
@@ -33,7 +33,7 @@ final class UnfinishedWorkTest {
   private CompletionStage<String> pay(String name, String within) {
     return node.services()
         .service("pay", byte[].class, byte[].class)
-        .call("ann", new byte[0], Call.within(within).once(name))
+        .call("ann", new byte[0], CallOptions.timeout(within).idempotencyKey(name))
         .handle(
             (answer, failure) ->
                 failure instanceof KringleException known
@@ -111,7 +111,7 @@ final class UnfinishedWorkTest {
     loseClient(PAY);
     node.services()
         .service("pay", byte[].class, byte[].class)
-        .remembered(Duration.ofHours(1))
+        .deduplicated(Duration.ofHours(1))
         .handle(body -> body);
     assertThat(Patience.join(pay("a", "1m"))).isEqualTo("OUTCOME_UNKNOWN");
   }

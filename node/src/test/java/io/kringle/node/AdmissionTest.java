@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.KringleClock;
-import io.kringle.Need;
 import io.kringle.Registration;
+import io.kringle.ResourceRequest;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
@@ -50,12 +50,12 @@ class AdmissionTest {
   private final Map<Integer, Admission.Refusal> refusals = new LinkedHashMap<>();
   private long withinMillis;
 
-  private Optional<Admission.Refusal> enter(int number, int priority, Need... needs) {
+  private Optional<Admission.Refusal> enter(int number, int priority, ResourceRequest... needs) {
     return enter("resize", number, priority, needs);
   }
 
   private Optional<Admission.Refusal> enter(
-      String service, int number, int priority, Need... needs) {
+      String service, int number, int priority, ResourceRequest... needs) {
     admission.enter(
         new Admission.Entrant(
             service,
@@ -91,7 +91,7 @@ class AdmissionTest {
   @Test
   void requestsBeginAsOthersEnd() {
     for (int i = 0; i < 4; i++) {
-      assertThat(enter(i, 1, Need.cpu(1))).isEmpty();
+      assertThat(enter(i, 1, ResourceRequest.cpu(1))).isEmpty();
     }
     assertThat(begun).containsExactly(0, 1);
     endOne();
@@ -106,11 +106,11 @@ class AdmissionTest {
 
   @Test
   void whatWouldWaitForLongIsRefusedAtOnce() {
-    enter(0, 1, Need.cpu(1));
+    enter(0, 1, ResourceRequest.cpu(1));
     endOne();
     int refused = 0;
     for (int i = 1; i < 100; i++) {
-      Optional<Admission.Refusal> refusal = enter(i, 1, Need.cpu(1));
+      Optional<Admission.Refusal> refusal = enter(i, 1, ResourceRequest.cpu(1));
       refused += refusal.isPresent() ? 1 : 0;
       refusal.ifPresent(
           why -> {
@@ -124,14 +124,14 @@ class AdmissionTest {
 
   @Test
   void theLeastUrgentGivesWay() {
-    enter(0, 1, Need.cpu(2));
+    enter(0, 1, ResourceRequest.cpu(2));
     endOne();
-    enter(1, 1, Need.cpu(2));
+    enter(1, 1, ResourceRequest.cpu(2));
     int last = 2;
-    while (enter(last, 3, Need.cpu(2)).isEmpty()) {
+    while (enter(last, 3, ResourceRequest.cpu(2)).isEmpty()) {
       last++;
     }
-    assertThat(enter(100, 0, Need.cpu(2))).isEmpty();
+    assertThat(enter(100, 0, ResourceRequest.cpu(2))).isEmpty();
     assertThat(refusals).containsOnlyKeys(last - 1);
     endOne();
     assertThat(begun).endsWith(100);
@@ -139,38 +139,38 @@ class AdmissionTest {
 
   @Test
   void whatTheNodeDoesNotHaveIsRefused() {
-    assertThat(enter(0, 0, Need.of("licence", 1)).orElseThrow().why())
+    assertThat(enter(0, 0, ResourceRequest.of("licence", 1)).orElseThrow().why())
         .contains("needs more 'licence' than kringle.capacity");
-    assertThat(enter(0, 0, Need.cpu(3))).isPresent();
+    assertThat(enter(0, 0, ResourceRequest.cpu(3))).isPresent();
   }
 
   @ParameterizedTest
   @CsvSource({"0, 3", "1, 1"})
   void smallRequestsDoNotStarveALargeOne(int large, int small) {
-    enter(0, small, Need.cpu(1));
-    enter(1, small, Need.cpu(1));
-    enter("large", 2, large, Need.cpu(2));
+    enter(0, small, ResourceRequest.cpu(1));
+    enter(1, small, ResourceRequest.cpu(1));
+    enter("large", 2, large, ResourceRequest.cpu(2));
     endOne();
-    enter(3, small, Need.cpu(1));
+    enter(3, small, ResourceRequest.cpu(1));
     endOne();
     assertThat(begun).containsExactly(0, 1, 2);
   }
 
   @Test
   void urgencyCountsBetweenServices() {
-    enter(0, 3, Need.cpu(2));
-    enter(1, 3, Need.cpu(2));
-    enter("urgent", 2, 0, Need.cpu(2));
+    enter(0, 3, ResourceRequest.cpu(2));
+    enter(1, 3, ResourceRequest.cpu(2));
+    enter("urgent", 2, 0, ResourceRequest.cpu(2));
     endOne();
     assertThat(begun).containsExactly(0, 2);
   }
 
   @Test
   void whatNoEarlierRequestNeedsMayBeTaken() {
-    enter("train", 0, 0, Need.of("gpu", 1));
-    enter("draw", 1, 0, Need.cpu(1), Need.of("gpu", 1));
-    enter(2, 1, Need.cpu(1));
-    enter(3, 1, Need.cpu(1));
+    enter("train", 0, 0, ResourceRequest.of("gpu", 1));
+    enter("draw", 1, 0, ResourceRequest.cpu(1), ResourceRequest.of("gpu", 1));
+    enter(2, 1, ResourceRequest.cpu(1));
+    enter(3, 1, ResourceRequest.cpu(1));
     assertThat(begun).containsExactly(0, 2);
   }
 
@@ -178,12 +178,12 @@ class AdmissionTest {
   @CsvSource({"0, 40", "30, 15"})
   void aWaiterIsRefusedInTimeThoughNothingEnds(long within, long patience) {
     withinMillis = within;
-    enter(0, 1, Need.cpu(1));
+    enter(0, 1, ResourceRequest.cpu(1));
     endOne();
-    enter(1, 1, Need.cpu(1));
-    enter("large", 2, 1, Need.cpu(2));
+    enter(1, 1, ResourceRequest.cpu(1));
+    enter("large", 2, 1, ResourceRequest.cpu(2));
     pass(patience - 1);
-    enter(3, 1, Need.cpu(1));
+    enter(3, 1, ResourceRequest.cpu(1));
     assertThat(refusals).isEmpty();
     pass(1);
     assertThat(refusals).containsOnlyKeys(2);
@@ -194,12 +194,12 @@ class AdmissionTest {
   @ParameterizedTest
   @CsvSource({"100, 200", "15000, 40"})
   void aRequestWaitsOnlyForQuickTasks(long taskMillis, long patience) {
-    List<Need> all = List.of(Need.cpu(2));
+    List<ResourceRequest> all = List.of(ResourceRequest.cpu(2));
     Runnable first = admission.await("queue", all, 1).join();
     pass(taskMillis);
     first.run();
     assertThat(admission.await("queue", all, 1)).isDone();
-    enter(0, 1, Need.cpu(1));
+    enter(0, 1, ResourceRequest.cpu(1));
     pass(patience - 1);
     assertThat(refusals).isEmpty();
     pass(1);
@@ -209,16 +209,16 @@ class AdmissionTest {
   @Test
   void aWaiterWhoseTimerIsLateDoesNotBegin() {
     withinMillis = TAKES.toMillis();
-    enter(0, 1, Need.cpu(2));
-    enter(1, 1, Need.cpu(2));
+    enter(0, 1, ResourceRequest.cpu(2));
+    enter(1, 1, ResourceRequest.cpu(2));
     endOne();
     assertThat(refusals).containsOnlyKeys(1);
   }
 
   @Test
   void needsOfOneResourceAreAddedUp() {
-    enter(0, 1, Need.cpu(1));
-    enter("twice", 1, 1, Need.cpu(1), Need.cpu(1));
+    enter(0, 1, ResourceRequest.cpu(1));
+    enter("twice", 1, 1, ResourceRequest.cpu(1), ResourceRequest.cpu(1));
     assertThat(meters.get("kringle.capacity.used").tag("resource", "cpu").gauge().value())
         .isEqualTo(1);
     assertThat(meters.get("kringle.capacity.declared").tag("resource", "cpu").gauge().value())
@@ -228,7 +228,7 @@ class AdmissionTest {
   @Test
   void refusalsAreCountedUnderFewLabels() {
     for (int i = 0; i < AdmissionMeters.MOST_LABELS + 7; i++) {
-      enter("service " + i, i, 1, Need.cpu(1), Need.of("gpu", 2));
+      enter("service " + i, i, 1, ResourceRequest.cpu(1), ResourceRequest.of("gpu", 2));
     }
     assertThat(refused("service 0", "gpu")).isEqualTo(1);
     assertThat(refused("*", "*")).isEqualTo(7);
@@ -246,9 +246,10 @@ class AdmissionTest {
     for (int i = 0; i < 300; i++) {
       now += random.nextInt(2_000_000);
       if (random.nextInt(3) > 0) {
-        List<Need> needs = new ArrayList<>(List.of(Need.cpu(random.nextInt(1, 5) / 4.0)));
+        List<ResourceRequest> needs =
+            new ArrayList<>(List.of(ResourceRequest.cpu(random.nextInt(1, 5) / 4.0)));
         if (random.nextBoolean()) {
-          needs.add(Need.of("gpu", 1));
+          needs.add(ResourceRequest.of("gpu", 1));
         }
         any.enter(
             new Admission.Entrant(

@@ -201,7 +201,7 @@ final class BlockingHandlersTest {
     Kringle node = start(Kringle.builder());
     List<Long> handled = new CopyOnWriteArrayList<>();
     GroupOptions hasty =
-        GroupOptions.DEFAULT.acknowledgeWithin(Duration.ofSeconds(1)).pause(Duration.ofMillis(100));
+        GroupOptions.DEFAULT.ackTimeout(Duration.ofSeconds(1)).retryDelay(Duration.ofMillis(100));
     join(
         node.topics()
             .join(
@@ -245,7 +245,8 @@ final class BlockingHandlersTest {
                   }
                 }));
     CompletionStage<byte[]> taken =
-        node.topics().anycast("work", "x".getBytes(UTF_8), AnycastOptions.DEFAULT.within(LONG));
+        node.topics()
+            .anycast("work", "x".getBytes(UTF_8), AnycastOptions.DEFAULT.withTimeout(LONG));
     await(begun);
     goesOn(List.of(node));
     end.countDown();

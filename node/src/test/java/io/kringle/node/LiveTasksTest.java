@@ -7,8 +7,8 @@ import io.kringle.EnqueuedTask;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
 import io.kringle.Registration;
+import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
-import io.kringle.TaskRun;
 import io.kringle.TaskState;
 import io.kringle.TaskStatus;
 import io.kringle.testkit.Patience;
@@ -78,10 +78,10 @@ final class LiveTasksTest {
 
   @Test
   void resultsAreKeptAndFailuresSaid() throws InterruptedException {
-    BlockingQueue<TaskRun> runs = new LinkedBlockingQueue<>();
+    BlockingQueue<TaskContext> runs = new LinkedBlockingQueue<>();
     KringleQueue<Mail> queue = mails(one, "counted");
     work.add(
-        queue.workOut(
+        queue.workWithResult(
             (mail, run) -> {
               runs.add(run);
               if (mail.size() < 0) {
@@ -94,10 +94,10 @@ final class LiveTasksTest {
     TaskStatus done = await(queue, good.id(), TaskState.DONE);
     assertThat(done.result()).hasValue("{\"to\":\"a\",\"size\":2}");
     assertThat(Patience.next(runs))
-        .isEqualTo(new TaskRun("counted", good.id(), 1, 10, Optional.empty()));
+        .isEqualTo(new TaskContext("counted", good.id(), 1, 10, Optional.empty()));
 
-    EnqueuedTask bad = join(queue.enqueue(new Mail("a", -1), TaskOptions.DEFAULT.attempts(1)));
-    assertThat(await(queue, bad.id(), TaskState.DEAD).why())
+    EnqueuedTask bad = join(queue.enqueue(new Mail("a", -1), TaskOptions.DEFAULT.maxAttempts(1)));
+    assertThat(await(queue, bad.id(), TaskState.DEAD).reason())
         .isEqualTo("java.lang.IllegalArgumentException: a negative size");
     assertThat(join(queue.find("7-no-such"))).isEmpty();
   }
@@ -105,7 +105,7 @@ final class LiveTasksTest {
   @Test
   void aResultThatIsTooLargeIsLeftOutAndTheTaskIsDone() {
     KringleQueue<Mail> queue = mails(one, "large");
-    work.add(queue.workOut((mail, run) -> Optional.of("x".repeat(mail.size())), 1));
+    work.add(queue.workWithResult((mail, run) -> Optional.of("x".repeat(mail.size())), 1));
     EnqueuedTask kept = join(queue.enqueue(new Mail("a", KringleQueue.MAX_RESULT_BYTES - 2)));
     EnqueuedTask large = join(queue.enqueue(new Mail("a", KringleQueue.MAX_RESULT_BYTES - 1)));
     assertThat(await(queue, kept.id(), TaskState.DONE).result()).isPresent();
@@ -132,9 +132,9 @@ final class LiveTasksTest {
     EnqueuedTask late =
         join(
             queue.enqueue(
-                new Mail("late", 1), TaskOptions.DEFAULT.attempts(1).runWithin("1500ms")));
+                new Mail("late", 1), TaskOptions.DEFAULT.maxAttempts(1).timeout("1500ms")));
     assertThat(Patience.next(interrupted)).isEqualTo("late");
-    assertThat(await(queue, late.id(), TaskState.DEAD).why()).contains("longer than 1500 ms");
+    assertThat(await(queue, late.id(), TaskState.DEAD).reason()).contains("longer than 1500 ms");
 
     EnqueuedTask cancelled = join(queue.enqueue(new Mail("cancelled", 1)));
     await(queue, cancelled.id(), TaskState.RUNNING);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.AnycastOptions;
 import io.kringle.NodeInfo;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.RingNodes;
 import io.kringle.WriteCondition;
 import io.kringle.pubsub.Messaging;
@@ -175,7 +175,7 @@ class NodeStackTest {
                       done));
     }
 
-    this.<Published>await(
+    this.<PublishResult>await(
         done -> nodes.get(3).stack.topics().publish("news", Bytes.utf8("hello"), done));
     simulation.run(Duration.ofSeconds(5));
 

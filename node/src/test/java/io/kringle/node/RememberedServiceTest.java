@@ -3,12 +3,12 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
-import io.kringle.Need;
 import io.kringle.Registration;
+import io.kringle.ResourceRequest;
 import io.kringle.testkit.Patience;
 import java.time.Duration;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Services that handle a request once. */
 class RememberedServiceTest {
-  private static final Call CALL = Call.within("10s");
+  private static final CallOptions CALL = CallOptions.timeout("10s");
   private static Kringle node;
 
   private final AtomicInteger handled = new AtomicInteger();
@@ -44,7 +44,7 @@ class RememberedServiceTest {
   @Test
   void ofFortyCallsWithOneNameOneIsHandled() {
     service("charge")
-        .remembered(Duration.ofHours(1))
+        .deduplicated(Duration.ofHours(1))
         .handle(
             amount -> {
               if (amount.equals("too much")) {
@@ -54,17 +54,19 @@ class RememberedServiceTest {
             });
     List<CompletionStage<Integer>> calls =
         IntStream.range(0, 40)
-            .mapToObj(i -> service("charge").call("ann", "10", CALL.once("order 1")))
+            .mapToObj(i -> service("charge").call("ann", "10", CALL.idempotencyKey("order 1")))
             .toList();
     assertThat(calls.stream().map(Patience::join)).containsOnly(1);
-    assertThat(Patience.join(service("charge").call("ann", "10", CALL.once("order 2"))))
+    assertThat(Patience.join(service("charge").call("ann", "10", CALL.idempotencyKey("order 2"))))
         .isEqualTo(2);
-    assertThat(Patience.join(service("charge").call("bob", "10", CALL.once("order 1"))))
+    assertThat(Patience.join(service("charge").call("bob", "10", CALL.idempotencyKey("order 1"))))
         .isEqualTo(3);
     assertThat(Patience.join(service("charge").call("ann", "10", CALL))).isEqualTo(4);
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(
-              () -> Patience.join(service("charge").call("ann", "too much", CALL.once("order 3"))))
+              () ->
+                  Patience.join(
+                      service("charge").call("ann", "too much", CALL.idempotencyKey("order 3"))))
           .hasMessageContaining("refused 5");
     }
   }
@@ -73,7 +75,9 @@ class RememberedServiceTest {
   void aServiceThatForgetsIsNotCalledOnce() {
     service("forgetful").handle(amount -> handled.incrementAndGet());
     assertThatThrownBy(
-            () -> Patience.join(service("forgetful").call("ann", "10", CALL.once("order 1"))))
+            () ->
+                Patience.join(
+                    service("forgetful").call("ann", "10", CALL.idempotencyKey("order 1"))))
         .hasMessageContaining("does not remember")
         .hasRootCauseInstanceOf(KringleException.class);
     assertThat(handled).hasValue(0);
@@ -83,16 +87,16 @@ class RememberedServiceTest {
   void onlyARequestThatIsHandledNeedsRoom() {
     CompletableFuture<Integer> answer = new CompletableFuture<>();
     service("heavy")
-        .remembered(Duration.ofHours(1))
-        .needs(Need.cpu(1))
-        .handleLater((amount, call) -> answer);
-    service("light").remembered(Duration.ofHours(1)).handle(amount -> 0);
+        .deduplicated(Duration.ofHours(1))
+        .needs(ResourceRequest.cpu(1))
+        .handleAsync((amount, call) -> answer);
+    service("light").deduplicated(Duration.ofHours(1)).handle(amount -> 0);
     // A first call with needs takes a round trip more, in which later calls would overtake it.
-    service("first").needs(Need.cpu(1)).handle(amount -> 0);
+    service("first").needs(ResourceRequest.cpu(1)).handle(amount -> 0);
     Patience.join(service("first").call("ann", "10", CALL));
     List<CompletionStage<Integer>> calls =
         IntStream.range(0, 200)
-            .mapToObj(i -> service("heavy").call("ann", "10", CALL.once("order 1")))
+            .mapToObj(i -> service("heavy").call("ann", "10", CALL.idempotencyKey("order 1")))
             .toList();
     // Requests arrive in their order: by this answer all of them have.
     Patience.join(service("light").call("ann", "10", CALL));
@@ -102,14 +106,14 @@ class RememberedServiceTest {
 
   @Test
   void aRefusalLeavesTheNameUsable() {
-    KringleService<String, Integer> huge = service("huge").remembered(Duration.ofHours(1));
-    Registration tooLarge = huge.needs(Need.cpu(10_000)).handle(amount -> 1);
-    assertThatThrownBy(() -> Patience.join(huge.call("ann", "10", CALL.once("order 1"))))
+    KringleService<String, Integer> huge = service("huge").deduplicated(Duration.ofHours(1));
+    Registration tooLarge = huge.needs(ResourceRequest.cpu(10_000)).handle(amount -> 1);
+    assertThatThrownBy(() -> Patience.join(huge.call("ann", "10", CALL.idempotencyKey("order 1"))))
         .hasMessageContainingAll("has no room", "needs more 'cpu' than kringle.capacity");
     tooLarge.close();
     huge.handle(amount -> 2);
     Patience.await()
         .ignoreExceptions()
-        .until(() -> Patience.join(huge.call("ann", "10", CALL.once("order 1"))) == 2);
+        .until(() -> Patience.join(huge.call("ann", "10", CALL.idempotencyKey("order 1"))) == 2);
   }
 }

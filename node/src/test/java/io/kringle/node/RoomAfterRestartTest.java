@@ -2,10 +2,10 @@ package io.kringle.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import io.kringle.testkit.Patience;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /** A request that waited for room when the node's instance ended does not keep any. */
 class RoomAfterRestartTest {
-  private static final Call CALL = Call.within("60s");
+  private static final CallOptions CALL = CallOptions.timeout("60s");
 
   @Test
   void whatNeverBeganGivesItsRoomBack() throws InterruptedException {
@@ -22,8 +22,8 @@ class RoomAfterRestartTest {
       KringleService<String, String> service =
           node.services().service("heavy", String.class, String.class);
       service
-          .needs(Need.cpu(1))
-          .handleLater(
+          .needs(ResourceRequest.cpu(1))
+          .handleAsync(
               (request, call) -> {
                 CompletableFuture<String> answer = new CompletableFuture<>();
                 handled.add(answer);

@@ -5,11 +5,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kringle.Call;
+import io.kringle.CallContext;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
-import io.kringle.ReceivedCall;
 import io.kringle.Registration;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** Services whose requests and answers are objects. */
 final class TypedServiceTest {
-  private static final Call HOW = Call.within(Duration.ofSeconds(20));
+  private static final CallOptions HOW = CallOptions.timeout(Duration.ofSeconds(20));
   private final List<Registration> handled = new ArrayList<>();
   private static Kringle caller;
   private static Kringle owner;
@@ -135,11 +135,11 @@ final class TypedServiceTest {
 
   @Test
   void theHandlerKnowsWhatTheRequestIs() {
-    BlockingQueue<ReceivedCall> calls = new LinkedBlockingQueue<>();
+    BlockingQueue<CallContext> calls = new LinkedBlockingQueue<>();
     atBoth(
         node ->
             at(node, String.class, String.class)
-                .handleLater(
+                .handleAsync(
                     (text, call) -> {
                       calls.add(call);
                       return CompletableFuture.completedFuture(text);
@@ -147,7 +147,7 @@ final class TypedServiceTest {
     KringleService<String, String> service = at(caller, String.class, String.class);
     assertThat(join(service.call("photo 17", "a", HOW))).isEqualTo("a");
     join(service.call("photo 17", "b", HOW));
-    ReceivedCall first = calls.remove();
+    CallContext first = calls.remove();
     assertThat(first.key()).isEqualTo("photo 17");
     assertThat(first.caller()).isEqualTo(caller.id());
     assertThat(first.id()).hasSize(40).isNotEqualTo(calls.remove().id());
@@ -155,7 +155,7 @@ final class TypedServiceTest {
 
     join(caller.services().askId(owner.id(), "resize", "\"c\"".getBytes(UTF_8), HOW.timeout()));
     assertThat(calls.remove())
-        .isEqualTo(new ReceivedCall(owner.id(), "", caller.id(), Duration.ZERO));
+        .isEqualTo(new CallContext(owner.id(), "", caller.id(), Duration.ZERO));
   }
 
   @Test

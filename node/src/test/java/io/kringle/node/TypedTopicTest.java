@@ -71,7 +71,7 @@ final class TypedTopicTest {
   @Test
   void inAGroupWhatDoesNotFitBecomesADeadLetter() throws InterruptedException {
     BlockingQueue<Photo> received = new LinkedBlockingQueue<>();
-    GroupOptions options = GroupOptions.DEFAULT.attempts(2).pause(Duration.ofMillis(1));
+    GroupOptions options = GroupOptions.DEFAULT.maxAttempts(2).retryDelay(Duration.ofMillis(1));
     GroupMembership member =
         join(
             node.topics()

@@ -76,7 +76,7 @@ final class WaitingOnTheLoopTest {
             NODE.ended(),
             NODE.health(),
             NODE.tasks().queues(),
-            NODE.recover("no number", RecoveryConsent.LOOK),
+            NODE.recover("no number", RecoveryConsent.DRY_RUN),
             watch.close())) {
       assertRefused(
           () -> stage.handle((v, e) -> 0).thenCompose(v -> read()).toCompletableFuture().join());

@@ -27,7 +27,7 @@ final class Limits {
             Failure.of(
                 Failure.Kind.TOO_LARGE,
                 "the value for "
-                    + Names.brief(key)
+                    + Names.abbreviate(key)
                     + " has "
                     + value.size()
                     + " bytes, the limit is "

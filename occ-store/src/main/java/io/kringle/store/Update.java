@@ -91,7 +91,7 @@ final class Update {
       fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
-              "the resolver for " + Names.brief(key) + " took more than " + wholeTimeout()));
+              "the resolver for " + Names.abbreviate(key) + " took more than " + wholeTimeout()));
     }
 
     @Override
@@ -105,7 +105,8 @@ final class Update {
         Failure failure = failed.failure();
         fail(
             Failure.of(
-                failure.kind(), "the resolver for " + Names.brief(key) + " " + failure.message()));
+                failure.kind(),
+                "the resolver for " + Names.abbreviate(key) + " " + failure.message()));
       } else if (resolved instanceof Result.Ok<Optional<Bytes>> ok) {
         resolved(current, ok.value());
       }
@@ -151,14 +152,14 @@ final class Update {
               "retries exhausted: "
                   + attempts
                   + " attempts to update "
-                  + Names.brief(key)
+                  + Names.abbreviate(key)
                   + " met conflicts"));
     } else if (elapsed().plus(wait).compareTo(wholeTimeout()) >= 0) {
       fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
               "the update of "
-                  + Names.brief(key)
+                  + Names.abbreviate(key)
                   + " met conflicts for "
                   + elapsed().toMillis()
                   + " ms"));

@@ -4,7 +4,7 @@ import io.kringle.AnycastOptions;
 import io.kringle.GroupOptions;
 import io.kringle.KringleTopics;
 import io.kringle.MissedMessages;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
 import io.kringle.ring.Bytes;
@@ -69,7 +69,7 @@ public interface Messaging {
    *     root has it; or {@code UNAVAILABLE} if it certainly was not and will not be published,
    *     {@code OUTCOME_UNKNOWN} if it may be
    */
-  default void publish(String topic, Bytes payload, Consumer<Result<Published>> done) {
+  default void publish(String topic, Bytes payload, Consumer<Result<PublishResult>> done) {
     publish(topic, Optional.empty(), payload, done);
   }
 
@@ -82,7 +82,7 @@ public interface Messaging {
    * @param done as above; or {@code INVALID}
    */
   void publish(
-      String topic, Optional<String> once, Bytes payload, Consumer<Result<Published>> done);
+      String topic, Optional<String> once, Bytes payload, Consumer<Result<PublishResult>> done);
 
   /**
    * Reads some messages once, without subscribing.
@@ -125,8 +125,8 @@ public interface Messaging {
    * members.
    *
    * <p>A member acknowledges each message that it is handed, or gives it back. At most {@link
-   * GroupOptions#room} are in hand at a time, so that a slow member slows no other. Messages are
-   * handed out for the first time in the order of the topic.
+   * GroupOptions#concurrency} are in hand at a time, so that a slow member slows no other. Messages
+   * are handed out for the first time in the order of the topic.
    *
    * <p>Every message is handled <em>at least once</em>, as long as there are members and the topic
    * keeps it: a member that leaves, dies, is silent for four beats, or does not acknowledge a
@@ -137,7 +137,7 @@ public interface Messaging {
    *
    * <p>A message that is given back, not acknowledged in time, or with a member that dies or falls
    * silent has failed. It is handed out again after a pause that grows, and meanwhile the others go
-   * on, as long as no more than 256 have failed. After {@link GroupOptions#attempts} it is
+   * on, as long as no more than 256 have failed. After {@link GroupOptions#maxAttempts} it is
    * published on the group's topic of dead letters, as it was, and then counts as acknowledged. A
    * member that leaves fails nothing.
    *

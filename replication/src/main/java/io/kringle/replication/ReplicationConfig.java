@@ -116,7 +116,7 @@ public record ReplicationConfig(
     public Transfer {
       requirePositive("bytes-per-second", bytesPerSecond);
       requirePositive("piece-bytes", pieceBytes);
-      requirePositive("at-once", atOnce);
+      requirePositive("concurrency", atOnce);
     }
   }
 

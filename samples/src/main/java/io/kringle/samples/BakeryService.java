@@ -1,6 +1,6 @@
 package io.kringle.samples;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
 import java.util.concurrent.CompletionStage;
@@ -28,7 +28,8 @@ public final class BakeryService {
     try (Kringle node = Kringle.builder().beforeJoin(BakeryService::handleOrders).startAndWait()) {
       KringleService<Order, Receipt> orders =
           node.services().service("orders", Order.class, Receipt.class);
-      CompletionStage<Receipt> receipt = orders.call("table 4", new Order(3), Call.within("2s"));
+      CompletionStage<Receipt> receipt =
+          orders.call("table 4", new Order(3), CallOptions.timeout("2s"));
       System.out.println(receipt.toCompletableFuture().join());
     }
   }

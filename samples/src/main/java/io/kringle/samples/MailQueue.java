@@ -43,7 +43,7 @@ public final class MailQueue {
 
   /** Goes easy on the mail server, however many nodes send mails. */
   public void goEasy() {
-    mails.limit(QueueLimits.NONE.atMostRunning(4).atMost(100, Duration.ofSeconds(1)));
+    mails.limit(QueueLimits.NONE.withMaxRunning(4).withRate(100, Duration.ofSeconds(1)));
   }
 
   /** Starts a ring of one node, and welcomes a customer. */

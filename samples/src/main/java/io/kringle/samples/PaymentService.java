@@ -1,6 +1,6 @@
 package io.kringle.samples;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
 import java.time.Duration;
@@ -22,13 +22,13 @@ public final class PaymentService {
       KringleService<Order, Receipt> payments =
           node.services().service("payments", Order.class, Receipt.class);
       payments
-          .remembered(Duration.ofHours(24))
+          .deduplicated(Duration.ofHours(24))
           .handle((order, call) -> charge(call.key(), order.price()));
 
       for (int i = 0; i < 2; i++) {
         Receipt receipt =
             payments
-                .call("ann", new Order(12), Call.within("2s").once("order 17"))
+                .call("ann", new Order(12), CallOptions.timeout("2s").idempotencyKey("order 17"))
                 .toCompletableFuture()
                 .join();
         System.out.println(receipt);

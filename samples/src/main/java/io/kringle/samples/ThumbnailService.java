@@ -1,10 +1,10 @@
 package io.kringle.samples;
 
-import io.kringle.Call;
+import io.kringle.CallContext;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
-import io.kringle.Need;
-import io.kringle.ReceivedCall;
+import io.kringle.ResourceRequest;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
@@ -25,14 +25,17 @@ public final class ThumbnailService {
    * @param shrinking makes one, which has its room until the stage completes
    */
   public ThumbnailService(
-      Kringle node, BiFunction<Image, ReceivedCall, CompletionStage<Image>> shrinking) {
+      Kringle node, BiFunction<Image, CallContext, CompletionStage<Image>> shrinking) {
     thumbnails = node.services().service("thumbnails", Image.class, Image.class);
-    thumbnails.needs(Need.cpu(1), Need.memory("64MB")).anywhere().handleLater(shrinking);
+    thumbnails
+        .needs(ResourceRequest.cpu(1), ResourceRequest.memory("64MB"))
+        .anywhere()
+        .handleAsync(shrinking);
   }
 
   /** Has one made, by whichever node has room. */
   public CompletionStage<Image> of(Image image) {
-    return thumbnails.call(image.name(), image, Call.within("5s"));
+    return thumbnails.call(image.name(), image, CallOptions.timeout("5s"));
   }
 
   /** Starts a ring of one node, and shrinks a picture. */

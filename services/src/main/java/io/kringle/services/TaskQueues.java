@@ -4,7 +4,7 @@ import io.kringle.EnqueuedTask;
 import io.kringle.KringleQueue;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
-import io.kringle.TaskKind;
+import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.TaskState;
@@ -71,7 +71,7 @@ public interface TaskQueues {
    * @param after the id of the last one before; empty: from the first
    */
   void list(
-      String queue, TaskKind kind, String after, int most, Consumer<Result<List<Status>>> done);
+      String queue, TaskFilter kind, String after, int most, Consumer<Result<List<Status>>> done);
 
   /**
    * Cancels a task that has no outcome yet; its worker is told. False if there is none such, and

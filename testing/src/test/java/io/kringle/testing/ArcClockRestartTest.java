@@ -2,7 +2,7 @@ package io.kringle.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
 import io.kringle.KringleService;
@@ -145,9 +145,10 @@ final class ArcClockRestartTest {
   private int call() {
     List<Registration> handlers = new ArrayList<>();
     for (int node = 0; node < ring.size(); node++) {
-      handlers.add(service(node).remembered(DELAY).handle(request -> ++handled));
+      handlers.add(service(node).deduplicated(DELAY).handle(request -> ++handled));
     }
-    int reply = get(service(0).call("key", "request", Call.within("5s").once("id")));
+    int reply =
+        get(service(0).call("key", "request", CallOptions.timeout("5s").idempotencyKey("id")));
     handlers.forEach(Registration::close);
     return reply;
   }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.EnqueuedTask;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
-import io.kringle.TaskRun;
+import io.kringle.TaskContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +28,7 @@ final class HandOverOfTasksTest {
   private final List<Begun> begun = new ArrayList<>();
 
   /** An attempt, and how long after its task was added. */
-  private record Begun(TaskRun run, Duration waited) {}
+  private record Begun(TaskContext run, Duration waited) {}
 
   private static KringleQueue<Long> queue(Kringle node) {
     return node.tasks().queue("loaves", Long.class);
@@ -37,14 +37,14 @@ final class HandOverOfTasksTest {
   /** Runs tasks, 50 ms each; they have the time at which they were added. */
   private Kringle work(Kringle node) {
     queue(node)
-        .workLater(
+        .workAsync(
             (added, run) -> {
               begun.add(new Begun(run, Duration.ofNanos(node.clock().nanos() - added)));
               CompletableFuture<Optional<?>> done = new CompletableFuture<>();
               node.clock().after(Duration.ofMillis(50), () -> done.complete(Optional.empty()));
               return done;
             },
-            KringleQueue.USUALLY_AT_ONCE);
+            KringleQueue.DEFAULT_CONCURRENCY);
     return node;
   }
 

@@ -87,9 +87,9 @@ final class HandlerFailuresTest {
         task -> {
           throw thrown;
         });
-    String id = get(queue.enqueue("rye", TaskOptions.DEFAULT.attempts(1))).id();
+    String id = get(queue.enqueue("rye", TaskOptions.DEFAULT.maxAttempts(1))).id();
     ring.await(() -> get(queue.find(id)).orElseThrow().state() == TaskState.DEAD, MINUTE);
-    return get(queue.find(id)).orElseThrow().why();
+    return get(queue.find(id)).orElseThrow().reason();
   }
 
   @Test
@@ -192,7 +192,7 @@ final class HandlerFailuresTest {
           public void received(TopicMessage message) {}
 
           @Override
-          public CompletionStage<?> take(TopicMessage message) {
+          public CompletionStage<?> accept(TopicMessage message) {
             return CompletableFuture.failedFuture(bug);
           }
 

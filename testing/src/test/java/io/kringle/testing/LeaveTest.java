@@ -106,7 +106,7 @@ final class LeaveTest {
           leaver.leave(false, Duration.ofMinutes(1)).toCompletableFuture();
       LeaveProgress begun = ring.get(leaver.leaving(), SOON);
       assertThat(begun.state()).isEqualTo(LeaveProgress.State.DRAINING);
-      assertThat(begun.arcs()).isPositive().isEqualTo(begun.arcsAtFirst());
+      assertThat(begun.arcs()).isPositive().isEqualTo(begun.initialArcs());
 
       LeaveProgress stays = ring.get(leaver.stay(), SOON);
       assertThat(stays.state()).isEqualTo(LeaveProgress.State.STAYS);

@@ -2,7 +2,7 @@ package io.kringle.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
 import java.time.Duration;
@@ -31,8 +31,8 @@ class RememberedAnswersTest {
     KringleService<String, Integer> service =
         node.services().service("charge", String.class, Integer.class);
     service
-        .remembered(Duration.ofHours(1))
-        .handleLater(
+        .deduplicated(Duration.ofHours(1))
+        .handleAsync(
             (order, call) -> {
               charged.merge(order, 1, Integer::sum);
               owner = node.id();
@@ -45,7 +45,7 @@ class RememberedAnswersTest {
 
   private void charge(SimulatedRing<KringleService<String, Integer>> ring, int at, String order) {
     CompletionStage<Integer> answer =
-        ring.service(at).call("ann", order, Call.within("5s").once(order));
+        ring.service(at).call("ann", order, CallOptions.timeout("5s").idempotencyKey(order));
     answer.thenAccept(length -> assertThat(answers.putIfAbsent(order, length)).isIn(null, length));
   }
 

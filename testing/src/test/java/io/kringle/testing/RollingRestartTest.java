@@ -3,11 +3,11 @@ package io.kringle.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +47,7 @@ final class RollingRestartTest {
             node ->
                 terms
                     .apply(echo(node))
-                    .handleLater(
+                    .handleAsync(
                         (number, call) -> {
                           handled.add(number);
                           return later(node, Duration.ofMillis(5), number);
@@ -62,7 +62,7 @@ final class RollingRestartTest {
           int number = calls.size();
           calls.add(
               echo(ring.node(node))
-                  .call("key " + number, number, Call.within("2s"))
+                  .call("key " + number, number, CallOptions.timeout("2s"))
                   .toCompletableFuture());
         }
       }
@@ -107,12 +107,13 @@ final class RollingRestartTest {
 
   @Test
   void aRollingRestartFailsNoCallOfAServiceWithNeeds() {
-    ring(service -> service.needs(Need.memory("1MB"))).forSeeds(1, SEEDS, this::restartEachNode);
+    ring(service -> service.needs(ResourceRequest.memory("1MB")))
+        .forSeeds(1, SEEDS, this::restartEachNode);
   }
 
   @Test
   void aRollingRestartFailsNoRememberedCall() {
-    ring(service -> service.remembered(MINUTE)).forSeeds(1, SEEDS, this::restartEachNode);
+    ring(service -> service.deduplicated(MINUTE)).forSeeds(1, SEEDS, this::restartEachNode);
   }
 
   @Test
@@ -145,7 +146,7 @@ final class RollingRestartTest {
       node.services().ask("key", "slow", new byte[1], MINUTE);
       ring.run(TICK);
       ring.stop(0);
-      assertThatThrownBy(() -> ring.get(echo(node).call("key", 1, Call.within("2s")), TICK))
+      assertThatThrownBy(() -> ring.get(echo(node).call("key", 1, CallOptions.timeout("2s")), TICK))
           .isInstanceOfSatisfying(
               KringleException.class,
               failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.CLOSED));

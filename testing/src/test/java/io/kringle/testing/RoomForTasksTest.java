@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import io.kringle.TaskOptions;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tasks that need room, on nodes with one processor each. */
 class RoomForTasksTest {
-  private static final TaskOptions ONE_ATTEMPT = TaskOptions.DEFAULT.attempts(1);
+  private static final TaskOptions ONE_ATTEMPT = TaskOptions.DEFAULT.maxAttempts(1);
   private static final Duration SECOND = Duration.ofSeconds(1);
 
   private final SimulatedRing<Kringle> ring =
@@ -44,10 +44,10 @@ class RoomForTasksTest {
   }
 
   /** A task says how many seconds it takes. */
-  private void work(int node, String name, Need need) {
+  private void work(int node, String name, ResourceRequest need) {
     queue(node, name)
         .needs(need)
-        .workLater(
+        .workAsync(
             (seconds, run) -> {
               begun.add(name + " at " + node);
               mostAtOneNode = Math.max(mostAtOneNode, ++running[node]);
@@ -75,8 +75,8 @@ class RoomForTasksTest {
   void twoQueuesTakeTurnsAndLoseNoAttempt() {
     add("a", 10, 3);
     add("b", 10, 3);
-    work(0, "a", Need.cpu(1));
-    work(0, "b", Need.cpu(0.75));
+    work(0, "a", ResourceRequest.cpu(1));
+    work(0, "b", ResourceRequest.cpu(0.75));
     ring.run(SECOND.multipliedBy(70));
 
     assertThat(mostAtOneNode).isEqualTo(1);
@@ -95,12 +95,12 @@ class RoomForTasksTest {
   @Test
   void aTaskFindsTheNodeThatHasRoom() {
     for (int node = 0; node < 2; node++) {
-      work(node, "long", Need.cpu(1));
-      work(node, "short", Need.cpu(1));
+      work(node, "long", ResourceRequest.cpu(1));
+      work(node, "short", ResourceRequest.cpu(1));
     }
     add("long", 2, 100);
     ring.run(SECOND);
-    work(2, "short", Need.cpu(1));
+    work(2, "short", ResourceRequest.cpu(1));
     add("short", 1, 1);
     ring.run(SECOND);
 
@@ -109,18 +109,18 @@ class RoomForTasksTest {
 
   @Test
   void aNodeWithoutTheResourceSaysSo() {
-    assertThatThrownBy(() -> work(0, "render", Need.of("gpu", 1)))
+    assertThatThrownBy(() -> work(0, "render", ResourceRequest.of("gpu", 1)))
         .hasMessageContaining("more 'gpu' than kringle.capacity");
   }
 
   @Test
   void aQueueHoldsUpNoOtherOnceItsTaskHasRunElsewhere() {
-    work(0, "small", Need.cpu(0.5));
-    work(0, "large", Need.cpu(1));
+    work(0, "small", ResourceRequest.cpu(0.5));
+    work(0, "large", ResourceRequest.cpu(1));
     add("small", 1, 100);
     add("large", 1, 1);
     ring.run(SECOND);
-    work(1, "large", Need.cpu(1));
+    work(1, "large", ResourceRequest.cpu(1));
     add("small", 1, 1);
     ring.run(SECOND.multipliedBy(4));
 

@@ -3,12 +3,12 @@ package io.kringle.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
-import io.kringle.Need;
 import io.kringle.Registration;
+import io.kringle.ResourceRequest;
 import io.micrometer.core.instrument.Counter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,12 +31,14 @@ class SimulatedAdmissionTest {
 
   private KringleService<Integer, Integer> offer(Kringle node, boolean isAnywhere) {
     KringleService<Integer, Integer> service =
-        node.services().service("resize", Integer.class, Integer.class).needs(Need.cpu(1));
+        node.services()
+            .service("resize", Integer.class, Integer.class)
+            .needs(ResourceRequest.cpu(1));
     // The first node to be started is slow.
     Duration takes = handled.isEmpty() ? TAKES.multipliedBy(SLOWED) : TAKES;
     handled.put(node.id(), 0);
     (isAnywhere ? service.anywhere() : service)
-        .handleLater(
+        .handleAsync(
             (image, call) -> {
               handled.merge(node.id(), 1, Integer::sum);
               CompletableFuture<Integer> done = new CompletableFuture<>();
@@ -59,7 +61,7 @@ class SimulatedAdmissionTest {
   private void load(SimulatedRing<KringleService<Integer, Integer>> ring, int perSecond) {
     for (int i = 0; i < 10 * perSecond; i++) {
       ring.service(i % 5)
-          .call("key " + i, i, Call.within("1s"))
+          .call("key " + i, i, CallOptions.timeout("1s"))
           .whenComplete(
               (answer, failure) -> {
                 answered += failure == null ? 1 : 0;
@@ -118,7 +120,7 @@ class SimulatedAdmissionTest {
   @Test
   void aRefusalTellsWhenToComeBackAndSparesMoreUrgentCalls() {
     try (SimulatedRing<KringleService<Integer, Integer>> ring = ring(false)) {
-      Call how = Call.within("2s");
+      CallOptions how = CallOptions.timeout("2s");
       KringleService<Integer, Integer> service = ring.service(0);
       String key =
           IntStream.range(0, 100)
@@ -174,8 +176,8 @@ class SimulatedAdmissionTest {
   private Registration pay(Kringle node, boolean hasRoom) {
     return node.services()
         .service("pay", byte[].class, byte[].class)
-        .needs(hasRoom ? Need.cpu(0.5) : Need.of("gpu", 1))
-        .handleLater(
+        .needs(hasRoom ? ResourceRequest.cpu(0.5) : ResourceRequest.of("gpu", 1))
+        .handleAsync(
             (order, call) -> {
               answered++;
               return new CompletableFuture<>();

@@ -40,7 +40,7 @@ final class SimulatedSubscriptionsTest {
     }
 
     @Override
-    public CompletionStage<?> take(TopicMessage message) {
+    public CompletionStage<?> accept(TopicMessage message) {
       heard.add(message.sequence());
       CompletableFuture<Void> done = new CompletableFuture<>();
       if (isReady) {

@@ -3,7 +3,7 @@ package io.kringle.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNullPointerException;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleObjects;
 import io.kringle.KringleQueue;
@@ -77,13 +77,13 @@ final class TypedValuesTest {
 
     KringleService<Order, Order> echo = node.services().service("echo", Order.class, Order.class);
     echo.handle((order, call) -> order);
-    assertThat(get(echo.call("key", ORDER, Call.within("1s")))).isEqualTo(ORDER);
+    assertThat(get(echo.call("key", ORDER, CallOptions.timeout("1s")))).isEqualTo(ORDER);
   }
 
   @Test
   void tasksTheirResultsAndSchedulesKeepAValue() {
     KringleQueue<Order> queue = node.tasks().queue("orders", Order.class);
-    queue.workOut(
+    queue.workWithResult(
         (order, run) -> {
           received.add(order);
           return Optional.of(order);

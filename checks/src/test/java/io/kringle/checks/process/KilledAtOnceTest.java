@@ -55,7 +55,7 @@ class KilledAtOnceTest {
       }
       assertThat(ring.hasBrokenDown()).isFalse();
     }
-    RecordedHistory.assertInOrder("killed-at-once", seed, history);
+    RecordedHistory.assertInOrder("killed-concurrency", seed, history);
   }
 
   private void round(ProcessRing ring, int round) {

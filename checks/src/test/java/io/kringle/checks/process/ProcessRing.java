@@ -114,7 +114,7 @@ final class ProcessRing implements AutoCloseable {
 
   /** The name of the node that leads a key, as another node sees it. */
   String leader(String key, String seenBy) {
-    String id = web(seenBy).json("/v1/locate/" + key).path("daddy").path("id").asText();
+    String id = web(seenBy).json("/v1/locate/" + key).path("leader").path("id").asText();
     return nodes.keySet().stream()
         .filter(name -> node(name).id().equals(id))
         .findFirst()
@@ -149,7 +149,7 @@ final class ProcessRing implements AutoCloseable {
           || !arc.path("health").asText().equals("ok")) {
         return false;
       }
-      leads |= arc.path("daddy").asText().equals(self.path("id").asText());
+      leads |= arc.path("leader").asText().equals(self.path("id").asText());
     }
     return leads && node.json("/v1/ring/nodes").path("nodes").size() == live;
   }

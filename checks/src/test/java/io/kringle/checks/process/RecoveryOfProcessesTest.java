@@ -57,7 +57,7 @@ class RecoveryOfProcessesTest {
     for (JsonNode arc : node.json("/v1/ring/nodes").path("arcs")) {
       for (JsonNode member : arc.path("members")) {
         if (member.path("id").asText().equals(id)
-            && !arc.path("daddy").asText().equals(id)
+            && !arc.path("leader").asText().equals(id)
             && member.path("lag").asLong(Long.MAX_VALUE) > 0) {
           return false;
         }

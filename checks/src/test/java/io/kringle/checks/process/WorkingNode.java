@@ -3,7 +3,7 @@ package io.kringle.checks.process;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
 import io.kringle.KringleQueue;
-import io.kringle.TaskRun;
+import io.kringle.TaskContext;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -40,7 +40,7 @@ public final class WorkingNode {
     Kringle node = builder.startAndWait();
     node.tasks()
         .queue(QUEUE, String.class)
-        .workLater((task, run) -> run(task, run, lines), KringleQueue.USUALLY_AT_ONCE);
+        .workAsync((task, run) -> run(task, run, lines), KringleQueue.DEFAULT_CONCURRENCY);
     Runtime.getRuntime()
         .addShutdownHook(
             new Thread(
@@ -54,7 +54,7 @@ public final class WorkingNode {
     node.ended().toCompletableFuture().join();
   }
 
-  private static CompletionStage<Optional<?>> run(String task, TaskRun run, PrintStream lines) {
+  private static CompletionStage<Optional<?>> run(String task, TaskContext run, PrintStream lines) {
     long waited = System.nanoTime() - Long.parseLong(task);
     lines.println(new Attempt(run.key(), run.attempt(), TimeUnit.NANOSECONDS.toMillis(waited)));
     return new CompletableFuture<Optional<?>>()

@@ -104,8 +104,8 @@ public record Grant(
             ? "no " + what
             : what
                 + " that begin with "
-                + prefixes.stream().map(Names::brief).collect(Collectors.joining(" or "));
-    String used = wanted.isEmpty() ? "all" : Names.brief(wanted);
+                + prefixes.stream().map(Names::abbreviate).collect(Collectors.joining(" or "));
+    String used = wanted.isEmpty() ? "all" : Names.abbreviate(wanted);
     return Optional.of("the token '" + name + "' is for " + allowed + ", not for " + used);
   }
 }

@@ -50,7 +50,7 @@ public sealed interface GroupMessage extends Message {
     /** Checks the ranges and copies the lists. */
     public Report {
       Ranges.within("startAfter", startAfter, FROM_NOW, Ranges.MAX_NUMBER);
-      Ranges.within("room", room, 0, GroupOptions.MOST_ROOM);
+      Ranges.within("room", room, 0, GroupOptions.MAX_CONCURRENCY);
       Ranges.millis("acknowledgeWithinMillis", acknowledgeWithinMillis);
       inHand = numbers("inHand", inHand);
       done = numbers("done", done);

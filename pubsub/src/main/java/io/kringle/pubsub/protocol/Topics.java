@@ -3,7 +3,7 @@ package io.kringle.pubsub.protocol;
 import io.kringle.AnycastOptions;
 import io.kringle.GroupOptions;
 import io.kringle.Names;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
 import io.kringle.pubsub.GroupName;
@@ -187,7 +187,7 @@ public final class Topics implements Messaging {
 
   @Override
   public void publish(
-      String topic, Optional<String> once, Bytes payload, Consumer<Result<Published>> done) {
+      String topic, Optional<String> once, Bytes payload, Consumer<Result<PublishResult>> done) {
     if (!Names.isName(topic)) {
       refuse(topic, done);
     } else if (once.filter(key -> key.isEmpty() || key.length() > MAX_KEY).isPresent()) {
@@ -216,8 +216,8 @@ public final class Topics implements Messaging {
     }
   }
 
-  private static Published published(Ledgers.Appended appended) {
-    return new Published(appended.sequence(), appended.audience());
+  private static PublishResult published(Ledgers.Appended appended) {
+    return new PublishResult(appended.sequence(), appended.audience());
   }
 
   @Override
@@ -292,8 +292,8 @@ public final class Topics implements Messaging {
   /** Because of the name of a topic or group; or, if that is one, since there are too many. */
   private <T> void refuse(String name, Consumer<Result<T>> done) {
     Failure failure =
-        Names.whyNot(name)
-            .map(why -> "the name " + Names.brief(name) + " " + why)
+        Names.validate(name)
+            .map(why -> "the name " + Names.abbreviate(name) + " " + why)
             .map(why -> Failure.of(Failure.Kind.INVALID, why))
             .orElseGet(
                 () ->

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 /** Subscribers that are offered an anycast: dead, slow, asked again, or too busy to remember. */
 class AcceptorsTest {
   private static final AnycastOptions OPTIONS =
-      AnycastOptions.DEFAULT.within(Duration.ofSeconds(10));
+      AnycastOptions.DEFAULT.withTimeout(Duration.ofSeconds(10));
   private static final Result<Bytes> DONE = Result.ok(Bytes.utf8("done"));
 
   private final List<Consumer<Result<Bytes>>> undecided = new ArrayList<>();

@@ -34,7 +34,7 @@ class AnycastTest {
   private static final Consumer<Consumer<Result<Bytes>>> SILENCE = decide -> {};
 
   private static final AnycastOptions IN_THREE_SECONDS =
-      AnycastOptions.DEFAULT.within(Duration.ofSeconds(3));
+      AnycastOptions.DEFAULT.withTimeout(Duration.ofSeconds(3));
 
   private static Failure failure(Outcome<?> outcome) {
     return ((Result.Failed<?>) Objects.requireNonNull(outcome.result)).failure();
@@ -159,7 +159,7 @@ class AnycastTest {
             .nodes
             .get(0)
             .anycast(
-                TOPIC, "work", AnycastOptions.DEFAULT.inOrder(AnycastOptions.Order.ALL_IN_TURN));
+                TOPIC, "work", AnycastOptions.DEFAULT.inOrder(AnycastOptions.Order.ROUND_ROBIN));
     cluster.run(2);
     assertThat(outcome.result).isNull();
     cluster.ledgers.unsettled(false);
@@ -184,7 +184,7 @@ class AnycastTest {
   @Test
   void inTurnEachOfSixSubscribersGetsItsShare() {
     for (long seed = 1; seed <= 20; seed++) {
-      assertThat(sixtyOffers(seed, AnycastOptions.Order.ALL_IN_TURN))
+      assertThat(sixtyOffers(seed, AnycastOptions.Order.ROUND_ROBIN))
           .as("seed " + seed)
           .allMatch(count -> count >= 8 && count <= 12);
     }

@@ -5,7 +5,7 @@ import static io.kringle.pubsub.protocol.Cluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.AnycastOptions;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
@@ -36,7 +36,7 @@ class ChangingRingTest {
   /** Publishes for a while from nodes that stay; the texts that were acknowledged. */
   private static List<String> publish(
       Cluster cluster, String prefix, int count, Runnable inTheMiddle) {
-    List<Outcome<Published>> outcomes = new ArrayList<>();
+    List<Outcome<PublishResult>> outcomes = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       if (i == count / 2) {
         inTheMiddle.run();
@@ -169,7 +169,7 @@ class ChangingRingTest {
       List<Listener> listeners = subscribeAwayFrom(cluster, root, heirOf(cluster));
       List<String> before = publish(cluster, "before", 10, () -> {});
       cluster.simulation.network().cut(root.peer.id(), listeners.get(0).node.peer.id());
-      Outcome<Published> outcome = root.publish(TOPIC, "last words");
+      Outcome<PublishResult> outcome = root.publish(TOPIC, "last words");
       cluster.run(0.1);
       assertThat(outcome.value().sequence()).isPositive();
       cluster.simulation.kill(root.peer.id());

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.AnycastOptions;
 import io.kringle.BroadcastReach;
 import io.kringle.GroupOptions;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.pubsub.Messaging;
 import io.kringle.pubsub.Takers;
@@ -219,8 +219,8 @@ public final class Cluster {
       return taker;
     }
 
-    public Outcome<Published> publish(String topic, String text) {
-      Outcome<Published> outcome = new Outcome<>();
+    public Outcome<PublishResult> publish(String topic, String text) {
+      Outcome<PublishResult> outcome = new Outcome<>();
       topics.publish(topic, Bytes.utf8(text), outcome);
       return outcome;
     }
@@ -228,7 +228,10 @@ public final class Cluster {
     public Outcome<Bytes> anycast(String topic, String text) {
       Outcome<Bytes> outcome = new Outcome<>();
       topics.anycast(
-          topic, Bytes.utf8(text), AnycastOptions.DEFAULT.within(Duration.ofSeconds(20)), outcome);
+          topic,
+          Bytes.utf8(text),
+          AnycastOptions.DEFAULT.withTimeout(Duration.ofSeconds(20)),
+          outcome);
       return outcome;
     }
 

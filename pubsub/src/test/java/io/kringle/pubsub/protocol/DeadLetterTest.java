@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 class DeadLetterTest {
   private static final String GROUP = "bakers";
   private static final GroupName NAME = new GroupName(TOPIC, GROUP);
-  private static final GroupOptions OPTIONS = GroupOptions.DEFAULT.attempts(5);
+  private static final GroupOptions OPTIONS = GroupOptions.DEFAULT.maxAttempts(5);
 
   private final List<Worker> workers = new ArrayList<>();
 
@@ -88,7 +88,7 @@ class DeadLetterTest {
   void oneAmongThreeThousandIsADeadLetterAfterItsAttemptsAndTheOthersAreHandled() {
     Cluster cluster = Cluster.fixed(1, 6);
     LongPredicate isPoison = sequence -> sequence == 7;
-    join(cluster, GroupOptions.DEFAULT.room(200), isPoison, 1, 3);
+    join(cluster, GroupOptions.DEFAULT.concurrency(200), isPoison, 1, 3);
     publish(cluster, 3_000);
     cluster.run(15);
     assertThat(handled(isPoison)).as("others do not wait").isEqualTo(upToBut(3_000, isPoison));
@@ -102,13 +102,13 @@ class DeadLetterTest {
   /** It is handed over again before the report that gave it back the first time is answered. */
   @Test
   void whatFailsAgainAtOnceDoesNotWaitUntilItIsTakenBack() {
-    GroupOptions hasty = OPTIONS.attempts(9).pause(Duration.ofMillis(1));
+    GroupOptions hasty = OPTIONS.maxAttempts(9).retryDelay(Duration.ofMillis(1));
     for (long seed = 1; seed <= 8; seed++) {
       workers.clear();
       Cluster cluster = Cluster.fixed(seed, 6);
       join(cluster, hasty, sequence -> sequence == 1, 1, 3);
       publish(cluster, 1);
-      cluster.run(hasty.acknowledgeWithin().toSeconds() / 2.0);
+      cluster.run(hasty.ackTimeout().toSeconds() / 2.0);
       assertThat(deliveriesOf(1)).isEqualTo(IntStream.rangeClosed(1, 9).boxed().toList());
       assertThat(deadLetters(cluster)).as("seed %d", seed).containsExactly("message 1");
     }
@@ -118,7 +118,7 @@ class DeadLetterTest {
   void whereMoreFailThanCanBeSetAsideNoneIsLost() {
     Cluster cluster = Cluster.fixed(2, 6);
     LongPredicate isPoison = sequence -> sequence % 2 == 0;
-    join(cluster, OPTIONS.attempts(3).room(1_000), isPoison, 1, 3);
+    join(cluster, OPTIONS.maxAttempts(3).concurrency(1_000), isPoison, 1, 3);
     publish(cluster, 3 * Place.MOST_ASIDE);
     cluster.run(120);
     assertThat(handled(isPoison)).isEqualTo(upToBut(3 * Place.MOST_ASIDE, isPoison));
@@ -128,7 +128,7 @@ class DeadLetterTest {
   @Test
   void whatASlowMemberOrADeadOneHadFailsAndIsHandledByAnother() {
     Cluster cluster = Cluster.fixed(3, 8);
-    join(cluster, OPTIONS.acknowledgeWithin(Duration.ofSeconds(2)), sequence -> false, 1, 3);
+    join(cluster, OPTIONS.ackTimeout(Duration.ofSeconds(2)), sequence -> false, 1, 3);
     workers.get(0).work = handled -> {};
     publish(cluster, 10);
     cluster.run(30);
@@ -140,7 +140,7 @@ class DeadLetterTest {
   @Test
   void whatSeveralMembersNeverAcknowledgeIsADeadLetter() {
     Cluster cluster = Cluster.fixed(5, 8);
-    GroupOptions options = OPTIONS.attempts(4).acknowledgeWithin(Duration.ofSeconds(2));
+    GroupOptions options = OPTIONS.maxAttempts(4).ackTimeout(Duration.ofSeconds(2));
     join(cluster, options, sequence -> false, 1, 3, 5);
     workers.forEach(worker -> worker.work = handled -> {});
     publish(cluster, 1);
@@ -151,12 +151,12 @@ class DeadLetterTest {
   @Test
   void aMemberThatLeavesFailsNothing() {
     Cluster cluster = Cluster.fixed(4, 8);
-    join(cluster, OPTIONS.attempts(1), sequence -> false, 1);
+    join(cluster, OPTIONS.maxAttempts(1), sequence -> false, 1);
     workers.get(0).work = handled -> {};
     publish(cluster, 3);
     workers.get(0).joined.value().leave(() -> {});
     cluster.run(1);
-    join(cluster, OPTIONS.attempts(1), sequence -> false, 3);
+    join(cluster, OPTIONS.maxAttempts(1), sequence -> false, 3);
     cluster.run(10);
     assertThat(workers.get(1).sequences).containsExactly(1L, 2L, 3L);
     assertThat(workers.get(1).deliveries).containsOnly(1);

@@ -4,7 +4,7 @@ import static io.kringle.pubsub.protocol.Cluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.GroupOptions;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.Messaging;
@@ -34,7 +34,7 @@ import org.junit.jupiter.api.Test;
 class GroupTest {
   private static final String GROUP = "bakers";
   private static final GroupOptions OPTIONS =
-      GroupOptions.DEFAULT.room(4).acknowledgeWithin(Duration.ofSeconds(5));
+      GroupOptions.DEFAULT.concurrency(4).ackTimeout(Duration.ofSeconds(5));
 
   private static List<Worker> join(Cluster cluster, int... nodes) {
     List<Worker> workers = new ArrayList<>();
@@ -249,7 +249,7 @@ class GroupTest {
     List<Worker> workers = join(cluster, 1, 2);
     byte[] large = new byte[3 << 20];
     large[large.length - 1] = 7;
-    Outcome<Published> published = new Outcome<>();
+    Outcome<PublishResult> published = new Outcome<>();
     cluster.nodes.get(4).topics.publish(TOPIC, Bytes.of(large), published);
     cluster.run(5);
     assertThat(published.value().sequence()).isEqualTo(1);
@@ -293,7 +293,7 @@ class GroupTest {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.real(seed, 10);
       List<Worker> workers = new ArrayList<>();
-      GroupOptions patient = OPTIONS.acknowledgeWithin(Duration.ofMinutes(1));
+      GroupOptions patient = OPTIONS.ackTimeout(Duration.ofMinutes(1));
       for (int node : others(cluster, 3)) {
         Worker worker = cluster.nodes.get(node).join(TOPIC, GROUP, patient);
         worker.work =

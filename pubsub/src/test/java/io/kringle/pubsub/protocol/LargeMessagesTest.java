@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.GroupOptions;
 import io.kringle.MissedMessages;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.SubscribeOptions.WhenSlow;
@@ -54,8 +54,8 @@ class LargeMessagesTest {
     return heard;
   }
 
-  private Outcome<Published> publish(Bytes message) {
-    Outcome<Published> outcome = new Outcome<>();
+  private Outcome<PublishResult> publish(Bytes message) {
+    Outcome<PublishResult> outcome = new Outcome<>();
     node.topics.publish(TOPIC, message, outcome);
     cluster.run(2);
     return outcome;
@@ -78,7 +78,7 @@ class LargeMessagesTest {
   }
 
   private long publishOnce(String key, Bytes message) {
-    Outcome<Published> outcome = new Outcome<>();
+    Outcome<PublishResult> outcome = new Outcome<>();
     node.topics.publish(TOPIC, Optional.of(key), message, outcome);
     cluster.run(2);
     return outcome.value().sequence();
@@ -97,7 +97,7 @@ class LargeMessagesTest {
     cluster.run(10);
     assertThat(heard).containsExactly(small, large);
     for (String key : List.of("", "x".repeat(Messaging.MAX_KEY + 1))) {
-      Outcome<Published> refused = new Outcome<>();
+      Outcome<PublishResult> refused = new Outcome<>();
       node.topics.publish(TOPIC, Optional.of(key), small, refused);
       cluster.run(1);
       assertThat(refused.result.fold(any -> Failure.Kind.CLOSED, Failure::kind))
@@ -122,7 +122,7 @@ class LargeMessagesTest {
   void withoutItsManifestAMessageIsNeverHeardOf() {
     List<Bytes> heard = listen(cluster.nodes.get(3));
     cluster.run(2);
-    Outcome<Published> lost = new Outcome<>();
+    Outcome<PublishResult> lost = new Outcome<>();
     Node dying =
         cluster.nodes.stream()
             .filter(each -> each != node && each != cluster.rootOf(TOPIC))

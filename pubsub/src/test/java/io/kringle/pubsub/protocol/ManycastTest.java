@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Manycasts: the first so many that accept, never more, and never silently fewer. */
 class ManycastTest {
   private static final AnycastOptions OPTIONS =
-      AnycastOptions.DEFAULT.within(Duration.ofSeconds(10));
+      AnycastOptions.DEFAULT.withTimeout(Duration.ofSeconds(10));
 
   private static void refuse(Listener listener) {
     listener.decision = decide -> decide.accept(Result.failed(Failure.Kind.REFUSED, "busy"));

@@ -4,7 +4,7 @@ import static io.kringle.pubsub.protocol.Cluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Names;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Node;
@@ -28,7 +28,7 @@ class PublishTest {
   void publishReachesEverySubscriberOnceThePublisherIncluded() {
     Cluster cluster = Cluster.fixed(1, 30);
     List<Listener> listeners = cluster.subscribeAll();
-    Outcome<Published> outcome = cluster.nodes.get(3).publish(TOPIC, "hello");
+    Outcome<PublishResult> outcome = cluster.nodes.get(3).publish(TOPIC, "hello");
     cluster.run(1);
     assertThat(listeners)
         .allSatisfy(listener -> assertThat(listener.texts).containsExactly("hello"));
@@ -145,12 +145,12 @@ class PublishTest {
   @Test
   void aPublishWithoutSubscribersIsAcknowledgedAndSaysSo() {
     Cluster cluster = Cluster.fixed(8, 10);
-    Outcome<Published> first = cluster.nodes.get(0).publish(TOPIC, "one");
+    Outcome<PublishResult> first = cluster.nodes.get(0).publish(TOPIC, "one");
     cluster.run(1);
-    Outcome<Published> second = cluster.nodes.get(5).publish(TOPIC, "two");
+    Outcome<PublishResult> second = cluster.nodes.get(5).publish(TOPIC, "two");
     cluster.run(1);
-    assertThat(first.value()).isEqualTo(new Published(1, 0));
-    assertThat(second.value()).isEqualTo(new Published(2, 0));
+    assertThat(first.value()).isEqualTo(new PublishResult(1, 0));
+    assertThat(second.value()).isEqualTo(new PublishResult(2, 0));
   }
 
   @Test
@@ -184,14 +184,14 @@ class PublishTest {
     Cluster cluster = Cluster.fixed(12, 30, TopicsConfig.DEFAULT.withFanOut(3));
     List<Listener> listeners = cluster.subscribeAll();
     cluster.run(15);
-    Outcome<Published> toAll = cluster.nodes.get(3).publish(TOPIC, "to all");
+    Outcome<PublishResult> toAll = cluster.nodes.get(3).publish(TOPIC, "to all");
     cluster.run(1);
-    assertThat(toAll.value()).isEqualTo(new Published(1, 30));
+    assertThat(toAll.value()).isEqualTo(new PublishResult(1, 30));
     listeners.subList(0, 10).forEach(listener -> listener.cancel(() -> {}));
     cluster.run(15);
-    Outcome<Published> toMost = cluster.nodes.get(3).publish(TOPIC, "to most");
+    Outcome<PublishResult> toMost = cluster.nodes.get(3).publish(TOPIC, "to most");
     cluster.run(1);
-    assertThat(toMost.value()).isEqualTo(new Published(2, 20));
+    assertThat(toMost.value()).isEqualTo(new PublishResult(2, 20));
   }
 
   /**
@@ -234,9 +234,9 @@ class PublishTest {
   void limitsAreNamedAndNothingIsSilent() {
     Cluster cluster = Cluster.fixed(9, 3);
     Node node = cluster.nodes.get(0);
-    Outcome<Published> tooLarge = new Outcome<>();
+    Outcome<PublishResult> tooLarge = new Outcome<>();
     node.topics.publish(TOPIC, Bytes.of(new byte[(16 << 20) + 1]), tooLarge);
-    Outcome<Published> nameless = node.publish("", "x");
+    Outcome<PublishResult> nameless = node.publish("", "x");
     cluster.run(1);
     assertThat(kind(tooLarge)).isEqualTo(Failure.Kind.TOO_LARGE);
     assertThat(kind(nameless)).isEqualTo(Failure.Kind.INVALID);
@@ -248,11 +248,11 @@ class PublishTest {
     Node node = cluster.nodes.get(0);
 
     for (String name : List.of("", "half \uD83C", Names.RESERVED + "x", "x".repeat(1_025))) {
-      Outcome<Published> refused = node.publish(name, "x");
+      Outcome<PublishResult> refused = node.publish(name, "x");
       cluster.run(1);
 
       assertThat(kind(refused)).isEqualTo(Failure.Kind.INVALID);
-      assertThat(refused.result).asString().contains(Names.whyNot(name).orElseThrow());
+      assertThat(refused.result).asString().contains(Names.validate(name).orElseThrow());
     }
   }
 
@@ -285,7 +285,7 @@ class PublishTest {
     cluster.simulation.network().duplicate(0.05);
     cluster.simulation.network().reorder(0.05);
     List<Listener> listeners = cluster.subscribeAll();
-    List<Outcome<Published>> outcomes = new ArrayList<>();
+    List<Outcome<PublishResult>> outcomes = new ArrayList<>();
     for (int i = 0; i < 30; i++) {
       outcomes.add(cluster.nodes.get(i % 8).publish(TOPIC, "m" + i));
       cluster.run(0.02);

@@ -3,7 +3,7 @@ package io.kringle.pubsub.protocol;
 import static io.kringle.pubsub.protocol.Cluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.pubsub.TopicsConfig;
@@ -74,7 +74,7 @@ class SubscribersThroughFaultsTest {
     Cluster cluster = Cluster.real(seed, SIZE, FORGETFUL);
     SplittableRandom random = new SplittableRandom(seed);
     cluster.ledgers.unreadable(0.1);
-    List<Outcome<Published>> published = new ArrayList<>();
+    List<Outcome<PublishResult>> published = new ArrayList<>();
     for (int round = 0; round < ROUNDS; round++) {
       fault(cluster, round, random);
       if (round % 5 == 0) {

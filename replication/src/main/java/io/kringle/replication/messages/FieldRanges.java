@@ -93,12 +93,13 @@ public final class FieldRanges {
 
   /** What is wrong with a record's key; empty: nothing. */
   public static Optional<String> wrongKey(String key) {
-    return Names.whyNot(key).map(why -> "the key " + Names.brief(key) + " " + why);
+    return Names.validate(key).map(why -> "the key " + Names.abbreviate(key) + " " + why);
   }
 
   /** What is wrong with the beginning of keys. */
   public static Optional<String> wrongPrefix(String prefix) {
-    return Names.whyNotPrefix(prefix).map(why -> "the prefix " + Names.brief(prefix) + " " + why);
+    return Names.validatePrefix(prefix)
+        .map(why -> "the prefix " + Names.abbreviate(prefix) + " " + why);
   }
 
   /** What is wrong with the life of a record. */

@@ -141,8 +141,8 @@ final class RecordLifeTest {
                     Optional.empty(),
                     Optional.of(type)))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThat(MediaType.isOne("x".repeat(255))).isTrue();
-    assertThat(MediaType.isOne("x".repeat(256))).isFalse();
+    assertThat(MediaType.isValid("x".repeat(255))).isTrue();
+    assertThat(MediaType.isValid("x".repeat(256))).isFalse();
   }
 
   @Test

@@ -120,7 +120,7 @@ class RecoveryTest {
     Cluster.Node last = cluster.node(0);
     Group group = last.groups().get(0);
 
-    Recovery look = found(last.recover(group.replica.arc, RecoveryConsent.LOOK));
+    Recovery look = found(last.recover(group.replica.arc, RecoveryConsent.DRY_RUN));
 
     assertThat(look.recovered()).isFalse();
     assertThat(look.obstacles()).isEmpty();

@@ -45,7 +45,7 @@ public sealed interface TaskItem extends Message {
 
     /** As if no attempt had ever begun, from now on. */
     public Waiting anew(long now) {
-      long late = task.startWithin() == 0 ? 0 : now + task.startWithin();
+      long late = task.expireAfter() == 0 ? 0 : now + task.expireAfter();
       return new Waiting(id, task, 0, late, why, unknown);
     }
   }

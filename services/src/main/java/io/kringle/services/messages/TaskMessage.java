@@ -1,6 +1,6 @@
 package io.kringle.services.messages;
 
-import io.kringle.TaskKind;
+import io.kringle.TaskFilter;
 import io.kringle.TaskState;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
@@ -190,7 +190,7 @@ public sealed interface TaskMessage extends Message {
    *
    * @param after the ids behind this one; empty: the first
    */
-  record ListTasks(TaskKind kind, String after, int most) implements TaskMessage {
+  record ListTasks(TaskFilter kind, String after, int most) implements TaskMessage {
     /** Checks the range. */
     public ListTasks {
       requireAtMost(MOST_TASKS, most);
@@ -245,8 +245,8 @@ public sealed interface TaskMessage extends Message {
    *
    * @param delay in milliseconds
    * @param at time of day before which it does not begin, in milliseconds since 1970; 0: none
-   * @param startWithin in milliseconds; 0: for ever
-   * @param runWithin in milliseconds
+   * @param expireAfter in milliseconds; 0: for ever
+   * @param timeout in milliseconds
    * @param lane tasks of the same one run one after the other; empty: none
    */
   record NewTask(
@@ -257,14 +257,14 @@ public sealed interface TaskMessage extends Message {
       int attempts,
       long delay,
       long at,
-      long startWithin,
-      long runWithin,
+      long expireAfter,
+      long timeout,
       @Added String lane,
       @Added UnknownFields unknown) {
     /** The same for a time of day; 0: for none. */
     public NewTask at(long time) {
       return new NewTask(
-          body, unique, tenant, priority, attempts, 0, time, startWithin, runWithin, lane, unknown);
+          body, unique, tenant, priority, attempts, 0, time, expireAfter, timeout, lane, unknown);
     }
   }
 
@@ -273,7 +273,7 @@ public sealed interface TaskMessage extends Message {
 
   /** A task that a node is to run. */
   record Handed(
-      String id, long token, Bytes body, int attempt, int attempts, long at, long runWithin) {}
+      String id, long token, Bytes body, int attempt, int attempts, long at, long timeout) {}
 
   /**
    * What came of an attempt.

@@ -20,7 +20,7 @@ final class Limits {
             new TaskItem.Limits(
                 limits.running().orElse(ANY),
                 limits.rate().map(QueueLimits.Rate::count).orElse(ANY),
-                limits.rate().map(rate -> rate.per().toMillis()).orElse(0L),
+                limits.rate().map(rate -> rate.period().toMillis()).orElse(0L),
                 UnknownFields.NONE));
   }
 
@@ -29,9 +29,9 @@ final class Limits {
     QueueLimits running =
         limits.mostRunning() == ANY
             ? QueueLimits.NONE
-            : QueueLimits.NONE.atMostRunning(limits.mostRunning());
+            : QueueLimits.NONE.withMaxRunning(limits.mostRunning());
     return limits.mostBegun() == ANY
         ? running
-        : running.atMost(limits.mostBegun(), Duration.ofMillis(limits.per()));
+        : running.withRate(limits.mostBegun(), Duration.ofMillis(limits.per()));
   }
 }

@@ -1,6 +1,6 @@
 package io.kringle.services.protocol;
 
-import io.kringle.TaskKind;
+import io.kringle.TaskFilter;
 import io.kringle.ring.Result;
 import io.kringle.services.TaskQueues;
 import io.kringle.services.internal.Shards;
@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 final class Listing {
   private final Questions questions;
   private final String queue;
-  private final TaskKind kind;
+  private final TaskFilter kind;
   private final int most;
   private final Consumer<Result<List<TaskQueues.Status>>> done;
   private final List<TaskQueues.Status> listed = new ArrayList<>();
@@ -23,7 +23,7 @@ final class Listing {
   Listing(
       Questions questions,
       String queue,
-      TaskKind kind,
+      TaskFilter kind,
       int most,
       Consumer<Result<List<TaskQueues.Status>>> done) {
     this.questions = questions;

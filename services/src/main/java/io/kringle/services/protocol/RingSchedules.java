@@ -86,9 +86,9 @@ final class RingSchedules implements Schedules {
   }
 
   private static Result<String> checked(String queue, String name) {
-    return Names.whyNot(queue)
+    return Names.validate(queue)
         .<Result<String>>map(why -> invalid("the name of a queue " + why))
-        .or(() -> Names.whyNot(name).map(why -> invalid("the name of a schedule " + why)))
+        .or(() -> Names.validate(name).map(why -> invalid("the name of a schedule " + why)))
         .orElseGet(() -> Result.ok(name));
   }
 

@@ -4,7 +4,7 @@ import io.kringle.EnqueuedTask;
 import io.kringle.Names;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
-import io.kringle.TaskKind;
+import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
 import io.kringle.replication.Shelves;
@@ -168,7 +168,7 @@ public final class Tasks implements TaskQueues {
 
   private static <T> Result<T> wrong(String queue) {
     return Result.failed(
-        Failure.Kind.INVALID, "the name of a queue " + Names.whyNot(queue).orElse("is a name"));
+        Failure.Kind.INVALID, "the name of a queue " + Names.validate(queue).orElse("is a name"));
   }
 
   private <T> void later(Consumer<Result<T>> done, Result<T> result) {
@@ -222,7 +222,7 @@ public final class Tasks implements TaskQueues {
 
   @Override
   public void list(
-      String queue, TaskKind kind, String after, int most, Consumer<Result<List<Status>>> done) {
+      String queue, TaskFilter kind, String after, int most, Consumer<Result<List<Status>>> done) {
     if (!Names.isName(queue)) {
       later(done, wrong(queue));
     } else if (!after.isEmpty() && Shards.of(after) < 0) {

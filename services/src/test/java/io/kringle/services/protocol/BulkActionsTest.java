@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Retrying and removing dead tasks, purging and deleting, also while leaders change. */
 class BulkActionsTest {
   private static final String QUEUE = Cluster.QUEUE;
-  private static final TaskOptions ONCE = TaskOptions.DEFAULT.attempts(1);
+  private static final TaskOptions ONCE = TaskOptions.DEFAULT.maxAttempts(1);
 
   private QueueStory story = new QueueStory(1, 4);
 

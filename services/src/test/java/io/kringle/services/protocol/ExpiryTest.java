@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Tasks that have to begin in time, and what else wants their unique keys. */
 final class ExpiryTest {
-  private static final TaskOptions SOON = TaskOptions.DEFAULT.startWithin("1s");
+  private static final TaskOptions SOON = TaskOptions.DEFAULT.expireAfter("1s");
 
   private final QueueStory story = new QueueStory(11, 4);
 
@@ -61,7 +61,7 @@ final class ExpiryTest {
   @Test
   void aDeadTaskThatIsRetriedHasItsTimeAnew() {
     story.work(1, 2, QueueStory::fail);
-    EnqueuedTask task = story.enqueue("a", SOON.attempts(1));
+    EnqueuedTask task = story.enqueue("a", SOON.maxAttempts(1));
     story.awaitRuns(1);
     pass(10);
     assertThat(story.retry(task.id())).isTrue();
@@ -73,7 +73,7 @@ final class ExpiryTest {
   @Test
   void aDeadTaskIsNotRetriedBesideOneWithItsUniqueKey() {
     story.work(1, 2, run -> QueueStory.fail(run).filter(any -> run.body().toUtf8().equals("a")));
-    EnqueuedTask dead = story.enqueue("a", TaskOptions.DEFAULT.unique("k").attempts(1));
+    EnqueuedTask dead = story.enqueue("a", TaskOptions.DEFAULT.unique("k").maxAttempts(1));
     pass(2);
     EnqueuedTask other = story.enqueue("b", TaskOptions.DEFAULT.unique("k"));
     Cluster.Node node = story.node(0);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.EnqueuedTask;
 import io.kringle.QueueStatus;
-import io.kringle.TaskKind;
+import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.services.TaskQueues.Outcome;
@@ -34,7 +34,8 @@ final class LanesTest {
             story
                 .node(2)
                 .<List<Status>>call(
-                    done -> story.node(2).tasks.list(Cluster.QUEUE, TaskKind.OPEN, after, 5, done)))
+                    done ->
+                        story.node(2).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, after, 5, done)))
         .stream()
         .map(Status::id)
         .toList();
@@ -87,7 +88,7 @@ final class LanesTest {
   /** The next one has its turn when a task is dead, and that one may come back. */
   @Test
   void aDeadTaskComesLastWhenItIsRetried() {
-    TaskOptions unique = TaskOptions.DEFAULT.unique("x").attempts(1);
+    TaskOptions unique = TaskOptions.DEFAULT.unique("x").maxAttempts(1);
     EnqueuedTask bad = story.enqueue("bad", unique.lane("a"));
     assertThat(story.enqueue("the same", unique.lane("a")).isNew()).isFalse();
     assertThat(story.enqueue("another", unique.lane("b")).isNew()).isTrue();

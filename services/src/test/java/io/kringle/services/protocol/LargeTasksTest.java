@@ -24,7 +24,7 @@ final class LargeTasksTest {
   void enqueue() {
     String body = "x".repeat(TaskQueues.MAX_BODY_BYTES);
     for (int i = 0; i < COUNT; i++) {
-      story.enqueue(body, TaskOptions.DEFAULT.attempts(2).startWithin("1h"));
+      story.enqueue(body, TaskOptions.DEFAULT.maxAttempts(2).expireAfter("1h"));
     }
   }
 

@@ -69,11 +69,11 @@ final class LimitsTest {
 
   @Test
   void noMoreRunThanTheLimitSays() {
-    story.limit(QueueLimits.NONE.atMostRunning(3));
+    story.limit(QueueLimits.NONE.withMaxRunning(3));
     story.cluster.nodes.forEach(this::work);
     long begin = story.cluster.simulation.now();
     enqueue(200);
-    assertThat(status().why()).isEqualTo("as many have begun as the limits of the queue allow");
+    assertThat(status().reason()).isEqualTo("as many have begun as the limits of the queue allow");
     assertThat(status().limits().running()).contains(3);
     story.awaitRuns(200);
     assertThat(mostRunning).isEqualTo(3);
@@ -88,7 +88,7 @@ final class LimitsTest {
 
   @Test
   void noMoreBeginThanTheRateSays() {
-    story.limit(QueueLimits.NONE.atMost(20, Duration.ofSeconds(1)));
+    story.limit(QueueLimits.NONE.withRate(20, Duration.ofSeconds(1)));
     story.cluster.nodes.forEach(this::work);
     enqueue(100);
     story.awaitRuns(100);
@@ -107,7 +107,7 @@ final class LimitsTest {
   /** Leaders come and go, nodes die, questions are lost and come twice. */
   @Test
   void theLimitHoldsWhateverHappens() {
-    story.limit(QueueLimits.NONE.atMostRunning(2));
+    story.limit(QueueLimits.NONE.withMaxRunning(2));
     SplittableRandom random = new SplittableRandom(1);
     story.cluster.nodes.forEach(this::work);
     story.cluster.shelves.duplicates = 0.2;

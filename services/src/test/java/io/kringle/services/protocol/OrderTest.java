@@ -88,7 +88,7 @@ final class OrderTest {
 
   @Test
   void theWholeRateIsAvailableAtOnceAndAgainAfterItsPeriod() {
-    story.limit(QueueLimits.NONE.atMost(40, Duration.ofMinutes(5)));
+    story.limit(QueueLimits.NONE.withRate(40, Duration.ofMinutes(5)));
     enqueue(100);
     story.workSlowly(1, 64, SLOW);
     story.cluster.run(Duration.ofSeconds(1));
@@ -102,7 +102,7 @@ final class OrderTest {
 
   @Test
   void returnedTasksKeepTheirPlaceAndTheirTurnAndUseNoRate() {
-    story.limit(QueueLimits.NONE.atMost(6, Duration.ofMinutes(5)));
+    story.limit(QueueLimits.NONE.withRate(6, Duration.ofMinutes(5)));
     for (String body : List.of("a1", "a2", "a3", "b1", "b2", "b3", "c1", "c2", "c3")) {
       story.node(0).enqueue(body, TaskOptions.DEFAULT.tenant(body.substring(0, 1)));
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.EnqueuedTask;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
-import io.kringle.TaskKind;
+import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -59,7 +59,8 @@ final class PartitionsTest {
             story
                 .node(1)
                 .call(
-                    done -> story.node(1).tasks.list(Cluster.QUEUE, TaskKind.OPEN, "", 100, done)));
+                    done ->
+                        story.node(1).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, "", 100, done)));
     assertThat(listed)
         .hasSize(2 * PARTITIONS)
         .allMatch(task -> story.lookUp(task.id()).isPresent());
@@ -110,7 +111,7 @@ final class PartitionsTest {
   @Test
   void limitsApplyToEachPartition() {
     story.create(3);
-    story.limit(QueueLimits.NONE.atMost(4, Duration.ofMinutes(5)));
+    story.limit(QueueLimits.NONE.withRate(4, Duration.ofMinutes(5)));
     enqueue(30);
     story.workSlowly(1, 2, SLOW);
     story.cluster.run(Duration.ofMinutes(1));

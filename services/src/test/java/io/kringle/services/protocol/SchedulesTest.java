@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.QueueStatus;
 import io.kringle.Schedule;
 import io.kringle.ScheduleStatus;
-import io.kringle.TaskKind;
+import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.ring.Bytes;
@@ -121,7 +121,7 @@ final class SchedulesTest {
     assertThat(runs).hasSizeBetween(29, 30).extracting(Run::id).doesNotHaveDuplicates();
     ScheduleStatus status = find();
     assertThat(status.added()).isEqualTo(runs.size());
-    assertThat(status.leftOut()).isZero();
+    assertThat(status.skipped()).isZero();
     assertThat(status.lastTask()).contains(runs.get(runs.size() - 1).id());
   }
 
@@ -133,7 +133,7 @@ final class SchedulesTest {
     cluster.run(MINUTE.minusSeconds(1));
     assertThat(runs).isEmpty();
     cluster.run(MINUTE);
-    assertThat(put(once).why()).isEqualTo("its last time is over");
+    assertThat(put(once).reason()).isEqualTo("its last time is over");
 
     setClocks(MINUTE.multipliedBy(-2));
     for (boolean pauses : List.of(true, false)) {
@@ -215,7 +215,7 @@ final class SchedulesTest {
     return runs.stream().map(run -> Duration.ofMillis(run.time()).toMinutes() % 60).toList();
   }
 
-  @ParameterizedTest(name = "missed={0}, start-within={1}")
+  @ParameterizedTest(name = "missed={0}, expire-after={1}")
   @CsvSource({
     "5, 1h, 1 2 3 4",
     "2, 1h, 1 2 4",
@@ -227,7 +227,7 @@ final class SchedulesTest {
     "1, 150s, 2 4"
   })
   void missedTimesRunInOrderBeforeTheTimeThatIsDue(int missed, String within, String expected) {
-    options = TaskOptions.DEFAULT.startWithin(within);
+    options = TaskOptions.DEFAULT.expireAfter(within);
     takes = Duration.ofSeconds(4);
     put(Schedule.cron("* * * * *", "UTC").missed(missed));
     setClocks(Duration.ofSeconds(250));
@@ -239,7 +239,7 @@ final class SchedulesTest {
     }
 
     assertThat(minutes()).map(String::valueOf).containsExactly(expected.split(" ", -1));
-    assertThat(find().leftOut()).isEqualTo(4 - runs.size());
+    assertThat(find().skipped()).isEqualTo(4 - runs.size());
   }
 
   @Test
@@ -251,7 +251,7 @@ final class SchedulesTest {
       cluster.run(Duration.ofSeconds(2));
       cluster.shelves.moveSome();
     }
-    assertThat(find().why()).startsWith("the next time waits until task ");
+    assertThat(find().reason()).startsWith("the next time waits until task ");
 
     work();
     cluster.run(Duration.ofSeconds(20));
@@ -262,7 +262,7 @@ final class SchedulesTest {
   @ParameterizedTest(name = "first worker after {0} s")
   @CsvSource({"160, 2", "220, 3", "640, 10"})
   void aTaskThatExpiresWithoutAWorkerDisplacesNoLaterTime(int seconds, long minute) {
-    options = TaskOptions.DEFAULT.startWithin("90s");
+    options = TaskOptions.DEFAULT.expireAfter("90s");
     put(Schedule.cron("* * * * *", "UTC"));
     cluster.run(Duration.ofSeconds(seconds));
     assertThat(status().waiting()).isOne();
@@ -282,7 +282,7 @@ final class SchedulesTest {
     work();
     cluster.run(Duration.ofMinutes(2));
     assertThat(times()).hasSizeBetween(102, 104).doesNotHaveDuplicates();
-    assertThat(find().leftOut()).isBetween(195L, 201L);
+    assertThat(find().skipped()).isBetween(195L, 201L);
   }
 
   /** Seed 315 of the services: the clock of the leader that took the task was ahead. */
@@ -322,7 +322,7 @@ final class SchedulesTest {
     put(Schedule.every("10s"));
     cluster.run(Duration.ofSeconds(95));
     assertThat(runs).hasSize(3);
-    assertThat(find().leftOut()).isEqualTo(6);
+    assertThat(find().skipped()).isEqualTo(6);
   }
 
   @Test
@@ -385,14 +385,14 @@ final class SchedulesTest {
     cluster.run(MINUTE);
     assertThat(status())
         .returns(250L, QueueStatus::waiting)
-        .returns("no node works on the queue", QueueStatus::why);
+        .returns("no node works on the queue", QueueStatus::reason);
     assertThat(status().oldest()).isGreaterThan(Duration.ofSeconds(50));
     pause(true);
     work();
     cluster.run(MINUTE);
     assertThat(runs).isEmpty();
-    assertThat(status()).returns("the queue is paused", QueueStatus::why);
-    List<Status> listed = list(TaskKind.OPEN);
+    assertThat(status()).returns("the queue is paused", QueueStatus::reason);
+    List<Status> listed = list(TaskFilter.OPEN);
     assertThat(listed)
         .hasSize(250)
         .allMatch(task -> task.why().equals("the queue is paused"))
@@ -403,8 +403,8 @@ final class SchedulesTest {
     cluster.run(MINUTE);
     assertThat(runs).hasSize(250);
     assertThat(status()).returns(0L, QueueStatus::waiting).returns(3, QueueStatus::nodes);
-    assertThat(list(TaskKind.OPEN)).isEmpty();
-    assertThat(list(TaskKind.ENDED)).hasSize(250);
+    assertThat(list(TaskFilter.OPEN)).isEmpty();
+    assertThat(list(TaskFilter.ENDED)).hasSize(250);
     assertThat(cluster.live().stream().flatMap(each -> each.tasks.led().stream()))
         .contains(Cluster.QUEUE);
   }
@@ -413,7 +413,7 @@ final class SchedulesTest {
     cluster.await(node().<Boolean>call(done -> node().tasks.pause(Cluster.QUEUE, pauses, done)));
   }
 
-  private List<Status> list(TaskKind kind) {
+  private List<Status> list(TaskFilter kind) {
     List<Status> all = new ArrayList<>();
     String after = "";
     int got = 60;
@@ -441,6 +441,6 @@ final class SchedulesTest {
   }
 
   private String why() {
-    return tryPut(Schedule.every("1m")).fold(ScheduleStatus::why, Object::toString);
+    return tryPut(Schedule.every("1m")).fold(ScheduleStatus::reason, Object::toString);
   }
 }

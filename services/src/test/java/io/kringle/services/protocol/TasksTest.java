@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.DurationText;
 import io.kringle.EnqueuedTask;
-import io.kringle.TaskKind;
+import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.ring.Bytes;
@@ -69,7 +69,7 @@ final class TasksTest {
   @Test
   void aTaskThatFailsIsTriedAgainLaterAndIsDeadInTheEnd() {
     story.work(1, 2, QueueStory::fail);
-    EnqueuedTask task = story.enqueue("x", TaskOptions.DEFAULT.attempts(3));
+    EnqueuedTask task = story.enqueue("x", TaskOptions.DEFAULT.maxAttempts(3));
     story.awaitRuns(3);
     story.cluster.run(QueueStory.LONG);
     assertThat(story.runs).extracting(Run::attempt).containsExactly(1, 2, 3);
@@ -186,7 +186,7 @@ final class TasksTest {
   /** An attempt is counted before it begins. */
   @Test
   void aTaskThatEndsItsProcessIsDeadAfterItsAttempts() {
-    EnqueuedTask task = story.enqueue("a", TaskOptions.DEFAULT.attempts(2));
+    EnqueuedTask task = story.enqueue("a", TaskOptions.DEFAULT.maxAttempts(2));
     for (int i = 1; i <= 2; i++) {
       Cluster.Node victim = story.node(i);
       victim.work(2, story.performer(victim, run -> Optional.empty()));
@@ -202,7 +202,7 @@ final class TasksTest {
 
   @Test
   void aTaskThatDoesNotBeginInTimeExpires() {
-    EnqueuedTask task = story.enqueue("a", TaskOptions.DEFAULT.startWithin("1s"));
+    EnqueuedTask task = story.enqueue("a", TaskOptions.DEFAULT.expireAfter("1s"));
     story.cluster.run(Duration.ofSeconds(2));
     story.work(1, 2, QueueStory::succeed);
     story.cluster.run(Duration.ofSeconds(2));
@@ -216,7 +216,7 @@ final class TasksTest {
     story.enqueue("a", TaskOptions.DEFAULT);
     Cluster.Node node = story.node(0);
     for (String after : List.of("0-\uffff", "0-zz", "9-0", "0", "0-" + "0".repeat(27))) {
-      for (TaskKind kind : TaskKind.values()) {
+      for (TaskFilter kind : TaskFilter.values()) {
         Cluster.Answer<List<Status>> answer =
             node.call(done -> node.tasks.list(Cluster.QUEUE, kind, after, 10, done));
         story.cluster.run(Duration.ofSeconds(1));

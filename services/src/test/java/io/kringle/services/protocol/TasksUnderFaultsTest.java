@@ -82,7 +82,7 @@ final class TasksUnderFaultsTest {
         String body = "task " + tasks++;
         TaskOptions options =
             TaskOptions.DEFAULT
-                .attempts(ATTEMPTS)
+                .maxAttempts(ATTEMPTS)
                 .priority(random.nextInt(4))
                 .tenant("tenant " + random.nextInt(3))
                 .after(Duration.ofMillis(random.nextInt(3) * 700L));

@@ -61,7 +61,7 @@ final class WorkersTest {
   void aNodeRunsNoMoreAtATimeThanItWants(int atOnce) {
     story.node(1).work(atOnce, slow(story.node(1)));
     story.cluster.run(Duration.ofSeconds(2));
-    List<EnqueuedTask> tasks = enqueue(20, TaskOptions.DEFAULT.runWithin("4s").attempts(1));
+    List<EnqueuedTask> tasks = enqueue(20, TaskOptions.DEFAULT.timeout("4s").maxAttempts(1));
     story.cluster.run(TAKES.multipliedBy(20 / atOnce + 2).plusSeconds(10));
     assertThat(most).isEqualTo(atOnce);
     assertThat(story.runs).hasSize(20);

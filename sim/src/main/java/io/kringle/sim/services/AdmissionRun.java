@@ -1,11 +1,11 @@
 package io.kringle.sim.services;
 
-import io.kringle.Call;
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleQueue;
 import io.kringle.KringleService;
-import io.kringle.Need;
+import io.kringle.ResourceRequest;
 import io.kringle.ring.Id;
 import io.kringle.sim.ExploreDice;
 import io.kringle.sim.faults.FaultKind;
@@ -44,23 +44,24 @@ final class AdmissionRun {
   private static final Duration LONGEST_WORK = Duration.ofMillis(300);
   private static final Duration LONGEST = Duration.ofMillis(1_500);
 
-  private record Offer(String name, boolean isAnywhere, List<Need> needs) {}
+  private record Offer(String name, boolean isAnywhere, List<ResourceRequest> needs) {}
 
-  private static final Offer REMEMBERED = new Offer("remembered", true, List.of(Need.cpu(1)));
+  private static final Offer REMEMBERED =
+      new Offer("remembered", true, List.of(ResourceRequest.cpu(1)));
 
   private static final List<Offer> OFFERS =
       List.of(
           REMEMBERED,
-          new Offer("small", true, List.of(Need.cpu(0.5))),
-          new Offer("large", false, List.of(Need.cpu(2))),
-          new Offer("twice", false, List.of(Need.cpu(1), Need.cpu(0.5))),
-          new Offer("mixed", true, List.of(Need.cpu(1), Need.of("gpu", 2))));
+          new Offer("small", true, List.of(ResourceRequest.cpu(0.5))),
+          new Offer("large", false, List.of(ResourceRequest.cpu(2))),
+          new Offer("twice", false, List.of(ResourceRequest.cpu(1), ResourceRequest.cpu(0.5))),
+          new Offer("mixed", true, List.of(ResourceRequest.cpu(1), ResourceRequest.of("gpu", 2))));
 
   /** A queue: its tasks share the room with the requests. */
-  private static final Offer TASKS = new Offer("tasks", true, List.of(Need.cpu(1)));
+  private static final Offer TASKS = new Offer("tasks", true, List.of(ResourceRequest.cpu(1)));
 
   /** No node has room for it. It is called once, so its refusals tell which nodes were asked. */
-  private static final Offer HUGE = new Offer("huge", true, List.of(Need.cpu(100)));
+  private static final Offer HUGE = new Offer("huge", true, List.of(ResourceRequest.cpu(100)));
 
   private final long seed;
   private final Set<FaultKind> faults;
@@ -184,7 +185,7 @@ final class AdmissionRun {
       log.remembered(number);
     }
     return service(node, offer)
-        .call(key, number, Call.within(timeout).priority(dice.between(0, LEAST_URGENT)))
+        .call(key, number, CallOptions.timeout(timeout).priority(dice.between(0, LEAST_URGENT)))
         .handle(
             (answer, failure) -> {
               log.ended(
@@ -202,9 +203,9 @@ final class AdmissionRun {
         .forEach(
             offer ->
                 service(node, offer)
-                    .handleLater((number, call) -> handle(node, used, offer, number)));
+                    .handleAsync((number, call) -> handle(node, used, offer, number)));
     tasks(node)
-        .workLater(
+        .workAsync(
             (task, run) -> use(node, used, TASKS).thenApply(over -> Optional.empty()), CAPACITY);
     return node;
   }
@@ -212,7 +213,7 @@ final class AdmissionRun {
   private static KringleQueue<Integer> tasks(Kringle node) {
     return node.tasks()
         .queue(TASKS.name(), Integer.class)
-        .needs(TASKS.needs().toArray(Need[]::new));
+        .needs(TASKS.needs().toArray(ResourceRequest[]::new));
   }
 
   private CompletionStage<Integer> handle(
@@ -223,7 +224,7 @@ final class AdmissionRun {
 
   /** Uses what an offer needs, for a while. */
   private CompletionStage<Boolean> use(Kringle node, Map<String, Double> used, Offer offer) {
-    for (Need need : offer.needs()) {
+    for (ResourceRequest need : offer.needs()) {
       double sum = used.merge(need.resource(), need.amount(), Double::sum);
       if (sum > CAPACITY) {
         log.wrong("node " + node.id() + " uses " + need.resource() + " " + sum + " of " + CAPACITY);
@@ -246,9 +247,9 @@ final class AdmissionRun {
     KringleService<Integer, Integer> service =
         node.services()
             .service(offer.name(), Integer.class, Integer.class)
-            .needs(offer.needs().toArray(Need[]::new));
+            .needs(offer.needs().toArray(ResourceRequest[]::new));
     if (offer.equals(REMEMBERED)) {
-      service = service.remembered(Duration.ofHours(1));
+      service = service.deduplicated(Duration.ofHours(1));
     }
     return offer.isAnywhere() ? service.anywhere() : service;
   }

@@ -88,7 +88,7 @@ final class BacklogCheck {
 
   private Optional<String> rate() {
     int rate = dice.between(2, BACKLOG);
-    QueueLimits limits = QueueLimits.NONE.atMost(rate, RATE_PERIOD);
+    QueueLimits limits = QueueLimits.NONE.withRate(rate, RATE_PERIOD);
     this.<Boolean>call(done -> anyNode().tasks().limit("rate", limits, done));
     add("rate", "task", TaskOptions.DEFAULT, 2 * rate + 1);
     SlowWorker worker = new SlowWorker();

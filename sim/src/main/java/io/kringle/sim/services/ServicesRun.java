@@ -181,7 +181,7 @@ final class ServicesRun {
 
   private Optional<String> workUnderFaults() {
     if (dice.chance(HAS_LIMIT)) {
-      limits = QueueLimits.NONE.atMostRunning(dice.between(LOWEST_LIMIT, HIGHEST_LIMIT));
+      limits = QueueLimits.NONE.withMaxRunning(dice.between(LOWEST_LIMIT, HIGHEST_LIMIT));
     }
     employ();
     if (!plan.seeds().faults().isEmpty() && dice.chance(CLOCKS_ARE_SET)) {
@@ -295,8 +295,8 @@ final class ServicesRun {
   private TaskOptions options() {
     TaskOptions options =
         TaskOptions.DEFAULT
-            .attempts(dice.between(2, MOST_ATTEMPTS))
-            .runWithin("10s")
+            .maxAttempts(dice.between(2, MOST_ATTEMPTS))
+            .timeout("10s")
             .priority(dice.between(0, PRIORITIES - 1))
             .tenant("tenant " + dice.between(1, TENANTS));
     if (dice.chance(IS_UNIQUE)) {
@@ -305,7 +305,7 @@ final class ServicesRun {
       options = options.lane("lane " + dice.between(1, LANES));
     }
     if (dice.chance(MAY_EXPIRE)) {
-      options = options.startWithin(dice.between(1, 500) + "ms");
+      options = options.expireAfter(dice.between(1, 500) + "ms");
     }
     if (dice.chance(HAS_TIME)) {
       Duration later = dice.between(SOONEST, LONGEST_DELAY);

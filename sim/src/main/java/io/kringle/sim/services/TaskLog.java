@@ -141,7 +141,7 @@ final class TaskLog {
     if (waited < task.options.delay().toNanos()) {
       wrong("%s began %d ms early".formatted(task.body, early(task, waited)));
     }
-    if (run.attempt() > task.options.attempts()) {
+    if (run.attempt() > task.options.maxAttempts()) {
       wrong(run + " is one attempt too many");
     }
     List<Attempt> before = attempts.computeIfAbsent(run.id(), none -> new ArrayList<>());
@@ -243,7 +243,7 @@ final class TaskLog {
   private void checkExpiry(Added task, Status status) {
     boolean hasBegun =
         attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
-    if (hasBegun || task.options.startWithin().isEmpty()) {
+    if (hasBegun || task.options.expireAfter().isEmpty()) {
       lost++;
       wrong(task.body + " has expired, though it had begun or had no limit");
     }
@@ -259,7 +259,7 @@ final class TaskLog {
       lost++;
       wrong("%s is done by an attempt that has not succeeded: %s".formatted(task.body, status));
     }
-    if (!isDone && status.attempt() != task.options.attempts()) {
+    if (!isDone && status.attempt() != task.options.maxAttempts()) {
       wrong("%s was given up with attempts left: %s".formatted(task.body, status));
     }
     if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {

@@ -54,13 +54,13 @@ final class TopicsMember {
     this.group = group;
     ExploreDice dice = stage.dice();
     Start from = dice.chance(0.5) ? new Start.Now() : new Start.Oldest();
-    Duration pause = group.isPoisoned() ? PAUSE : GroupOptions.DEFAULT.pause();
+    Duration pause = group.isPoisoned() ? PAUSE : GroupOptions.DEFAULT.retryDelay();
     options =
         GroupOptions.DEFAULT
             .from(from)
-            .pause(pause)
-            .room(dice.between(1, MOST_ROOM))
-            .acknowledgeWithin(dice.pick(PATIENCE));
+            .retryDelay(pause)
+            .concurrency(dice.between(1, MOST_ROOM))
+            .ackTimeout(dice.pick(PATIENCE));
   }
 
   /** Begins, and goes on by itself. */

@@ -3,7 +3,7 @@ package io.kringle.sim.topics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.AnycastOptions;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -122,7 +122,7 @@ final class TopicsPublisher {
             bytes(publication.text()),
             result -> {
               answer.come();
-              if (result instanceof Result.Ok<Published> ok) {
+              if (result instanceof Result.Ok<PublishResult> ok) {
                 log.acknowledged(publication, ok.value().sequence());
               } else if (isCertain(result)) {
                 log.unpublished(publication);

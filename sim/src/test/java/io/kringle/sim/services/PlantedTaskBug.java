@@ -347,8 +347,8 @@ enum PlantedTaskBug {
         task.attempts(),
         delay,
         task.at(),
-        task.startWithin(),
-        task.runWithin(),
+        task.expireAfter(),
+        task.timeout(),
         task.lane(),
         task.unknown());
   }

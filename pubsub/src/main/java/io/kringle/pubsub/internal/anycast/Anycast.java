@@ -97,7 +97,7 @@ public final class Anycast {
     return switch (order) {
       case NEAR_AND_IDLE -> new NearFirst(context.self().id(), context.routing()::roundTripNanos);
       case RANDOM -> DepthFirst.atRandom(context.world().random());
-      case ALL_IN_TURN -> DepthFirst.inTurn();
+      case ROUND_ROBIN -> DepthFirst.inTurn();
     };
   }
 

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal.group;
 
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.Messaging;
@@ -62,7 +62,7 @@ final class DeadLetterTopic {
    *
    * @param done whether it is one; nothing, if it is not kept any more
    */
-  void bury(NumberedMessage message, Consumer<Result<Optional<Published>>> done) {
+  void bury(NumberedMessage message, Consumer<Result<Optional<PublishResult>>> done) {
     if (Manifest.isOne(message.payload())) {
       context
           .pieces()
@@ -76,7 +76,9 @@ final class DeadLetterTopic {
   }
 
   private void buryWhole(
-      long sequence, Result<Optional<Bytes>> whole, Consumer<Result<Optional<Published>>> done) {
+      long sequence,
+      Result<Optional<Bytes>> whole,
+      Consumer<Result<Optional<PublishResult>>> done) {
     Optional<Bytes> found = whole.fold(some -> some, failure -> Optional.empty());
     if (found.isPresent()) {
       publish(new NumberedMessage(sequence, found.get()), done);
@@ -85,13 +87,14 @@ final class DeadLetterTopic {
     }
   }
 
-  private void publish(NumberedMessage message, Consumer<Result<Optional<Published>>> done) {
+  private void publish(NumberedMessage message, Consumer<Result<Optional<PublishResult>>> done) {
     Optional<String> once =
         Optional.of(message.sequence() + " " + Id.hash(message.payload().array()));
     topics.publish(name.deadLetters(), once, message.payload(), published -> told(published, done));
   }
 
-  private void told(Result<Published> published, Consumer<Result<Optional<Published>>> done) {
+  private void told(
+      Result<PublishResult> published, Consumer<Result<Optional<PublishResult>>> done) {
     boolean isFirst = published.fold(some -> some.sequence() == 1, failure -> false);
     if (isFirst) {
       topics.retain(name.deadLetters(), KEEP, kept -> {});

@@ -1,7 +1,7 @@
 package io.kringle.pubsub.internal.group;
 
 import io.kringle.MissedMessages;
-import io.kringle.Published;
+import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.pubsub.GroupName;
@@ -403,7 +403,7 @@ final class Dispatcher implements RelaySubscriber {
     deadLetters.bury(waiting.message, buried -> buried(waiting, buried));
   }
 
-  private void buried(Waiting waiting, Result<Optional<Published>> buried) {
+  private void buried(Waiting waiting, Result<Optional<PublishResult>> buried) {
     waiting.isBusy = false;
     if (hasEnded || messages.get(waiting.message.sequence()) != waiting) {
       return;

@@ -51,7 +51,7 @@ import org.slf4j.LoggerFactory;
 final class GroupMember implements Membership {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
   private static final int RECENT = 1_024;
-  private static final int MOST_IN_HAND = 2 * GroupOptions.MOST_ROOM;
+  private static final int MOST_IN_HAND = 2 * GroupOptions.MAX_CONCURRENCY;
   private static final Duration PATIENCE = Duration.ofSeconds(3);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
@@ -176,7 +176,7 @@ final class GroupMember implements Membership {
     Delivery last = inHand.get(hand.message().sequence());
     return last != null
         && (hand.delivery() <= last.number()
-            || context.world().now() - last.since() < options.acknowledgeWithin().toNanos());
+            || context.world().now() - last.since() < options.ackTimeout().toNanos());
   }
 
   /** It was recorded, but by a former dispatcher: the present one is to know. */
@@ -266,14 +266,14 @@ final class GroupMember implements Membership {
             context.self(),
             number,
             startAfter(),
-            options.room(),
-            options.acknowledgeWithin().toMillis(),
+            options.concurrency(),
+            options.ackTimeout().toMillis(),
             isLeaving,
             List.copyOf(inHand.keySet()),
             List.copyOf(done),
             List.copyOf(givenBack),
-            options.attempts(),
-            options.pause().toMillis());
+            options.maxAttempts(),
+            options.retryDelay().toMillis());
     AskOptions within = new AskOptions(PATIENCE, Duration.ofSeconds(1));
     Consumer<Result<Message>> answered = answer -> answered(report, answer);
     if (dispatcher.isPresent()) {

@@ -53,9 +53,9 @@ final class Roster {
     member.room = report.room();
     member.acknowledgeWithin = report.acknowledgeWithinMillis() * 1_000_000;
     GroupOptions usual = GroupOptions.DEFAULT;
-    member.attempts = report.attempts() == 0 ? usual.attempts() : report.attempts();
+    member.attempts = report.attempts() == 0 ? usual.maxAttempts() : report.attempts();
     member.pauseMillis =
-        report.pauseMillis() == 0 ? usual.pause().toMillis() : report.pauseMillis();
+        report.pauseMillis() == 0 ? usual.retryDelay().toMillis() : report.pauseMillis();
     member.heardAt = context.world().now();
     return member;
   }
@@ -152,7 +152,7 @@ final class Roster {
     /** The mean wait after so many failures, in milliseconds. */
     long pauseMillis(int failures) {
       int doublings =
-          Math.min(failures - 1, Integer.numberOfTrailingZeros(GroupOptions.MOST_DOUBLED));
+          Math.min(failures - 1, Integer.numberOfTrailingZeros(GroupOptions.MAX_BACKOFF));
       return pauseMillis << Math.max(0, doublings);
     }
 

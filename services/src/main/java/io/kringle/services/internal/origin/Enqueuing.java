@@ -133,11 +133,11 @@ public final class Enqueuing {
         options.unique(),
         options.tenant(),
         options.priority(),
-        options.attempts(),
+        options.maxAttempts(),
         options.delay().plus(ROUNDING_UP).toMillis(),
         options.at().map(time -> time.plus(ROUNDING_UP).toEpochMilli()).orElse(0L),
-        options.startWithin().map(time -> Math.max(1, time.toMillis())).orElse(0L),
-        options.runWithin().toMillis(),
+        options.expireAfter().map(time -> Math.max(1, time.toMillis())).orElse(0L),
+        options.timeout().toMillis(),
         options.lane().orElse(""),
         UnknownFields.NONE);
   }

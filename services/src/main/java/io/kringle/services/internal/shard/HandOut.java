@@ -192,7 +192,7 @@ final class HandOut {
         attempt.claim().attempt(),
         wanted.attempts(),
         wanted.at(),
-        wanted.runWithin());
+        wanted.timeout());
   }
 
   /**

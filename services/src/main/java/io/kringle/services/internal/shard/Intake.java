@@ -138,7 +138,7 @@ final class Intake {
     }
     String place = shard.firstPlace(task);
     long due = now + Math.max(0, shard.untilDue(place));
-    long expires = task.startWithin() == 0 ? 0 : due + task.startWithin();
+    long expires = task.expireAfter() == 0 ? 0 : due + task.expireAfter();
     TaskItem.Waiting fresh = TaskItem.Waiting.fresh(place, task, expires);
     unique.ifPresent(key -> draft.put(key, new TaskItem.Pointer(place)));
     if (shard.lanes.enter(draft, fresh)) {

@@ -87,7 +87,7 @@ final class Reports {
   private <T extends TaskItem> Stream<ShelfView.Found<T>> page(
       Class<T> type, String prefix, String after, TaskMessage.ListTasks request) {
     String from = after.isEmpty() ? prefix : prefix + after + NEXT;
-    int most = Math.min(request.most(), KringleQueue.MOST_LISTED);
+    int most = Math.min(request.most(), KringleQueue.MAX_PAGE_SIZE);
     return shard.items.from(type, prefix, from, most).stream();
   }
 

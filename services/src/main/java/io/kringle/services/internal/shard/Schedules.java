@@ -147,9 +147,9 @@ final class Schedules {
 
     void make() {
       while (isDue() && draft.hasRoom() && !held.contains(item.name())) {
-        long startWithin = item.task().startWithin();
-        if (times.isByDate() && startWithin != 0 && now - time >= startWithin) {
-          leaveOutThrough(now - startWithin);
+        long expireAfter = item.task().expireAfter();
+        if (times.isByDate() && expireAfter != 0 && now - time >= expireAfter) {
+          leaveOutThrough(now - expireAfter);
         } else if (isMissed() && madeUp >= item.missed()) {
           leaveOutThrough(now - LATE - 1);
         } else if (item.overlaps() || !isLastOpen()) {
@@ -207,7 +207,7 @@ final class Schedules {
     private void add() {
       TaskMessage.NewTask task = item.task().at(times.isByDate() ? time : 0);
       String place = shard.firstPlace(task);
-      long expires = task.startWithin() == 0 ? 0 : shard.now() + task.startWithin();
+      long expires = task.expireAfter() == 0 ? 0 : shard.now() + task.expireAfter();
       TaskItem.Waiting added = TaskItem.Waiting.fresh(place, task, expires);
       fresh.put(place, added);
       draft.put(Places.TASK + place, added);

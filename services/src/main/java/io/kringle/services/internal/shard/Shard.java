@@ -207,7 +207,7 @@ final class Shard implements Line.Source {
     }
     return Optional.of(
         Places.isByDate(place)
-            ? untilDue(place) + task.task().startWithin()
+            ? untilDue(place) + task.task().expireAfter()
             : task.expires() - now());
   }
 

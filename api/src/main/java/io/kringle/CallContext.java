@@ -13,4 +13,4 @@ import java.time.Duration;
  *     this node knows: its way here is not counted; zero if the caller has given up, and of a
  *     request that came by {@link KringleServices#ask}
  */
-public record ReceivedCall(String key, String id, String caller, Duration timeLeft) {}
+public record CallContext(String key, String id, String caller, Duration timeLeft) {}

@@ -10,8 +10,8 @@ import java.util.Optional;
  *     must happen once, it carries this key: an attempt that was cut off may have had the effect
  *     before
  * @param attempt 1 for the first
- * @param attempts after so many that failed the task is dead
+ * @param maxAttempts after so many that failed the task is dead
  * @param time for which the task was meant: that of its schedule, or {@link TaskOptions#at}
  */
-public record TaskRun(
-    String queue, String key, int attempt, int attempts, Optional<Instant> time) {}
+public record TaskContext(
+    String queue, String key, int attempt, int maxAttempts, Optional<Instant> time) {}

@@ -7,12 +7,12 @@ import java.util.Optional;
  * How a {@linkplain KringleService typed service} is called.
  *
  * @param timeout how long to wait for the answer; a millisecond to {@link #MAX_TIMEOUT}
- * @param once names the request: a service that {@linkplain KringleService#remembered remembers}
- *     its answers handles it once, however often it is called. 1 to 256 characters
+ * @param idempotencyKey names the request: a service that {@linkplain KringleService#deduplicated
+ *     remembers} its answers handles it once, however often it is called. 1 to 256 characters
  * @param priority 0 (first) to 3: a node without {@linkplain KringleService#needs room} refuses the
  *     less urgent ones first
  */
-public record Call(Duration timeout, Optional<String> once, int priority) {
+public record CallOptions(Duration timeout, Optional<String> idempotencyKey, int priority) {
   /** The largest {@link #timeout}. */
   public static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
@@ -21,7 +21,7 @@ public record Call(Duration timeout, Optional<String> once, int priority) {
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
   /** Checks the range. */
-  public Call {
+  public CallOptions {
     if (timeout.compareTo(MIN_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
           "timeout must be 1 ms to 1 h, was " + DurationText.of(timeout));
@@ -29,24 +29,24 @@ public record Call(Duration timeout, Optional<String> once, int priority) {
     if (priority < 0 || priority > LEAST_URGENT) {
       throw new IllegalArgumentException("priority is 0 to 3, was " + priority);
     }
-    if (once.filter(name -> name.isEmpty() || name.length() > MAX_NAME).isPresent()) {
+    if (idempotencyKey.filter(name -> name.isEmpty() || name.length() > MAX_NAME).isPresent()) {
       throw new IllegalArgumentException("once has 1 to " + MAX_NAME + " characters");
     }
   }
 
   /** Waits so long for the answer. */
-  public static Call within(Duration timeout) {
-    return new Call(timeout, Optional.empty(), 1);
+  public static CallOptions timeout(Duration timeout) {
+    return new CallOptions(timeout, Optional.empty(), 1);
   }
 
   /** Has the request handled once, of all with this name and key. */
-  public Call once(String name) {
-    return new Call(timeout, Optional.of(name), priority);
+  public CallOptions idempotencyKey(String name) {
+    return new CallOptions(timeout, Optional.of(name), priority);
   }
 
   /** Is so urgent: 0 (first) to 3, usually 1. */
-  public Call priority(int newPriority) {
-    return new Call(timeout, once, newPriority);
+  public CallOptions priority(int newPriority) {
+    return new CallOptions(timeout, idempotencyKey, newPriority);
   }
 
   /**
@@ -55,8 +55,8 @@ public record Call(Duration timeout, Optional<String> once, int priority) {
    * @param timeout a number and its unit: {@code 500ms}, {@code 90s}, {@code 5m} or {@code 1h}
    * @throws IllegalArgumentException if it is anything else, or out of range
    */
-  public static Call within(String timeout) {
-    return within(
+  public static CallOptions timeout(String timeout) {
+    return timeout(
         DurationText.parse(timeout)
             .orElseThrow(
                 () ->

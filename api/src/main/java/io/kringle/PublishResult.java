@@ -7,4 +7,4 @@ package io.kringle;
  * @param subscribers how many subscribers the topic had, as far as its leader knew. A message
  *     without subscribers is kept like any other
  */
-public record Published(long sequence, int subscribers) {}
+public record PublishResult(long sequence, int subscribers) {}
