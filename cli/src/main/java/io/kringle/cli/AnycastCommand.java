@@ -60,11 +60,11 @@ final class AnycastCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("topic", topic);
+    ArgumentChecks.name("topic", topic);
     if (!ORDERS.contains(order)) {
       throw CommandFailure.usage("--order must be near, random or in-turn, was '" + order + "'");
     }
-    takers.ifPresent(count -> Wanted.atLeast(1, "--acceptors", count));
+    takers.ifPresent(count -> ArgumentChecks.atLeast(1, "--acceptors", count));
     HttpNode http = node.connect();
     HttpRequest request =
         http.request(HttpNode.topic(topic) + "/anycast" + query())
@@ -79,7 +79,7 @@ final class AnycastCommand implements Callable<Integer> {
       Output.putValue(object, reply.body());
       System.out.println(object);
     } else {
-      Answer.print(reply.body());
+      RawOutput.print(reply.body());
     }
     return Exit.DONE;
   }

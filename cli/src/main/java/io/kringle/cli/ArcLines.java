@@ -34,9 +34,9 @@ final class ArcLines {
     arc.path("members").forEach(member -> members.add(member(member)));
     arc.path("learners").forEach(learner -> members.add("(" + member(learner) + ")"));
     String margin = " ".repeat(MARGIN);
-    return Wrapping.lines("  ", MARGIN, "  ", facts)
-        + Wrapping.lines(margin + "members ", MARGIN + "members ".length(), " ", members)
-        + Wrapping.words(margin, MARGIN, health(arc));
+    return LineWrapper.lines("  ", MARGIN, "  ", facts)
+        + LineWrapper.lines(margin + "members ", MARGIN + "members ".length(), " ", members)
+        + LineWrapper.words(margin, MARGIN, health(arc));
   }
 
   /** An arc's number and where it begins and ends, in full. */

@@ -41,7 +41,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.arc(arc);
+    ArgumentChecks.arc(arc);
     HttpNode http = node.connect();
     ObjectNode body =
         CommandJson.MAPPER
@@ -63,7 +63,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
   /** What {@code /v1/arcs/…/recover} tells, in lines that fit a terminal. */
   static String text(JsonNode found) {
     StringBuilder text = new StringBuilder();
-    text.append(Wrapping.lines("arc      ", MARGIN, "  ", ArcLines.range(found)));
+    text.append(LineWrapper.lines("arc      ", MARGIN, "  ", ArcLines.range(found)));
     text.append("records  about ").append(found.path("records").asLong()).append('\n');
     text.append("last     entry ")
         .append(found.path("lastIndex").asLong())
@@ -74,7 +74,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
     for (JsonNode member : found.path("members")) {
       List<String> facts = new ArrayList<>(ArcLines.peer(member));
       facts.add(member.path("state").asText());
-      text.append(Wrapping.lines(first, MARGIN + 2, "  ", facts));
+      text.append(LineWrapper.lines(first, MARGIN + 2, "  ", facts));
       first = " ".repeat(MARGIN);
     }
     return text.append(verdict(found)).toString().stripTrailing();
@@ -90,7 +90,8 @@ final class ArcRecoverCommand implements Callable<Integer> {
           .path("obstacles")
           .forEach(
               each ->
-                  text.append('\n').append(Wrapping.words("  ", 4, each.asText()).stripTrailing()));
+                  text.append('\n')
+                      .append(LineWrapper.words("  ", 4, each.asText()).stripTrailing()));
       return text.toString();
     }
     String records =
@@ -98,7 +99,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
             ? ""
             : " The records of this replica are not complete: --half-filled goes on with those"
                 + " that are here.";
-    return Wrapping.words(
+    return LineWrapper.words(
         "",
         0,
         "This replica would go on alone. Whatever the others have decided beyond its last entry"

@@ -62,7 +62,7 @@ final class Arguments {
           "argument "
               + number
               + " cannot be told from the locale's text: "
-              + Escaped.text(decoded)
+              + TerminalEscapes.text(decoded)
               + "; run it in a UTF-8 locale");
     }
     return decoded;
@@ -73,7 +73,7 @@ final class Arguments {
       return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(word)).toString();
     } catch (CharacterCodingException notText) {
       throw CommandFailure.usage(
-          "argument " + number + " is not UTF-8: '" + Escaped.bytes(word) + "'");
+          "argument " + number + " is not UTF-8: '" + TerminalEscapes.bytes(word) + "'");
     }
   }
 

@@ -30,7 +30,7 @@ final class BroadcastCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    hops.ifPresent(most -> Wanted.atLeast(1, "--flood", most));
+    hops.ifPresent(most -> ArgumentChecks.atLeast(1, "--flood", most));
     HttpNode http = node.connect();
     HttpRequest request =
         http.request("/v1/broadcast" + hops.map(most -> "?flood=" + most).orElse(""))

@@ -22,7 +22,7 @@ final class BulkRequest {
     System.out.println(
         node.json()
             ? result.toString()
-            : field + " " + Counted.of(result.path(field).asLong(), "task"));
+            : field + " " + Plural.of(result.path(field).asLong(), "task"));
     return Exit.DONE;
   }
 }

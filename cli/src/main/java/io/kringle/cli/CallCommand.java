@@ -51,15 +51,16 @@ final class CallCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("service", service);
-    Wanted.name("key", key);
+    ArgumentChecks.name("service", service);
+    ArgumentChecks.name("key", key);
     HttpNode http = node.connect();
     String path = HttpNode.service(service) + "/" + HttpNode.segment(key);
     HttpRequest.Builder request =
         http.request(path + "?timeout=" + timeout.toMillis() + "ms")
             .timeout(timeout.plus(HttpNode.ANSWER_TIMEOUT))
             .POST(HttpRequest.BodyPublishers.ofByteArray(Body.of(body)));
-    once.ifPresent(name -> request.header("Idempotency-Key", Wanted.header("--once", name)));
+    once.ifPresent(
+        name -> request.header("Idempotency-Key", ArgumentChecks.header("--once", name)));
     HttpResponse<byte[]> answer = HttpNode.expect(http.send(request.build()), 200);
     if (node.json()) {
       ObjectNode object =
@@ -67,7 +68,7 @@ final class CallCommand implements Callable<Integer> {
       Output.putValue(object, answer.body());
       System.out.println(object);
     } else {
-      Answer.print(answer.body());
+      RawOutput.print(answer.body());
     }
     return Exit.DONE;
   }

@@ -28,7 +28,7 @@ final class CommandEnvironment {
         restore(environment, saved.getKey().substring(SAVED.length()), saved.getValue());
       }
     }
-    environment.remove(ShownToken.VARIABLE);
+    environment.remove(TokenOption.VARIABLE);
     for (Map.Entry<String, String> variable : added.entrySet()) {
       if (variable.getValue().indexOf('\0') >= 0) {
         throw new CommandRun.FailedException(

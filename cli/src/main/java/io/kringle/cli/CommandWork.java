@@ -112,7 +112,7 @@ final class CommandWork {
     query.add("confirm", Optional.of(true));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(grace), "kringle-finish"));
     try {
-      return new Listening(http, path + query, request -> request, this::take)
+      return new ReconnectingStream(http, path + query, request -> request, this::take)
           .asLongAs(
               () -> {
                 endCommands();
@@ -157,13 +157,13 @@ final class CommandWork {
     String answer = answers + "/" + event.id();
     switch (event.type()) {
       case "serving" -> {
-        answers = Listening.json(event).path("answers").asText();
+        answers = ReconnectingStream.json(event).path("answers").asText();
         streamEnded = new CountDownLatch(1);
         String what = kind == Kind.SERVING ? "serving" : "working on";
         System.err.println("kringle: " + what + " '" + name + "' at " + http.base());
       }
       case "request", "task" -> {
-        JsonNode work = Listening.json(event);
+        JsonNode work = ReconnectingStream.json(event);
         CommandRun run = new CommandRun(command, environment.apply(work), Output.value(work));
         open.put(answer, run);
         if (isStopping) {

@@ -37,9 +37,9 @@ final class DeadLettersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("topic", topic);
-    Wanted.name("group", group);
-    republish.ifPresent(number -> Wanted.atLeast(1, "--republish", number));
+    ArgumentChecks.name("topic", topic);
+    ArgumentChecks.name("group", group);
+    republish.ifPresent(number -> ArgumentChecks.atLeast(1, "--republish", number));
     HttpNode http = node.connect();
     String path = HttpNode.topic(topic) + "/groups/" + HttpNode.segment(group) + "/dead-letters";
     if (republish.isPresent()) {
@@ -77,6 +77,6 @@ final class DeadLettersCommand implements Callable<Integer> {
 
   private static String line(JsonNode message) {
     JsonNode value = message.has("value") ? message.path("value") : message.path("base64");
-    return message.path("message").asLong() + "\t" + Escaped.text(value.asText());
+    return message.path("message").asLong() + "\t" + TerminalEscapes.text(value.asText());
   }
 }

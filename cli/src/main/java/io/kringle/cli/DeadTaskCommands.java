@@ -24,7 +24,7 @@ final class DeadTaskCommands {
     private boolean isAll;
 
     String queuePath() {
-      Wanted.name("queue", queue);
+      ArgumentChecks.name("queue", queue);
       if (isAll == id.isPresent()) {
         throw CommandFailure.usage("give either the ID of a dead task or --all");
       }
@@ -32,7 +32,7 @@ final class DeadTaskCommands {
     }
 
     String idSegment() {
-      Wanted.name("id", id.orElseThrow());
+      ArgumentChecks.name("id", id.orElseThrow());
       return HttpNode.segment(id.orElseThrow());
     }
   }

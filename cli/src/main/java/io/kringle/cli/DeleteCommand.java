@@ -28,7 +28,7 @@ final class DeleteCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("key", key);
+    ArgumentChecks.name("key", key);
     HttpNode http = node.connect();
     HttpRequest.Builder request = http.request(HttpNode.key(key)).DELETE();
     version.ifPresent(at -> request.header("If-Match", Conditions.etag(at)));

@@ -28,7 +28,7 @@ final class GetCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("key", key);
+    ArgumentChecks.name("key", key);
     HttpNode http = node.connect();
     HttpResponse<byte[]> response =
         http.send(http.request(HttpNode.key(key) + (staleOk ? "?stale-ok" : "")).GET().build());
@@ -36,7 +36,7 @@ final class GetCommand implements Callable<Integer> {
     if (node.json()) {
       System.out.println(Output.entry(key, HttpNode.version(response).orElse(0L), response.body()));
     } else {
-      Answer.print(response.body());
+      RawOutput.print(response.body());
     }
     return Exit.DONE;
   }

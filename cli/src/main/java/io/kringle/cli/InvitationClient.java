@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSocket;
 
-/** Fetches a certificate from an {@link InvitationDesk}. */
+/** Fetches a certificate from an {@link EnrollmentServer}. */
 final class InvitationClient {
   /** Covers the whole exchange, so that a server cannot hold the client by sending slowly. */
   private static final Duration TIMEOUT = Duration.ofSeconds(20);
@@ -43,7 +43,7 @@ final class InvitationClient {
       try {
         socket.connect(new InetSocketAddress(at.host(), at.port()));
         return exchange(
-            InvitationDesk.encrypt(InvitationDesk.tls(own), socket, true), invitation, name);
+            EnrollmentServer.encrypt(EnrollmentServer.tls(own), socket, true), invitation, name);
       } finally {
         closed.cancel(false);
       }
@@ -66,7 +66,7 @@ final class InvitationClient {
     String request = invitation.secret() + name.map(word -> " " + word).orElse("") + "\n";
     socket.getOutputStream().write(request.getBytes(US_ASCII));
     String response = new String(socket.getInputStream().readNBytes(MAX_RESPONSE_BYTES), US_ASCII);
-    if (response.startsWith(InvitationDesk.REFUSED) || response.isEmpty()) {
+    if (response.startsWith(EnrollmentServer.REFUSED) || response.isEmpty()) {
       throw new CommandFailure(Exit.FAILED, at + " " + (response.isEmpty() ? "is gone" : response));
     }
     return response;

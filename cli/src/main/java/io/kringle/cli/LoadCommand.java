@@ -68,9 +68,9 @@ final class LoadCommand implements Callable<Integer> {
     String some = String.join(", ", fields.subList(0, Math.min(fields.size(), NAMED_FIELDS)));
     return CommandFailure.usage(
         "no row has a key in a field '"
-            + Escaped.text(field)
+            + TerminalEscapes.text(field)
             + "'; the fields are "
-            + Escaped.text(some)
+            + TerminalEscapes.text(some)
             + (fields.size() > NAMED_FIELDS ? ", …" : ""));
   }
 

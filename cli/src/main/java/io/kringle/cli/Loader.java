@@ -165,7 +165,7 @@ final class Loader implements LoadBatch.Settled {
     // The keys of an ordered target are generated, and mean nothing to the user.
     note(
         row.line(),
-        target.isOrdered() ? reason : "key '" + Escaped.text(row.key()) + "': " + reason);
+        target.isOrdered() ? reason : "key '" + TerminalEscapes.text(row.key()) + "': " + reason);
   }
 
   /** Takes note of a row that never was a value. */

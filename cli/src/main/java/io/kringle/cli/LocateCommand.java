@@ -21,7 +21,7 @@ final class LocateCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("key", key);
+    ArgumentChecks.name("key", key);
     JsonNode place = node.connect().getJson("/v1/locate/" + HttpNode.segment(key));
     if (node.json()) {
       System.out.println(place);
@@ -34,7 +34,7 @@ final class LocateCommand implements Callable<Integer> {
   /** What {@code /v1/locate} tells of a key, in lines that fit a terminal. */
   static String text(String key, JsonNode place) {
     StringBuilder text = new StringBuilder();
-    text.append("key      ").append(Escaped.text(key)).append('\n');
+    text.append("key      ").append(TerminalEscapes.text(key)).append('\n');
     text.append("id       ").append(place.path("id").asText()).append('\n');
     text.append(line("arc      ", ArcLines.range(place.path("arc"))));
     text.append("epoch    ").append(place.path("epoch").asLong()).append('\n');
@@ -49,12 +49,12 @@ final class LocateCommand implements Callable<Integer> {
       facts.add("being filled");
       text.append(line(first, facts));
     }
-    text.append(Wrapping.words("health   ", first.length(), ArcLines.health(place)));
+    text.append(LineWrapper.words("health   ", first.length(), ArcLines.health(place)));
     return text.toString();
   }
 
   private static String line(String first, List<String> facts) {
-    return Wrapping.lines(first, first.length(), "  ", facts);
+    return LineWrapper.lines(first, first.length(), "  ", facts);
   }
 
   private static List<String> member(JsonNode member) {

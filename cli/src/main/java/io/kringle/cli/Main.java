@@ -107,7 +107,7 @@ public final class Main implements Runnable {
         .setExecutionExceptionHandler((failure, line, parsed) -> report(failure, line.getErr()))
         .setParameterExceptionHandler(
             (mistake, args) ->
-                Mistake.report(mistake, oneLine(String.valueOf(mistake.getMessage()))));
+                UsageErrors.report(mistake, oneLine(String.valueOf(mistake.getMessage()))));
   }
 
   /** As picocli does it, but that help which cannot be written is no failure of picocli's. */

@@ -55,7 +55,7 @@ final class NodeAddress {
         address.getScheme().equals("https")
             ? HttpNode.newClient(TrustedIssuers.context(issuers))
             : HttpNode.newClient();
-    return new HttpNode(address, client, ShownToken.find(token, tokenFile));
+    return new HttpNode(address, client, TokenOption.find(token, tokenFile));
   }
 
   /** An empty variable is as good as none. */
@@ -76,7 +76,7 @@ final class NodeAddress {
     }
     throw CommandFailure.usage(
         "not a node's address, host:port or a URL with http or https: '"
-            + Escaped.text(text)
+            + TerminalEscapes.text(text)
             + "'");
   }
 

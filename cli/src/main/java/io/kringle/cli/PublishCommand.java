@@ -34,8 +34,8 @@ final class PublishCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("topic", topic);
-    key.ifPresent(value -> Wanted.header("--key", value));
+    ArgumentChecks.name("topic", topic);
+    key.ifPresent(value -> ArgumentChecks.header("--key", value));
     HttpNode http = node.connect();
     HttpRequest.Builder request =
         http.request(HttpNode.topic(topic))

@@ -52,7 +52,7 @@ final class PutCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("key", key);
+    ArgumentChecks.name("key", key);
     HttpNode http = node.connect();
     byte[] bytes = Body.of(value);
     HttpRequest.Builder request =

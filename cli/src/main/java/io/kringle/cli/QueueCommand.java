@@ -58,11 +58,11 @@ final class QueueCommand implements Runnable {
       int partitions = queue.path("partitions").asInt();
       return "%s: %d waiting, %d running, %d dead, %s%s%s"
           .formatted(
-              Escaped.text(queue.path("queue").asText()),
+              TerminalEscapes.text(queue.path("queue").asText()),
               queue.path("waiting").asLong(),
               queue.path("running").asLong(),
               queue.path("dead").asLong(),
-              Counted.of(queue.path("nodes").asLong(), "node"),
+              Plural.of(queue.path("nodes").asLong(), "node"),
               partitions > 1 ? ", " + partitions + " partitions" : "",
               why.isEmpty() ? "" : "; " + why);
     }
@@ -90,7 +90,7 @@ final class QueueCommand implements Runnable {
 
     @Override
     public Integer call() throws InterruptedException {
-      Wanted.name("queue", queue);
+      ArgumentChecks.name("queue", queue);
       HttpNode http = node.connect();
       Query query = new Query();
       query.add("partitions", partitions);
@@ -179,7 +179,7 @@ final class QueueCommand implements Runnable {
 
     @Override
     public Integer call() throws InterruptedException {
-      Wanted.name("queue", queue);
+      ArgumentChecks.name("queue", queue);
       HttpNode http = node.connect();
       Query query = new Query();
       if (!wish.isNone) {
@@ -193,7 +193,7 @@ final class QueueCommand implements Runnable {
   }
 
   private static String path(String queue) {
-    Wanted.name("queue", queue);
+    ArgumentChecks.name("queue", queue);
     return HttpNode.queue(queue) + "/pause";
   }
 }

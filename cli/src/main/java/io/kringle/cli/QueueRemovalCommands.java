@@ -24,7 +24,7 @@ final class QueueRemovalCommands {
 
     @Override
     public Integer call() throws InterruptedException {
-      Wanted.name("queue", queue);
+      ArgumentChecks.name("queue", queue);
       return BulkRequest.count(node, "POST", HttpNode.queue(queue) + "/purge", "removed");
     }
   }
@@ -44,7 +44,7 @@ final class QueueRemovalCommands {
 
     @Override
     public Integer call() throws InterruptedException {
-      Wanted.name("queue", queue);
+      ArgumentChecks.name("queue", queue);
       HttpNode.expect(BulkRequest.send(node, "DELETE", HttpNode.queue(queue)), 204);
       return Exit.DONE;
     }

@@ -76,14 +76,14 @@ final class RingKeyAcceptCommand implements Callable<Integer> {
       throw CommandFailure.usage("give either INVITATION or --invitation-file, not both");
     }
     return invitationFile
-        .map(file -> PrivateText.read("the invitation", file))
+        .map(file -> SecretFileReader.read("the invitation", file))
         .or(() -> argument.filter(text -> !text.equals("-")))
         .orElseGet(RingKeyAcceptCommand::readStandardInput);
   }
 
   private static String readStandardInput() {
     try {
-      return InvitationDesk.readLine(System.in, MAX_INVITATION_BYTES);
+      return EnrollmentServer.readLine(System.in, MAX_INVITATION_BYTES);
     } catch (IOException unreadable) {
       throw CommandFailure.usage("no invitation on standard input: " + unreadable.getMessage());
     }

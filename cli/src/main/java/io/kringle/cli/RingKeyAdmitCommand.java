@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class RingKeyAdmitCommand implements Callable<Integer> {
   @Mixin private final RingKeyFile file = new RingKeyFile();
-  @Mixin private final AdmissionTerms terms = new AdmissionTerms();
+  @Mixin private final AdmissionOptions terms = new AdmissionOptions();
 
   @Option(
       names = "--node",

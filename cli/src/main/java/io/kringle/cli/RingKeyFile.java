@@ -81,7 +81,7 @@ final class RingKeyFile {
 
   RingKey read() {
     try {
-      return RingKey.ofPem(PrivateText.read("the key of the ring", file));
+      return RingKey.ofPem(SecretFileReader.read("the key of the ring", file));
     } catch (IllegalArgumentException unusable) {
       throw failure("cannot read a ring's key from ", file, unusable);
     }

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
     mixinStandardHelpOptions = true)
 final class RingKeyInviteCommand implements Callable<Integer> {
   @Mixin private final RingKeyFile file = new RingKeyFile();
-  @Mixin private final AdmissionTerms terms = new AdmissionTerms();
+  @Mixin private final AdmissionOptions terms = new AdmissionOptions();
 
   @Option(
       names = "--at",
@@ -59,8 +59,8 @@ final class RingKeyInviteCommand implements Callable<Integer> {
     } else if (uses < 1 || within.isZero()) {
       throw CommandFailure.usage("--uses is at least 1, and --within more than nothing");
     }
-    try (InvitationDesk desk =
-        new InvitationDesk(wanted, key.credentials(), InstantSource.system())) {
+    try (EnrollmentServer desk =
+        new EnrollmentServer(wanted, key.credentials(), InstantSource.system())) {
       Invitation invitation = Invitation.to(key, new Endpoint(wanted.host(), desk.port()));
       System.out.println(invitation);
       System.err.println(

@@ -66,7 +66,7 @@ final class RingPicture {
             node.arc().from().brief(),
             node.arc().to().brief(),
             100 * share(node.arc()));
-    return Wrapping.lines(
+    return LineWrapper.lines(
         "  " + mark + "  ", MARGIN, "  ", List.of(node.id().toString(), node.endpoint(), owns));
   }
 

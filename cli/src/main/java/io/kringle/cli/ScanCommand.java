@@ -35,7 +35,7 @@ final class ScanCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.atLeast(1, "--limit", limit);
+    ArgumentChecks.atLeast(1, "--limit", limit);
     HttpNode http = node.connect();
     String next = "";
     long printed = 0;
@@ -69,11 +69,11 @@ final class ScanCommand implements Callable<Integer> {
       ObjectNode line = Output.entry(key, entry.path("version").asLong(), value);
       out.println(line);
     } else if (values) {
-      out.print(Escaped.text(key) + "\t");
+      out.print(TerminalEscapes.text(key) + "\t");
       out.write(value, 0, value.length);
       out.println();
     } else {
-      out.println(Escaped.text(key));
+      out.println(TerminalEscapes.text(key));
     }
   }
 }

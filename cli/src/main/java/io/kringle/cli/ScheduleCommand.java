@@ -40,8 +40,8 @@ final class ScheduleCommand implements Runnable {
     private String name = "";
 
     String path() {
-      Wanted.name("queue", queue);
-      Wanted.name("schedule", name);
+      ArgumentChecks.name("queue", queue);
+      ArgumentChecks.name("schedule", name);
       return schedules(queue) + "/" + HttpNode.segment(name);
     }
   }
@@ -57,14 +57,14 @@ final class ScheduleCommand implements Runnable {
     long leftOut = schedule.path("skipped").asLong();
     return "%s: %s, %s, %s so far%s%s"
         .formatted(
-            Escaped.text(schedule.path("schedule").asText()),
-            Escaped.text(schedule.path("times").asText()),
+            TerminalEscapes.text(schedule.path("schedule").asText()),
+            TerminalEscapes.text(schedule.path("times").asText()),
             schedule.path("paused").asBoolean()
                 ? "paused"
                 : next.isEmpty() ? "never again" : "next at " + next,
-            Counted.of(schedule.path("added").asLong(), "task"),
-            leftOut == 0 ? "" : ", " + Counted.of(leftOut, "time") + " left out",
-            why.isEmpty() ? "" : "; " + Escaped.text(why));
+            Plural.of(schedule.path("added").asLong(), "task"),
+            leftOut == 0 ? "" : ", " + Plural.of(leftOut, "time") + " left out",
+            why.isEmpty() ? "" : "; " + TerminalEscapes.text(why));
   }
 
   /** {@code schedule list}. */
@@ -82,7 +82,8 @@ final class ScheduleCommand implements Runnable {
     public Integer call() throws InterruptedException {
       String path = queue.isEmpty() ? "/v1/schedules" : schedules(queue);
       for (JsonNode schedule : node.connect().getJson(path).path("schedules")) {
-        String of = queue.isEmpty() ? Escaped.text(schedule.path("queue").asText()) + ": " : "";
+        String of =
+            queue.isEmpty() ? TerminalEscapes.text(schedule.path("queue").asText()) + ": " : "";
         System.out.println(node.json() ? schedule.toString() : of + line(schedule));
       }
       return Exit.DONE;

@@ -71,8 +71,8 @@ final class ServeCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("service", service);
-    Wanted.atLeast(1, "--concurrency", atOnce);
+    ArgumentChecks.name("service", service);
+    ArgumentChecks.atLeast(1, "--concurrency", atOnce);
     Query query = new Query();
     query.add("deduplicate", remembered);
     query.add("idempotent", Optional.of(isIdempotent).filter(is -> is));

@@ -10,8 +10,8 @@ import io.kringle.testkit.history.Linearizability.Holds;
 import io.kringle.testkit.history.Linearizability.Undecided;
 import io.kringle.testkit.history.Linearizability.Verdict;
 import io.kringle.testkit.history.MalformedHistoryException;
+import io.kringle.testkit.history.ObservedValues;
 import io.kringle.testkit.history.Operation;
-import io.kringle.testkit.history.Sightings;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
@@ -99,7 +99,7 @@ final class SimCheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    Wanted.atLeast(1, "--steps", steps);
+    ArgumentChecks.atLeast(1, "--steps", steps);
     Map<Optional<Long>, List<Operation>> runs = read();
     Found found = check(runs);
     PrintWriter out = spec.commandLine().getOut();
@@ -123,7 +123,9 @@ final class SimCheckCommand implements Callable<Integer> {
     for (Map.Entry<Optional<Long>, List<Operation>> run : runs.entrySet()) {
       found =
           new Found(
-              run.getKey(), checker.check(run.getValue()), Sightings.contradiction(run.getValue()));
+              run.getKey(),
+              checker.check(run.getValue()),
+              ObservedValues.contradiction(run.getValue()));
       if (found.isWrong()) {
         return found;
       }

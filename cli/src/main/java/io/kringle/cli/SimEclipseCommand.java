@@ -1,6 +1,6 @@
 package io.kringle.cli;
 
-import io.kringle.sim.eclipse.Conduct;
+import io.kringle.sim.eclipse.AttackStrategy;
 import io.kringle.sim.eclipse.EclipseOutcome;
 import io.kringle.sim.eclipse.EclipsePlan;
 import io.kringle.sim.eclipse.EclipseReport;
@@ -64,7 +64,7 @@ final class SimEclipseCommand implements Callable<Integer> {
           "What they do: drop lookups and say nothing; pass them to each other, and name only each"
               + " other as neighbours; or all but the owner; or honest nodes at false addresses; or"
               + " each one of these. ${DEFAULT-VALUE} by default.")
-  private Conduct conduct = Conduct.MIXED;
+  private AttackStrategy conduct = AttackStrategy.MIXED;
 
   @Option(
       names = "--newcomers",

@@ -63,16 +63,16 @@ final class SubscribeCommand implements Callable<Integer> {
   private Optional<Long> attempts = Optional.empty();
 
   private String lastId = "";
-  private Optional<Acknowledging> acknowledging = Optional.empty();
+  private Optional<StreamAcknowledger> acknowledging = Optional.empty();
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("topic", topic);
-    Wanted.beginning(from);
-    attempts.ifPresent(number -> Wanted.atLeast(1, "--max-attempts", number));
+    ArgumentChecks.name("topic", topic);
+    ArgumentChecks.beginning(from);
+    attempts.ifPresent(number -> ArgumentChecks.atLeast(1, "--max-attempts", number));
     HttpNode http = node.connect();
     boolean keepsPlace = durable.isPresent() || !group.isEmpty();
-    acknowledging = Optional.of(http).filter(there -> keepsPlace).map(Acknowledging::new);
+    acknowledging = Optional.of(http).filter(there -> keepsPlace).map(StreamAcknowledger::new);
     String path =
         HttpNode.topic(topic)
             + ("?from=" + HttpNode.segment(from))
@@ -81,7 +81,7 @@ final class SubscribeCommand implements Callable<Integer> {
             + attempts.map(number -> "&max-attempts=" + number).orElse("")
             + (keepsPlace ? "&acknowledge" : "")
             + (acceptAnycast ? "&accept=anycast" : "");
-    return new Listening(http, path, this::goOn, this::print).forever();
+    return new ReconnectingStream(http, path, this::goOn, this::print).forever();
   }
 
   private HttpRequest.Builder goOn(HttpRequest.Builder request) {
@@ -90,7 +90,7 @@ final class SubscribeCommand implements Callable<Integer> {
 
   private void print(EventStreamReader.Event event) {
     if (event.type().equals("subscribed")) {
-      String acknowledge = Listening.json(event).path("acknowledge").asText();
+      String acknowledge = ReconnectingStream.json(event).path("acknowledge").asText();
       acknowledging.ifPresent(told -> told.begin(acknowledge));
       saysWhereItGoesOn(event.id());
     } else if (node.json()) {
@@ -111,7 +111,7 @@ final class SubscribeCommand implements Callable<Integer> {
       acknowledging.ifPresent(told -> told.printed(event.id()));
     }
     if (event.type().equals("ended")) {
-      String reason = Listening.json(event).path("reason").asText();
+      String reason = ReconnectingStream.json(event).path("reason").asText();
       throw new CommandFailure(Exit.FAILED, "the subscription has ended: " + reason);
     }
   }
@@ -130,7 +130,7 @@ final class SubscribeCommand implements Callable<Integer> {
         System.out.println();
       }
       case "missed" -> {
-        JsonNode missed = Listening.json(event);
+        JsonNode missed = ReconnectingStream.json(event);
         System.err.printf(
             "kringle: %d messages from number %d on are not kept any more%n",
             missed.path("missed").asLong(), missed.path("from").asLong());

@@ -28,7 +28,7 @@ final class TaskAddCommand implements Callable<Integer> {
       description = "The task; read from standard input if it is left out.")
   private Optional<String> body = Optional.empty();
 
-  @Mixin private final TaskTerms terms = new TaskTerms();
+  @Mixin private final TaskOptionsMixin terms = new TaskOptionsMixin();
 
   @Option(
       names = "--unique",
@@ -39,7 +39,7 @@ final class TaskAddCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("queue", queue);
+    ArgumentChecks.name("queue", queue);
     HttpNode http = node.connect();
     Query query = new Query();
     terms.addTo(query);

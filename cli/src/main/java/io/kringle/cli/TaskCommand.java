@@ -46,8 +46,8 @@ final class TaskCommand implements Runnable {
     private String id = "";
 
     String path() {
-      Wanted.name("queue", queue);
-      Wanted.name("id", id);
+      ArgumentChecks.name("queue", queue);
+      ArgumentChecks.name("id", id);
       return HttpNode.tasks(queue) + "/" + HttpNode.segment(id);
     }
   }
@@ -68,7 +68,7 @@ final class TaskCommand implements Runnable {
     public Integer call() throws InterruptedException {
       JsonNode task = node.connect().getJson(named.path());
       if (isBodyOnly) {
-        Answer.print(body(task));
+        RawOutput.print(body(task));
         return Exit.DONE;
       }
       if (node.json()) {
@@ -82,7 +82,7 @@ final class TaskCommand implements Runnable {
           task.path("maxAttempts").asInt());
       for (String more : new String[] {"reason", "body", "result", "base64"}) {
         if (!task.path(more).asText().isEmpty()) {
-          System.out.println(more + ": " + Escaped.text(task.path(more).asText()));
+          System.out.println(more + ": " + TerminalEscapes.text(task.path(more).asText()));
         }
       }
       return Exit.DONE;

@@ -35,8 +35,8 @@ final class TaskListCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("queue", queue);
-    Wanted.atLeast(1, "--limit", limit);
+    ArgumentChecks.name("queue", queue);
+    ArgumentChecks.atLeast(1, "--limit", limit);
     HttpNode http = node.connect();
     Optional<String> after = Optional.empty();
     long left = limit;
@@ -66,6 +66,6 @@ final class TaskListCommand implements Callable<Integer> {
             task.path("maxAttempts").asInt(),
             task.path("reason").asText().isEmpty()
                 ? ""
-                : ": " + Escaped.text(task.path("reason").asText()));
+                : ": " + TerminalEscapes.text(task.path("reason").asText()));
   }
 }

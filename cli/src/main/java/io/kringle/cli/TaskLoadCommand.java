@@ -36,7 +36,7 @@ final class TaskLoadCommand implements Callable<Integer> {
   @Parameters(index = "1", paramLabel = "FILE", description = "The file; - for standard input.")
   private String file = "";
 
-  @Mixin private final TaskTerms terms = new TaskTerms();
+  @Mixin private final TaskOptionsMixin terms = new TaskOptionsMixin();
 
   @Option(
       names = "--unique",
@@ -49,7 +49,7 @@ final class TaskLoadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    Wanted.name("queue", queue);
+    ArgumentChecks.name("queue", queue);
     Query query = new Query();
     terms.addTo(query);
     String path = HttpNode.tasks(queue) + ":batch" + query;

@@ -50,8 +50,8 @@ final class TaskWorkCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    Wanted.name("queue", queue);
-    Wanted.atLeast(1, "--concurrency", atOnce);
+    ArgumentChecks.name("queue", queue);
+    ArgumentChecks.atLeast(1, "--concurrency", atOnce);
     Query query = new Query();
     query.add("needs", needs);
     Executables.require(command.get(0));

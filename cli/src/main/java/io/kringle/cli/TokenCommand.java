@@ -150,7 +150,7 @@ final class TokenCommand implements Runnable {
           : texts.contains("")
               ? "all"
               : texts.stream()
-                  .map(text -> Escaped.text(text) + "…")
+                  .map(text -> TerminalEscapes.text(text) + "…")
                   .collect(Collectors.joining(", "));
     }
 
@@ -174,7 +174,7 @@ final class TokenCommand implements Runnable {
 
     @Override
     public Integer call() throws InterruptedException {
-      Wanted.name("id", id);
+      ArgumentChecks.name("id", id);
       HttpNode http = node.connect();
       HttpRequest.Builder request = http.request(PATH + "/" + HttpNode.segment(id));
       HttpNode.expect(http.send(request.DELETE().build()), 204);

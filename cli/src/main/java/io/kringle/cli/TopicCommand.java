@@ -63,9 +63,9 @@ final class TopicCommand implements Runnable {
 
     @Override
     public Integer call() throws InterruptedException {
-      Wanted.name("topic", topic);
-      items.ifPresent(number -> Wanted.atLeast(1, "--items", number));
-      bytes.ifPresent(number -> Wanted.atLeast(1, "--bytes", number));
+      ArgumentChecks.name("topic", topic);
+      items.ifPresent(number -> ArgumentChecks.atLeast(1, "--items", number));
+      bytes.ifPresent(number -> ArgumentChecks.atLeast(1, "--bytes", number));
       List<String> query = new ArrayList<>();
       items.ifPresent(number -> query.add("items=" + number));
       bytes.ifPresent(number -> query.add("bytes=" + number));
@@ -107,8 +107,8 @@ final class TopicCommand implements Runnable {
 
     @Override
     public Integer call() throws InterruptedException {
-      Wanted.name("topic", topic);
-      Wanted.name("subscription's name", name);
+      ArgumentChecks.name("topic", topic);
+      ArgumentChecks.name("subscription's name", name);
       HttpNode http = node.connect();
       String path = HttpNode.topic(topic) + "/durable/" + HttpNode.segment(name);
       HttpNode.expect(http.send(http.request(path).DELETE().build()), 204);

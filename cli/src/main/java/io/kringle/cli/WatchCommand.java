@@ -43,12 +43,12 @@ final class WatchCommand implements Callable<Integer> {
     String path =
         "/v1/watch?"
             + (isPrefix ? "prefix=" + HttpNode.segment(prefix) : "key=" + HttpNode.segment(key));
-    return new Listening(node.connect(), path, request -> request, this::print).forever();
+    return new ReconnectingStream(node.connect(), path, request -> request, this::print).forever();
   }
 
   private void print(EventStreamReader.Event event) {
     PrintStream out = System.out;
-    JsonNode data = Listening.json(event);
+    JsonNode data = ReconnectingStream.json(event);
     String type = event.type();
     if (node.json()) {
       ObjectNode line = CommandJson.MAPPER.createObjectNode().put("event", type);
@@ -61,7 +61,10 @@ final class WatchCommand implements Callable<Integer> {
       out.println(line);
     } else if (type.equals("put") || type.equals("deleted")) {
       out.print(
-          data.path("version").asLong() + "\t" + Escaped.text(data.path("key").asText()) + "\t");
+          data.path("version").asLong()
+              + "\t"
+              + TerminalEscapes.text(data.path("key").asText())
+              + "\t");
       byte[] text = type.equals("put") ? Output.value(data) : type.getBytes(StandardCharsets.UTF_8);
       out.write(text, 0, text.length);
       out.println();

@@ -7,7 +7,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleQueue;
 import io.kringle.Registration;
 import io.kringle.TaskOptions;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -78,7 +78,7 @@ class QueueCommandTest {
     KringleQueue<byte[]> queue = node.tasks().queue("waiting", byte[].class);
     try (Registration work = queue.work(task -> {})) {
       output("queue", "resume", "waiting");
-      Patience.await()
+      Await.await()
           .untilAsserted(
               () ->
                   assertThat(output("queue", "list"))
@@ -115,11 +115,11 @@ class QueueCommandTest {
   /** Runs all tasks of a queue, one at a time, and returns their bodies. */
   private static List<String> drain(String name) {
     KringleQueue<byte[]> queue = node.tasks().queue(name, byte[].class);
-    long waiting = Patience.join(queue.status()).waiting();
+    long waiting = Await.join(queue.status()).waiting();
     List<String> bodies = new CopyOnWriteArrayList<>();
     Registration work =
         queue.work((task, run) -> bodies.add(new String(task, StandardCharsets.UTF_8)), 1);
-    Patience.await().until(() -> bodies.size() == waiting);
+    Await.await().until(() -> bodies.size() == waiting);
     work.close();
     return bodies;
   }
@@ -148,19 +148,19 @@ class QueueCommandTest {
     KringleQueue<byte[]> queue = node.tasks().queue("dying", byte[].class);
     String text = output("task", "add", "dying", "to ann\n", "--max-attempts=1").strip();
     String binary =
-        Patience.join(queue.enqueue(new byte[] {-1}, TaskOptions.DEFAULT.maxAttempts(1))).id();
+        Await.join(queue.enqueue(new byte[] {-1}, TaskOptions.DEFAULT.maxAttempts(1))).id();
     Registration work =
         queue.work(
             task -> {
               throw new IllegalStateException("no paper");
             });
-    Patience.await().until(() -> Patience.join(queue.status()).dead() == 2);
+    Await.await().until(() -> Await.join(queue.status()).dead() == 2);
 
     assertThat(output("task", "show", "dying", text)).contains("no paper", "body: to ann\\n");
     assertThat(output("task", "show", "dying", text, "--body")).isEqualTo("to ann\n");
     assertThat(output("task", "show", "dying", binary)).contains("base64: /w==");
     assertThat(output("task", "retry", "dying", "--all").strip()).isEqualTo("retried 2 tasks");
-    Patience.await().until(() -> Patience.join(queue.status()).dead() == 2);
+    Await.await().until(() -> Await.join(queue.status()).dead() == 2);
     work.close();
 
     assertThat(run("task", "remove", "dying")).isEqualTo(Exit.USAGE);

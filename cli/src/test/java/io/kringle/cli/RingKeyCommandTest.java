@@ -9,7 +9,7 @@ import io.kringle.ring.identity.Credentials;
 import io.kringle.ring.identity.Invitation;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.identity.RingKey;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -162,7 +162,7 @@ class RingKeyCommandTest {
           CompletableFuture.supplyAsync(
               () -> run("ring-key", "invite", "--key", key(), "--at", "127.0.0.1:0", "--uses", "2"),
               task -> new Thread(task, "invite").start());
-      Patience.await().until(() -> printed.toString(StandardCharsets.UTF_8).endsWith("\n"));
+      Await.await().until(() -> printed.toString(StandardCharsets.UTF_8).endsWith("\n"));
       Path file = directory.resolve("invitation");
       SecretFile.create(file, printed.toString(StandardCharsets.UTF_8));
       System.setIn(new ByteArrayInputStream(printed.toByteArray()));
@@ -170,7 +170,7 @@ class RingKeyCommandTest {
       assertThat(run("ring-key", "accept", "--data", data)).isEqualTo(Exit.DONE);
       assertThat(run("ring-key", "accept", "--data", data, "--invitation-file", file.toString()))
           .isEqualTo(Exit.DONE);
-      assertThat(Patience.join(invite)).isEqualTo(Exit.DONE);
+      assertThat(Await.join(invite)).isEqualTo(Exit.DONE);
     } finally {
       System.setOut(out);
       System.setIn(in);
@@ -203,8 +203,8 @@ class RingKeyCommandTest {
   @Test
   void onlyMachinesWithTheInvitationGetACertificate() throws IOException {
     RingKey ring = RingKey.create("bakery", Instant.now());
-    try (InvitationDesk desk =
-        new InvitationDesk(
+    try (EnrollmentServer desk =
+        new EnrollmentServer(
             new Endpoint("127.0.0.1", 0), ring.credentials(), InstantSource.system())) {
       Invitation invitation = Invitation.to(ring, new Endpoint("127.0.0.1", desk.port()));
       CompletableFuture<Integer> came =
@@ -218,7 +218,7 @@ class RingKeyCommandTest {
       assertThat(accept(elsewhere)).isEqualTo(Exit.FAILED);
       assertThat(err.toString()).contains("does not prove that it has the key of the ring");
       assertThat(accept(invitation)).isEqualTo(Exit.DONE);
-      assertThat(Patience.join(came)).isEqualTo(1);
+      assertThat(Await.join(came)).isEqualTo(1);
     }
     assertThat(Files.readString(node(1).resolve("node.crt"))).contains("BEGIN CERTIFICATE");
   }
@@ -227,7 +227,7 @@ class RingKeyCommandTest {
     return run("ring-key", "accept", invitation.toString(), "--data", node(1).toString());
   }
 
-  private static int serve(InvitationDesk desk, Invitation invitation, RingKey ring) {
+  private static int serve(EnrollmentServer desk, Invitation invitation, RingKey ring) {
     try {
       return desk.serve(
           invitation,

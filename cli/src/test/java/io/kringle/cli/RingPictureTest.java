@@ -95,7 +95,7 @@ class RingPictureTest {
     arc.putArray("problems").add("a member is " + "quite ".repeat(20) + "slow").add("and more");
 
     Golden.check("ring.txt", RingPicture.of(ring) + "\n");
-    assertThat(RingPicture.of(ring).lines().filter(line -> line.length() > Wrapping.WIDTH))
+    assertThat(RingPicture.of(ring).lines().filter(line -> line.length() > LineWrapper.WIDTH))
         .isEmpty();
   }
 
@@ -134,7 +134,7 @@ class RingPictureTest {
     String text = LocateCommand.text("a\nkey", place) + "\n" + ArcRecoverCommand.text(found) + "\n";
 
     Golden.check("arc.txt", text);
-    assertThat(text.lines()).allMatch(line -> line.length() <= Wrapping.WIDTH);
+    assertThat(text.lines()).allMatch(line -> line.length() <= LineWrapper.WIDTH);
   }
 
   @Test

@@ -7,8 +7,8 @@ import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -57,7 +57,7 @@ class ServeCommandTest {
     List<String> all = new ArrayList<>(List.of("serve", "--node", url()));
     all.addAll(Arrays.asList(arguments));
     running.add(JvmNode.launch(log, Main.class.getName(), all));
-    Patience.await().until(() -> Files.readString(log).contains("serving"));
+    Await.await().until(() -> Files.readString(log).contains("serving"));
     return log;
   }
 
@@ -67,13 +67,13 @@ class ServeCommandTest {
 
   private static String ask(String service, String request) {
     return new String(
-        Patience.join(
+        Await.join(
             service(service).call("a key", request.getBytes(UTF_8), CallOptions.timeout("1m"))),
         UTF_8);
   }
 
   private static String refusal(String service, CallOptions how) {
-    return Patience.join(
+    return Await.join(
         service(service)
             .call("k", new byte[0], how)
             .handle((answer, failure) -> ((KringleException) failure).getMessage()));
@@ -92,7 +92,7 @@ class ServeCommandTest {
         "echo >> '" + count + "'; tr a-z A-Z; printf \" $KRINGLE_KEY\"");
     for (int i = 0; i < 3; i++) {
       byte[] answer =
-          Patience.join(
+          Await.join(
               service("shout")
                   .call(
                       "a key",
@@ -123,7 +123,7 @@ class ServeCommandTest {
         .contains("the command exited with 3: no flour");
 
     Throwable nul =
-        Patience.join(
+        Await.join(
             service("broken")
                 .call("a\0b", new byte[0], CallOptions.timeout("1m"))
                 .handle((answer, failure) -> failure));
@@ -136,9 +136,8 @@ class ServeCommandTest {
     Path began = directory.resolve("began");
     Path log = serve("slow", "--", "sh", "-c", "sleep 1000 & echo $! > " + began + "; wait");
     assertThat(refusal("slow", CallOptions.timeout("3s"))).isNotEmpty();
-    Patience.await().until(() -> Files.readString(log).contains("a command was ended"));
+    Await.await().until(() -> Files.readString(log).contains("a command was ended"));
     long sleeper = Long.parseLong(Files.readString(began).strip());
-    Patience.await()
-        .until(() -> ProcessHandle.of(sleeper).filter(ProcessHandle::isAlive).isEmpty());
+    Await.await().until(() -> ProcessHandle.of(sleeper).filter(ProcessHandle::isAlive).isEmpty());
   }
 }

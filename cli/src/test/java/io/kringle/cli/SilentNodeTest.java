@@ -55,7 +55,8 @@ class SilentNodeTest {
           }
         };
 
-    try (EventStreamReader events = new EventStreamReader(new LivelyStream(silent, PATIENCE))) {
+    try (EventStreamReader events =
+        new EventStreamReader(new IdleTimeoutStream(silent, PATIENCE))) {
       assertThat(events.next()).isEmpty();
     }
   }

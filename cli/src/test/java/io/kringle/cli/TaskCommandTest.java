@@ -8,9 +8,9 @@ import io.kringle.KringleQueue;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.TaskStatus;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.Checkout;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -74,18 +74,18 @@ class TaskCommandTest {
 
   private static String add(String queue, String body, TaskOptions options) {
     byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
-    EnqueuedTask task = Patience.join(queue(queue).enqueue(bytes, options));
+    EnqueuedTask task = Await.join(queue(queue).enqueue(bytes, options));
     return task.id();
   }
 
   private static TaskStatus await(String queue, String id, TaskState state) {
-    Patience.await()
+    Await.await()
         .until(
             () ->
-                Patience.join(queue(queue).find(id))
+                Await.join(queue(queue).find(id))
                     .filter(task -> task.state() == state)
                     .isPresent());
-    return Patience.join(queue(queue).find(id)).orElseThrow();
+    return Await.join(queue(queue).find(id)).orElseThrow();
   }
 
   /** Has a shell run a script for each task, one at a time; returns what it complains of. */
@@ -113,8 +113,8 @@ class TaskCommandTest {
     assertThat(await("ending", late, TaskState.DEAD).reason()).contains("longer than 1000 ms");
 
     String stubborn = add("ending", "stubborn\n", TaskOptions.DEFAULT);
-    Patience.await().until(() -> Files.exists(directory.resolve("stubborn")));
-    assertThat(Patience.join(queue("ending").cancel(stubborn))).isTrue();
+    Await.await().until(() -> Files.exists(directory.resolve("stubborn")));
+    assertThat(Await.join(queue("ending").cancel(stubborn))).isTrue();
 
     // Its timeout is shorter than the time for which the stubborn command keeps the only slot.
     TaskOptions brief = TaskOptions.DEFAULT.maxAttempts(1).timeout("4s");
@@ -172,8 +172,7 @@ class TaskCommandTest {
     await("mail", large, TaskState.DONE);
     String good = add("mail", "to ann", TaskOptions.DEFAULT);
     String bytes =
-        Patience.join(
-                queue("mail").enqueue(new byte[] {-1, -2}, TaskOptions.DEFAULT.maxAttempts(1)))
+        Await.join(queue("mail").enqueue(new byte[] {-1, -2}, TaskOptions.DEFAULT.maxAttempts(1)))
             .id();
 
     assertThat(await("mail", good, TaskState.DONE).result()).hasValue("TO ANN");
@@ -195,9 +194,9 @@ class TaskCommandTest {
       String token = Files.readString(data.resolve("admin-token")).strip();
       worker = python(brief.httpEndpoint().orElseThrow(), token);
       KringleQueue<byte[]> queue = brief.tasks().queue("mail", byte[].class);
-      String late = Patience.join(queue.enqueue(new byte[] {'a'}, TaskOptions.DEFAULT)).id();
-      Patience.await()
-          .until(() -> Patience.join(queue.find(late)).orElseThrow().state() == TaskState.DONE);
+      String late = Await.join(queue.enqueue(new byte[] {'a'}, TaskOptions.DEFAULT)).id();
+      Await.await()
+          .until(() -> Await.join(queue.find(late)).orElseThrow().state() == TaskState.DONE);
     }
     assertThat(worker.waitFor(1, TimeUnit.MINUTES)).isTrue();
     assertThat(worker.exitValue()).isEqualTo(1);
@@ -226,13 +225,13 @@ class TaskCommandTest {
     Path go = directory.resolve("go");
     Path log = work("term", "echo begun >&2; until [ -e " + go + " ]; do sleep 0.1; done");
     String first = add("term", "", TaskOptions.DEFAULT);
-    Patience.await().until(() -> Files.readString(log).contains("begun"));
+    Await.await().until(() -> Files.readString(log).contains("begun"));
     String second = add("term", "", TaskOptions.DEFAULT);
     Process worker = running.get(0);
     worker.destroy();
-    Patience.await().until(() -> Files.readString(log).contains("stopping"));
+    Await.await().until(() -> Files.readString(log).contains("stopping"));
     Files.createFile(go);
-    Patience.join(worker.onExit());
+    Await.join(worker.onExit());
     assertThat(await("term", first, TaskState.DONE).attempt()).isEqualTo(1);
     assertThat(await("term", second, TaskState.WAITING).attempt()).isZero();
   }

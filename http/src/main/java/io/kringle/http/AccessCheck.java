@@ -1,7 +1,7 @@
 package io.kringle.http;
 
-import io.kringle.http.access.Gatekeeper;
-import io.kringle.http.access.Gatekeeper.Verdict;
+import io.kringle.http.access.Authenticator;
+import io.kringle.http.access.Authenticator.Verdict;
 import io.kringle.http.access.Grant;
 import io.kringle.http.server.Response;
 import java.util.List;
@@ -18,14 +18,14 @@ final class AccessCheck {
   private static final String HEADER = "Authorization";
   private static final String SCHEME = "Bearer ";
 
-  private final Optional<Gatekeeper> gatekeeper;
+  private final Optional<Authenticator> gatekeeper;
 
   /**
    * The check of a node.
    *
    * @param gatekeeper judges tokens; empty if the node needs none
    */
-  AccessCheck(Optional<Gatekeeper> gatekeeper) {
+  AccessCheck(Optional<Authenticator> gatekeeper) {
     this.gatekeeper = gatekeeper;
   }
 
@@ -61,7 +61,7 @@ final class AccessCheck {
         .thenCompose(Function.identity());
   }
 
-  private static CompletionStage<Grant> caller(Gatekeeper gatekeeper, Request request) {
+  private static CompletionStage<Grant> caller(Authenticator gatekeeper, Request request) {
     List<String> shown = request.http().headers().getAll(HEADER);
     if (shown.size() > 1) {
       throw new Problem.Refusal(400, "a request has one " + HEADER);

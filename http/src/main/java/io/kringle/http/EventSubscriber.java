@@ -25,14 +25,14 @@ final class EventSubscriber implements TopicHandler {
   private final String nodeId;
   private final long number;
   private final StreamRequest options;
-  private final Unacknowledged unacknowledged;
+  private final UnacknowledgedMessages unacknowledged;
 
   EventSubscriber(
       EventQueue events,
       String nodeId,
       long number,
       StreamRequest options,
-      Unacknowledged unacknowledged) {
+      UnacknowledgedMessages unacknowledged) {
     this.events = events;
     this.nodeId = nodeId;
     this.number = number;
@@ -81,7 +81,7 @@ final class EventSubscriber implements TopicHandler {
   }
 
   /** The messages that the client is to acknowledge; always none if it does not do so. */
-  Unacknowledged unacknowledged() {
+  UnacknowledgedMessages unacknowledged() {
     return unacknowledged;
   }
 

@@ -1,7 +1,7 @@
 package io.kringle.http;
 
 import io.kringle.Kringle;
-import io.kringle.http.access.Gatekeeper;
+import io.kringle.http.access.Authenticator;
 import io.kringle.http.access.LocalToken;
 import io.kringle.http.access.Tokens;
 import io.kringle.http.server.PemFiles;
@@ -49,7 +49,7 @@ record Security(BrowserRules browsers, Tokens tokens, AccessCheck access, Option
             tls.isPresent() ? "https://" : "http://",
             gateway.allowedOrigins());
     Tokens tokens = new Tokens(node.store().onLoop());
-    Optional<Gatekeeper> gatekeeper = gatekeeper(settings, at, tokens);
+    Optional<Authenticator> gatekeeper = gatekeeper(settings, at, tokens);
     if (gatekeeper.isPresent() && tls.isEmpty() && !isLocal(at)) {
       LOG.warn(
           "HTTP on {} takes tokens without TLS, so that they can be read on their way:"
@@ -59,7 +59,7 @@ record Security(BrowserRules browsers, Tokens tokens, AccessCheck access, Option
     return new Security(browsers, tokens, new AccessCheck(gatekeeper), tls);
   }
 
-  private static Optional<Gatekeeper> gatekeeper(
+  private static Optional<Authenticator> gatekeeper(
       HttpSettings settings, InetSocketAddress at, Tokens tokens) {
     Optional<String> access = settings.gateway().access();
     if (access.map("open"::equals).orElseGet(() -> isLocal(at))) {
@@ -73,7 +73,7 @@ record Security(BrowserRules browsers, Tokens tokens, AccessCheck access, Option
     }
     try {
       return Optional.of(
-          new Gatekeeper(
+          new Authenticator(
               tokens,
               settings.data().isPresent()
                   ? Optional.of(LocalToken.in(settings.data().get()))

@@ -49,7 +49,7 @@ final class TopicStreams {
             nodeId,
             numbers.incrementAndGet(),
             options,
-            new Unacknowledged(2 * config.eventBuffer()));
+            new UnacknowledgedMessages(2 * config.eventBuffer()));
     // Random, so that a client cannot acknowledge to a restarted node what came from it before.
     String name = UUID.randomUUID().toString();
     Optional<String> acknowledge =
@@ -135,7 +135,7 @@ final class TopicStreams {
       throw new Problem.Refusal(
           404, "'" + topic + "' has no such stream here; its unacknowledged messages come again");
     }
-    Unacknowledged unacknowledged = stream.unacknowledged();
+    UnacknowledgedMessages unacknowledged = stream.unacknowledged();
     int done =
         one.map(text -> unacknowledged.acknowledge(StreamRequest.number(text, "message", 1)))
             .or(() -> all.map(text -> unacknowledged.acknowledgeUpTo(number(text))))

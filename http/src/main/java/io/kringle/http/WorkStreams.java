@@ -46,7 +46,7 @@ final class WorkStreams {
   /** By their names. Guarded by this. */
   private final Map<String, Served> served = new HashMap<>();
 
-  private record Served(ClientWork requests, ServingTerms terms, Registration registration) {}
+  private record Served(ClientWork requests, ServingOptions terms, Registration registration) {}
 
   /**
    * The work of a node.
@@ -68,7 +68,7 @@ final class WorkStreams {
 
   /** A client becomes a service; several may serve together. */
   CompletionStage<Response> serve(Request request, String service) {
-    ServingTerms terms = ServingTerms.of(request.query());
+    ServingOptions terms = ServingOptions.of(request.query());
     boolean confirms = request.query().flag("confirm");
     return open(
         request,
@@ -80,7 +80,7 @@ final class WorkStreams {
 
   /** A client runs tasks of a queue. */
   CompletionStage<Response> work(Request request, String queue) {
-    ResourceRequest[] needs = ServingTerms.needs(request.query());
+    ResourceRequest[] needs = ServingOptions.needs(request.query());
     boolean confirms = request.query().flag("confirm");
     return open(
         request,
@@ -183,7 +183,7 @@ final class WorkStreams {
   }
 
   private synchronized ClientWork.Offer serve(
-      String service, ServingTerms terms, EventQueue events, int atOnce, boolean confirms) {
+      String service, ServingOptions terms, EventQueue events, int atOnce, boolean confirms) {
     Served here = served.get(service);
     if (here != null && !here.terms().equals(terms)) {
       throw new IllegalArgumentException(
@@ -206,7 +206,7 @@ final class WorkStreams {
 
   /** A request whose answer is remembered goes on without its caller, which may ask again. */
   private static CompletionStage<byte[]> ask(
-      ClientWork requests, ServingTerms terms, byte[] body, CallContext call) {
+      ClientWork requests, ServingOptions terms, byte[] body, CallContext call) {
     Duration time = call.timeLeft().isZero() ? LONGEST : call.timeLeft();
     long until = System.nanoTime() + time.toNanos();
     return requests.ask(

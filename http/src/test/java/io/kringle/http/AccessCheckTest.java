@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.KringleException;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
-import io.kringle.http.access.Gatekeeper;
+import io.kringle.http.access.Authenticator;
 import io.kringle.http.access.Tokens;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.Response;
@@ -66,7 +66,7 @@ class AccessCheckTest {
                   return ring;
                 });
     AccessCheck access =
-        new AccessCheck(Optional.of(new Gatekeeper(new Tokens(store), Optional.empty())));
+        new AccessCheck(Optional.of(new Authenticator(new Tokens(store), Optional.empty())));
     DefaultHttpRequest http =
         new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.PUT, "/v1/kv/a");
     http.headers().add("Authorization", "Bearer " + TOKEN);

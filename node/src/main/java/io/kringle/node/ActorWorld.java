@@ -21,7 +21,8 @@ final class ActorWorld implements World {
   private final RandomGenerator random;
   private final Links links;
   private final EventLog events;
-  private final WakefulClock clock = new WakefulClock(System::nanoTime, System::currentTimeMillis);
+  private final BootTimeClock clock =
+      new BootTimeClock(System::nanoTime, System::currentTimeMillis);
   private long now = System.nanoTime();
 
   /** The network. */

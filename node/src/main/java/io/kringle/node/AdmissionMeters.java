@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.DoubleSupplier;
 
-/** The meters of {@link Admission}. Not thread-safe. */
+/** The meters of {@link AdmissionController}. Not thread-safe. */
 final class AdmissionMeters {
   /** So many pairs of service and resource have a counter of their own; all further share one. */
   static final int MOST_LABELS = 200;

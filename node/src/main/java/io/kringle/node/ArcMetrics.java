@@ -2,7 +2,7 @@ package io.kringle.node;
 
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
-import io.kringle.replication.Unserved;
+import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.protocol.Replication;
 import java.time.Duration;
 import java.util.List;
@@ -14,9 +14,9 @@ final class ArcMetrics {
   private ArcMetrics() {}
 
   static void add(Replication replication, MetricsSnapshot metrics) {
-    List<Unserved> unserved = replication.unserved();
+    List<UnavailableArc> unserved = replication.unserved();
     Duration longest =
-        unserved.stream().map(Unserved::lasts).max(Duration::compareTo).orElse(Duration.ZERO);
+        unserved.stream().map(UnavailableArc::lasts).max(Duration::compareTo).orElse(Duration.ZERO);
     long degraded = 0;
     long lag = 0;
     for (ArcStatus arc : replication.records().arcs()) {

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs handlers on a limited number of threads; further calls wait in a queue. Calls of one handler
  * that must run in order have one place in the queue together. One service uses at most half of the
- * threads, so that a service that blocks leaves some to the others. {@link Workers} decides how
+ * threads, so that a service that blocks leaves some to the others. {@link WorkerPool} decides how
  * many threads there are.
  */
 final class HandlerPool implements Handlers {
@@ -28,7 +28,7 @@ final class HandlerPool implements Handlers {
   private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(1);
 
   private final int most;
-  private final Workers workers;
+  private final WorkerPool workers;
   private final Handlers onLoop;
   private final CompletableFuture<Void> quiet = new CompletableFuture<>();
   private volatile boolean stopping;
@@ -41,9 +41,9 @@ final class HandlerPool implements Handlers {
    * @param alarm looks after calls that wait
    * @param onLoop handlers that run on the event loop; the pool shares their log of failures
    */
-  HandlerPool(int most, Executor threads, Workers.Alarm alarm, Handlers onLoop) {
+  HandlerPool(int most, Executor threads, WorkerPool.Alarm alarm, Handlers onLoop) {
     this.most = most;
-    this.workers = new Workers(most, threads, alarm, System::nanoTime, this::allLeft);
+    this.workers = new WorkerPool(most, threads, alarm, System::nanoTime, this::allLeft);
     this.onLoop = onLoop;
   }
 

@@ -3,7 +3,7 @@ package io.kringle.node;
 import io.kringle.Health;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.StorageSpace;
-import io.kringle.replication.Unserved;
+import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
@@ -128,7 +128,7 @@ final class HealthCheck implements RingListener {
     }
   }
 
-  private String line(Unserved arc) {
+  private String line(UnavailableArc arc) {
     return "arc %016x, %s to %s, has had no settled leader for %d s: %s%s"
         .formatted(
             arc.number(),
@@ -136,10 +136,10 @@ final class HealthCheck implements RingListener {
             arc.arc().to().brief(),
             arc.lasts().toSeconds(),
             arc.members().stream().map(this::line).collect(Collectors.joining(", ")),
-            arc.isBlocked() ? "; " + Unserved.remedy(arc.number()) : "");
+            arc.isBlocked() ? "; " + UnavailableArc.remedy(arc.number()) : "");
   }
 
-  private String line(Unserved.Member member) {
+  private String line(UnavailableArc.Member member) {
     Peer peer = member.peer();
     String state =
         peer.equals(ring.self())
@@ -150,6 +150,6 @@ final class HealthCheck implements RingListener {
             peer.id().brief(),
             peer.endpoint(),
             state,
-            member.isBarred() ? " and " + Unserved.BARRED : "");
+            member.isBarred() ? " and " + UnavailableArc.BARRED : "");
   }
 }

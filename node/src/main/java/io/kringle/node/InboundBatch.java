@@ -17,10 +17,10 @@ import java.util.concurrent.CompletableFuture;
  */
 final class InboundBatch implements Inbound {
   private final CompletableFuture<ActorRef<Step>> node;
-  private final LoopWatch watch;
+  private final EventLoopWatchdog watch;
   private List<Step> waiting = new ArrayList<>();
 
-  InboundBatch(CompletableFuture<ActorRef<Step>> node, LoopWatch watch) {
+  InboundBatch(CompletableFuture<ActorRef<Step>> node, EventLoopWatchdog watch) {
     this.node = node;
     this.watch = watch;
   }

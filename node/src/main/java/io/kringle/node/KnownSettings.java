@@ -108,7 +108,7 @@ final class KnownSettings {
   String suggestion(String name) {
     Set<String> all = new TreeSet<>(leaves.keySet());
     all.addAll(objects);
-    return Similar.to(name, all)
+    return Suggestions.to(name, all)
         .map(near -> "; did you mean " + ROOT + "." + near + "?")
         .orElse("");
   }

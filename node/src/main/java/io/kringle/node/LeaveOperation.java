@@ -23,7 +23,7 @@ final class LeaveOperation {
   /** The node answers for this long after it has left, so that a client can read that it has. */
   private static final Duration LINGER = Duration.ofSeconds(1);
 
-  private final Calls calls;
+  private final CallQueue calls;
   private final KringleClock clock;
   private final Runnable end;
   private volatile Attempt attempt = Attempt.NONE;
@@ -48,7 +48,7 @@ final class LeaveOperation {
    *
    * @param end ends the node when it has left
    */
-  LeaveOperation(Calls calls, KringleClock clock, Runnable end) {
+  LeaveOperation(CallQueue calls, KringleClock clock, Runnable end) {
     this.calls = calls;
     this.clock = clock;
     this.end = end;

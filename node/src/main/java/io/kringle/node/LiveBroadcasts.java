@@ -28,15 +28,15 @@ final class LiveBroadcasts implements KringleBroadcasts {
 
   private static final Logger LOG = LoggerFactory.getLogger(KringleBroadcasts.class);
 
-  private final Calls calls;
+  private final CallQueue calls;
   private final Handlers where;
   private final Listeners listeners;
 
-  LiveBroadcasts(Calls calls, Handlers where) {
+  LiveBroadcasts(CallQueue calls, Handlers where) {
     this(calls, where, new Listeners());
   }
 
-  private LiveBroadcasts(Calls calls, Handlers where, Listeners listeners) {
+  private LiveBroadcasts(CallQueue calls, Handlers where, Listeners listeners) {
     this.calls = calls;
     this.where = where;
     this.listeners = listeners;

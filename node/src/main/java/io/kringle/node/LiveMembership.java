@@ -6,7 +6,7 @@ import io.kringle.KringleException;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.UnfinishedException;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.ring.Result;
 import java.util.Map;
 import java.util.Objects;
@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class LiveMembership implements GroupMembership {
   private static final Logger LOG = LoggerFactory.getLogger(LiveMembership.class);
 
-  private final Calls calls;
+  private final CallQueue calls;
   private final Executor lane;
   private final Consumer<Throwable> logFailure;
   private final String topic;
@@ -35,7 +35,7 @@ final class LiveMembership implements GroupMembership {
   private final TopicHandler handler;
   private final GroupOptions options;
   private final Consumer<LiveMembership> over;
-  private volatile Messaging.@Nullable Membership current;
+  private volatile TopicOperations.@Nullable Membership current;
   private volatile boolean closed;
 
   /**
@@ -44,7 +44,7 @@ final class LiveMembership implements GroupMembership {
    * @param over runs when the member has left, or its membership has ended
    */
   LiveMembership(
-      Calls calls,
+      CallQueue calls,
       Handlers handlers,
       String topic,
       String group,
@@ -64,13 +64,13 @@ final class LiveMembership implements GroupMembership {
 
   CompletionStage<GroupMembership> open() {
     return calls
-        .<Messaging.Membership>ask(
+        .<TopicOperations.Membership>ask(
             (stack, done) -> stack.topics().join(topic, group, member(stack), options, done))
         .thenApply(this::opened);
   }
 
   /** Leaves at once if {@link #leave} was called meanwhile. */
-  private GroupMembership opened(Messaging.Membership membership) {
+  private GroupMembership opened(TopicOperations.Membership membership) {
     current = membership;
     if (closed) {
       var unused = leave();
@@ -106,7 +106,7 @@ final class LiveMembership implements GroupMembership {
   public CompletionStage<Void> leave() {
     closed = true;
     over.accept(this);
-    Messaging.Membership ending = current;
+    TopicOperations.Membership ending = current;
     current = null;
     return ending == null
         ? calls.expose(CompletableFuture.completedFuture(null))
@@ -119,7 +119,7 @@ final class LiveMembership implements GroupMembership {
    * A slow handler is not buried in repetitions: a message waits for it once, and not at all if an
    * earlier delivery has succeeded meanwhile.
    */
-  private Messaging.Member member(ProtocolStack stack) {
+  private TopicOperations.Member member(ProtocolStack stack) {
     Map<Long, Runnable> waiting = new ConcurrentHashMap<>();
     return (event, handled) -> {
       long sequence = event.sequence();

@@ -46,7 +46,7 @@ public final class LiveNode implements Kringle {
       new AskOptions(Duration.ofSeconds(1), Duration.ofMillis(500));
 
   private final Platform platform;
-  private final Calls calls;
+  private final CallQueue calls;
   final Supervisor supervisor;
 
   private final Meters meters = new Meters();
@@ -72,15 +72,16 @@ public final class LiveNode implements Kringle {
     platform.bind(meters.registry());
     KringleClock time = platform.clock();
     calls =
-        new Calls(
+        new CallQueue(
             config.maxCalls(),
             platform.loop(),
             platform.callbacks(),
             platform::checkMayBlock,
             time::nanos,
             new OperationTimes(meters.registry()));
-    Admission admission =
-        new Admission(Capacity.of(config.capacity()), platform.loopClock(), meters.registry());
+    AdmissionController admission =
+        new AdmissionController(
+            Capacity.of(config.capacity()), platform.loopClock(), meters.registry());
     dispatcher = new ServiceDispatcher(calls, config.handlers(), admission, time::nanos);
     StoreWatches watches = new StoreWatches(calls);
     store =

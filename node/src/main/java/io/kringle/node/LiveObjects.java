@@ -16,12 +16,12 @@ import java.util.function.Function;
 /** The {@link KringleObjects} of a node in this process. */
 final class LiveObjects<T> implements KringleObjects<T> {
   private final LiveStore store;
-  private final Calls calls;
+  private final CallQueue calls;
   private final Function<ProtocolStack, KeyValues> values;
   private final JsonCodec<T> codec;
 
   LiveObjects(
-      LiveStore store, Calls calls, Function<ProtocolStack, KeyValues> values, Class<T> type) {
+      LiveStore store, CallQueue calls, Function<ProtocolStack, KeyValues> values, Class<T> type) {
     this.store = store;
     this.calls = calls;
     this.values = values;

@@ -28,14 +28,14 @@ import java.util.stream.IntStream;
 /** The {@link KringleQueue} of a node in this process: it turns tasks into bytes and back. */
 final class LiveQueue<T> implements KringleQueue<T> {
   private final LiveTasks tasks;
-  private final Calls calls;
+  private final CallQueue calls;
   private final String name;
   private final PayloadType<T> types;
   private final List<ResourceRequest> needs;
 
   LiveQueue(
       LiveTasks tasks,
-      Calls calls,
+      CallQueue calls,
       String name,
       PayloadType<T> types,
       List<ResourceRequest> needs) {
@@ -48,7 +48,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
 
   @Override
   public KringleQueue<T> needs(ResourceRequest... newNeeds) {
-    return new LiveQueue<>(tasks, calls, name, types, Room.sums(List.of(newNeeds)));
+    return new LiveQueue<>(tasks, calls, name, types, ResourcePool.sums(List.of(newNeeds)));
   }
 
   @Override

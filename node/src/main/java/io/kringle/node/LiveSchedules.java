@@ -12,11 +12,11 @@ import java.util.concurrent.CompletionStage;
 
 /** The {@link KringleSchedules} of a queue. */
 final class LiveSchedules<T> implements KringleSchedules<T> {
-  private final Calls calls;
+  private final CallQueue calls;
   private final String queue;
   private final PayloadType<T> types;
 
-  LiveSchedules(Calls calls, String queue, PayloadType<T> types) {
+  LiveSchedules(CallQueue calls, String queue, PayloadType<T> types) {
     this.calls = calls;
     this.queue = queue;
     this.types = types;

@@ -19,7 +19,7 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
   private final String name;
   private final PayloadType<Q> requests;
   private final PayloadType<A> answers;
-  private final ServiceTerms terms;
+  private final ServiceOptions terms;
 
   LiveService(LiveServices services, String name, Class<Q> request, Class<A> answer) {
     this(
@@ -27,7 +27,7 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
         Objects.requireNonNull(name),
         PayloadType.of(request),
         PayloadType.of(answer),
-        ServiceTerms.USUAL);
+        ServiceOptions.USUAL);
   }
 
   private LiveService(
@@ -35,7 +35,7 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
       String name,
       PayloadType<Q> requests,
       PayloadType<A> answers,
-      ServiceTerms terms) {
+      ServiceOptions terms) {
     this.services = services;
     this.name = name;
     this.requests = requests;

@@ -18,25 +18,25 @@ import java.util.function.Function;
 
 /** The {@link KringleServices} of a node in this process. */
 final class LiveServices implements KringleServices {
-  private final Calls calls;
+  private final CallQueue calls;
   private final ServiceDispatcher dispatcher;
   private final Handlers handlers;
   private final ServiceCalls outgoing;
 
   /** The calls of this node's application that a stop waits for. */
-  private final OwedAnswers inFlight;
+  private final InFlightRequests inFlight;
 
   LiveServices(
-      Calls calls, ServiceDispatcher dispatcher, Handlers handlers, ServiceCalls outgoing) {
-    this(calls, dispatcher, handlers, outgoing, new OwedAnswers());
+      CallQueue calls, ServiceDispatcher dispatcher, Handlers handlers, ServiceCalls outgoing) {
+    this(calls, dispatcher, handlers, outgoing, new InFlightRequests());
   }
 
   private LiveServices(
-      Calls calls,
+      CallQueue calls,
       ServiceDispatcher dispatcher,
       Handlers handlers,
       ServiceCalls outgoing,
-      OwedAnswers inFlight) {
+      InFlightRequests inFlight) {
     this.inFlight = inFlight;
     this.calls = calls;
     this.dispatcher = dispatcher;
@@ -66,10 +66,11 @@ final class LiveServices implements KringleServices {
   @Override
   public Registration register(String service, ServiceHandler handler) {
     Objects.requireNonNull(handler, "the handler is null");
-    return register(service, ServiceTerms.USUAL, (request, call) -> handler.handle(request));
+    return register(service, ServiceOptions.USUAL, (request, call) -> handler.handle(request));
   }
 
-  Registration register(String service, ServiceTerms terms, ServiceDispatcher.Answering answering) {
+  Registration register(
+      String service, ServiceOptions terms, ServiceDispatcher.Answering answering) {
     if (!dispatcher.add(service, answering, terms, handlers)) {
       throw new IllegalArgumentException(
           "there is a service '" + service + "' at this node already");
@@ -113,7 +114,7 @@ final class LiveServices implements KringleServices {
                 how.timeout().toMillis(),
                 how.idempotencyKey().isPresent(),
                 how.priority(),
-                Addressees.ANY),
+                BootIds.ANY),
         how.timeout(),
         answer);
   }

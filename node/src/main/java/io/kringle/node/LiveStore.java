@@ -35,7 +35,7 @@ final class LiveStore implements KringleStore {
   /** How many entries {@link #forEach} reads at a time. */
   private static final int PAGE = 500;
 
-  private final Calls calls;
+  private final CallQueue calls;
   private final StoreWatches watches;
 
   /** The store of a stack, or a cache in front of it. */
@@ -47,7 +47,7 @@ final class LiveStore implements KringleStore {
   private final Handlers watchers;
 
   LiveStore(
-      Calls calls,
+      CallQueue calls,
       StoreWatches watches,
       Function<ProtocolStack, KeyValues> values,
       Handlers handlers,

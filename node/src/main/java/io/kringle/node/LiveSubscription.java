@@ -7,7 +7,7 @@ import io.kringle.SubscribeOptions.Start;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -35,14 +35,14 @@ final class LiveSubscription implements TopicSubscription {
    */
   private static final int MAX_UNDECIDED = 256;
 
-  private final Calls calls;
+  private final CallQueue calls;
   private final Executor lane;
   private final Consumer<Throwable> logFailure;
   private final String topic;
   private final TopicHandler handler;
   private final SubscribeOptions options;
   private final Consumer<LiveSubscription> over;
-  private volatile Messaging.@Nullable Subscription current;
+  private volatile TopicOperations.@Nullable Subscription current;
   private volatile boolean closed;
 
   private final DeliveryTracker tracker = new DeliveryTracker();
@@ -57,7 +57,7 @@ final class LiveSubscription implements TopicSubscription {
    * @param over runs when the subscription is cancelled or has ended
    */
   LiveSubscription(
-      Calls calls,
+      CallQueue calls,
       Handlers handlers,
       String topic,
       TopicHandler handler,
@@ -73,11 +73,11 @@ final class LiveSubscription implements TopicSubscription {
     this.over = over;
   }
 
-  CompletionStage<Messaging.Subscription> open() {
-    return calls.<Messaging.Subscription>ask(this::open).thenApply(this::opened);
+  CompletionStage<TopicOperations.Subscription> open() {
+    return calls.<TopicOperations.Subscription>ask(this::open).thenApply(this::opened);
   }
 
-  private void open(ProtocolStack stack, Consumer<Result<Messaging.Subscription>> done) {
+  private void open(ProtocolStack stack, Consumer<Result<TopicOperations.Subscription>> done) {
     SubscribeOptions now =
         tracker.hasBegun() ? options.from(new Start.Resume(tracker.settled())) : options;
     stack
@@ -88,14 +88,14 @@ final class LiveSubscription implements TopicSubscription {
   /**
    * Notes where the subscription begins. The subscriber still learns what it misses before that.
    */
-  private Messaging.Subscription placed(Messaging.Subscription subscription) {
+  private TopicOperations.Subscription placed(TopicOperations.Subscription subscription) {
     tracker.begin(subscription.settled() + 1);
     first = first == 0 ? subscription.next() : first;
     return subscription;
   }
 
   /** Cancels at once if {@link #cancel} was called meanwhile. */
-  private Messaging.Subscription opened(Messaging.Subscription subscription) {
+  private TopicOperations.Subscription opened(TopicOperations.Subscription subscription) {
     current = subscription;
     if (closed) {
       var unused = cancel();
@@ -146,7 +146,7 @@ final class LiveSubscription implements TopicSubscription {
   public CompletionStage<Void> cancel() {
     closed = true;
     over.accept(this);
-    Messaging.Subscription ending = current;
+    TopicOperations.Subscription ending = current;
     current = null;
     return ending == null
         ? calls.expose(CompletableFuture.completedFuture(null))
@@ -155,15 +155,15 @@ final class LiveSubscription implements TopicSubscription {
             .thenApply(ended -> null);
   }
 
-  private Messaging.Subscriber subscriber(ProtocolStack stack) {
-    return new Messaging.Subscriber() {
+  private TopicOperations.Subscriber subscriber(ProtocolStack stack) {
+    return new TopicOperations.Subscriber() {
       @Override
-      public void received(Messaging.Event event) {
+      public void received(TopicOperations.Event event) {
         received(event, () -> {});
       }
 
       @Override
-      public void received(Messaging.Event event, Runnable done) {
+      public void received(TopicOperations.Event event, Runnable done) {
         tracker.take(event.sequence(), () -> deliver(event), () -> calls.enter(stack, done));
       }
 
@@ -182,7 +182,7 @@ final class LiveSubscription implements TopicSubscription {
       }
 
       @Override
-      public void offered(Messaging.Event event, Consumer<Result<Bytes>> decide) {
+      public void offered(TopicOperations.Event event, Consumer<Result<Bytes>> decide) {
         if (undecided.incrementAndGet() > MAX_UNDECIDED) {
           undecided.decrementAndGet();
           decide.accept(LiveTopics.refused("too many anycasts wait for it"));
@@ -203,7 +203,7 @@ final class LiveSubscription implements TopicSubscription {
   }
 
   /** Completes when the handler has acknowledged the message. */
-  private CompletionStage<Void> deliver(Messaging.Event event) {
+  private CompletionStage<Void> deliver(TopicOperations.Event event) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     deliver(
         () ->
@@ -279,7 +279,7 @@ final class LiveSubscription implements TopicSubscription {
         .orElseGet(() -> LiveTopics.refused("refused"));
   }
 
-  private static TopicMessage message(Messaging.Event event) {
+  private static TopicMessage message(TopicOperations.Event event) {
     return new TopicMessage(event.topic(), event.sequence(), event.payload().array());
   }
 }

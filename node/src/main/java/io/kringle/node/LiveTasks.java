@@ -21,9 +21,9 @@ import java.util.stream.Collectors;
 /** The {@link KringleTasks} of a node in this process. */
 final class LiveTasks implements KringleTasks {
 
-  private final Calls calls;
+  private final CallQueue calls;
   private final Handlers handlers;
-  private final Admission admission;
+  private final AdmissionController admission;
   private final KringleClock clock;
   private final Supplier<CompletionStage<RingNodes>> nodes;
 
@@ -38,9 +38,9 @@ final class LiveTasks implements KringleTasks {
    * @param nodes all nodes of the ring, which know the queues
    */
   LiveTasks(
-      Calls calls,
+      CallQueue calls,
       Handlers handlers,
-      Admission admission,
+      AdmissionController admission,
       KringleClock clock,
       Supplier<CompletionStage<RingNodes>> nodes) {
     this.calls = calls;
@@ -92,7 +92,7 @@ final class LiveTasks implements KringleTasks {
       String queue, int atOnce, List<ResourceRequest> needs, LiveWork.Handler handler) {
     int fitting = Math.min(atOnce, admission.fitting(needs));
 
-    TaskRoom room = new TaskRoom(admission, clock, queue, needs);
+    TaskAdmission room = new TaskAdmission(admission, clock, queue, needs);
     LiveWork begun = new LiveWork(calls, handlers, queue, fitting, room, handler, work::remove);
     work.add(begun);
     if (isStopping) {

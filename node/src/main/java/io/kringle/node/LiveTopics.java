@@ -14,8 +14,8 @@ import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.TopicSubscription;
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.Messaging;
-import io.kringle.pubsub.Takers;
+import io.kringle.pubsub.ManycastResult;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
@@ -30,17 +30,17 @@ import java.util.concurrent.Flow;
 
 /** The {@link KringleTopics} of a node in this process. */
 final class LiveTopics implements KringleTopics {
-  private final Calls calls;
+  private final CallQueue calls;
   private final Handlers handlers;
   private final Set<LiveSubscription> subscriptions;
   private final Set<LiveMembership> memberships;
 
-  LiveTopics(Calls calls, Handlers handlers) {
+  LiveTopics(CallQueue calls, Handlers handlers) {
     this(calls, handlers, ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
   }
 
   private LiveTopics(
-      Calls calls,
+      CallQueue calls,
       Handlers handlers,
       Set<LiveSubscription> subscriptions,
       Set<LiveMembership> memberships) {
@@ -121,7 +121,7 @@ final class LiveTopics implements KringleTopics {
   public CompletionStage<List<TopicMessage>> deadLetters(String topic, String group, long after) {
     String dead = deadLetterTopic(topic, group);
     return calls
-        .<List<Messaging.Event>>ask((stack, done) -> stack.topics().read(dead, after, done))
+        .<List<TopicOperations.Event>>ask((stack, done) -> stack.topics().read(dead, after, done))
         .thenApply(
             found ->
                 found.stream()
@@ -149,7 +149,7 @@ final class LiveTopics implements KringleTopics {
 
   /** Returns a key that is not too long. */
   private static String shortened(String key) {
-    return key.length() <= Messaging.MAX_KEY ? key : Id.ofKey(key).toString();
+    return key.length() <= TopicOperations.MAX_KEY ? key : Id.ofKey(key).toString();
   }
 
   @Override
@@ -169,7 +169,7 @@ final class LiveTopics implements KringleTopics {
     Objects.requireNonNull(options, "the options are null");
     Bytes bytes = Bytes.of(Checks.bytes(payload));
     return calls
-        .<Takers>ask(
+        .<ManycastResult>ask(
             "manycast",
             (stack, done) -> stack.topics().manycast(topic, bytes, takers, options, done))
         .thenApply(LiveTopics::replies);
@@ -218,7 +218,7 @@ final class LiveTopics implements KringleTopics {
     return Result.failed(io.kringle.ring.Failure.Kind.REFUSED, why);
   }
 
-  private static ManycastReplies replies(Takers takers) {
+  private static ManycastReplies replies(ManycastResult takers) {
     return new ManycastReplies(
         takers.wanted(),
         takers.replies().stream().map(Bytes::array).toList(),

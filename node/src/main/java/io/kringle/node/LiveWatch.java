@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class LiveWatch implements StoreWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LiveWatch.class);
 
-  private final Calls calls;
+  private final CallQueue calls;
   private final Handlers handlers;
   private final Executor lane;
   private final WatchTarget what;
@@ -42,7 +42,7 @@ final class LiveWatch implements StoreWatch {
   private CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
 
   LiveWatch(
-      Calls calls,
+      CallQueue calls,
       Handlers handlers,
       WatchTarget what,
       Function<List<StoreChange>, CompletionStage<?>> listener,

@@ -21,10 +21,10 @@ final class LiveWork implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(LiveWork.class);
   private static final PayloadType<Object> RESULTS = PayloadType.of(Object.class);
 
-  private final Calls calls;
+  private final CallQueue calls;
   private final String queue;
   private final int atOnce;
-  private final TaskRoom room;
+  private final TaskAdmission room;
   private final Handler handler;
   private final Executor threads;
   private final Consumer<Throwable> logFailure;
@@ -50,11 +50,11 @@ final class LiveWork implements Registration {
   }
 
   LiveWork(
-      Calls calls,
+      CallQueue calls,
       Handlers handlers,
       String queue,
       int atOnce,
-      TaskRoom room,
+      TaskAdmission room,
       Handler handler,
       Consumer<LiveWork> over) {
     this.calls = calls;

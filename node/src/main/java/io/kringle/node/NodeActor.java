@@ -23,7 +23,7 @@ final class NodeActor extends AbstractBehavior<Step> {
 
   private final ActorWorld world;
   private final ProtocolStack stack;
-  private final LoopWatch watch;
+  private final EventLoopWatchdog watch;
   private final BooleanSupplier over;
   private final Consumer<Throwable> broken;
 
@@ -31,7 +31,7 @@ final class NodeActor extends AbstractBehavior<Step> {
       ActorContext<Step> context,
       ActorWorld world,
       ProtocolStack stack,
-      LoopWatch watch,
+      EventLoopWatchdog watch,
       BooleanSupplier over,
       Consumer<Throwable> broken) {
     super(context);
@@ -54,7 +54,7 @@ final class NodeActor extends AbstractBehavior<Step> {
   static Behavior<Step> create(
       Function<ActorRef<Step>, ActorWorld> world,
       Function<World, ProtocolStack> assemble,
-      LoopWatch watch,
+      EventLoopWatchdog watch,
       BooleanSupplier over,
       Consumer<Throwable> broken) {
     return Behaviors.setup(

@@ -6,8 +6,8 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.SettingRules;
-import io.kringle.ring.identity.IdWork;
-import io.kringle.ring.identity.Identification;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.tcp.TcpConfig;
 import io.kringle.spi.GatewaySettings;
 import io.kringle.store.StoreConfig;
@@ -229,14 +229,15 @@ public record NodeConfig(
    *
    * @param mode which connections it makes and accepts; empty: as its certificate and the address
    *     where it listens suggest
-   * @param idWork the work that a public ring asks of ids, in bits; 0 to {@link IdWork#MOST_BITS}
+   * @param idWork the work that a public ring asks of ids, in bits; 0 to {@link
+   *     ProofOfWork#MOST_BITS}
    * @param certificate a PEM file with its certificate, if an authority of the operator's own has
    *     issued it, and with those between
    * @param key the PEM file with the private key of that certificate
    * @param issuers a PEM file with the certificates of the authorities that admit nodes
    */
   public record Security(
-      Optional<Identification.Mode> mode,
+      Optional<PeerAuthenticator.Mode> mode,
       int idWork,
       Optional<String> certificate,
       Optional<String> key,
@@ -244,7 +245,7 @@ public record NodeConfig(
     /** Checks the range, and that the files are there together. */
     public Security {
       SettingRules.requireWithin(
-          KnownSettings.ROOT + ".security.id-work", idWork, 0, IdWork.MOST_BITS);
+          KnownSettings.ROOT + ".security.id-work", idWork, 0, ProofOfWork.MOST_BITS);
       SettingRules.require(
           certificate.isPresent() == key.isPresent()
               && certificate.isPresent() == issuers.isPresent(),
@@ -359,9 +360,9 @@ public record NodeConfig(
         text(config, "security.issuers"));
   }
 
-  private static Identification.Mode mode(String name) {
+  private static PeerAuthenticator.Mode mode(String name) {
     try {
-      return Identification.Mode.valueOf(name.toUpperCase(Locale.ROOT));
+      return PeerAuthenticator.Mode.valueOf(name.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException unknown) {
       throw new IllegalArgumentException(
           "kringle.security.mode is open, prefer, require or public, not '" + name + "'", unknown);

@@ -23,7 +23,7 @@ sealed interface NodeMessage extends Message {
    * @param withinMillis how long the caller waits; 0: that is not told
    * @param once whether it is to be handled only if its answer is remembered
    * @param priority how urgent it is; 0: first
-   * @param addressee the one life of a node that may admit it, see {@link Addressees}
+   * @param addressee the one life of a node that may admit it, see {@link BootIds}
    */
   record ServiceRequest(
       String service,
@@ -36,7 +36,7 @@ sealed interface NodeMessage extends Message {
       @Added long addressee)
       implements NodeMessage {
     ServiceRequest(String service, Bytes payload) {
-      this(service, payload, "", "", 0, false, 1, Addressees.ANY);
+      this(service, payload, "", "", 0, false, 1, BootIds.ANY);
     }
 
     /** The same for one node, with the time that its caller has left if it tells that at all. */
@@ -69,7 +69,7 @@ sealed interface NodeMessage extends Message {
   /**
    * A node is stopping, and has not handled a request.
    *
-   * @param life of that node, see {@link Addressees}
+   * @param life of that node, see {@link BootIds}
    * @param nextOwners the nodes that own the request's key after it, in that order
    */
   record ServiceStopping(Peer by, long life, List<Peer> nextOwners) implements NodeMessage {

@@ -33,7 +33,7 @@ final class NodeRuntime {
   private final AtomicInteger actors = new AtomicInteger();
   private final EventLoopGroup group;
   private final ActorSystem<Void> system;
-  private final LoopWatch watch = LoopWatch.ofProcess();
+  private final EventLoopWatchdog watch = EventLoopWatchdog.ofProcess();
 
   /** Looks at the loop from outside. */
   private final ScheduledExecutorService watcher =
@@ -52,12 +52,12 @@ final class NodeRuntime {
             .withFallback(ConfigFactory.defaultReference(NodeRuntime.class.getClassLoader()))
             .resolve();
     system = ActorSystem.create(Behaviors.empty(), name, config);
-    long every = LoopWatch.EVERY.toNanos();
+    long every = EventLoopWatchdog.EVERY.toNanos();
     var unused = watcher.scheduleAtFixedRate(watch::tick, every, every, TimeUnit.NANOSECONDS);
   }
 
   /** Returns the watch that notices what blocks the event loop. */
-  LoopWatch watch() {
+  EventLoopWatchdog watch() {
     return watch;
   }
 

@@ -5,11 +5,11 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.IdWork;
-import io.kringle.ring.identity.Identification;
-import io.kringle.ring.identity.Identification.Mode;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
+import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.identity.Revocation;
-import io.kringle.routing.Defence;
+import io.kringle.routing.SecureRoutingConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ final class NodeSecurity {
   private final Mode mode;
   private final boolean isExposed;
   private final Optional<PublicIdentity> inPublic;
-  private final Identification identification;
+  private final PeerAuthenticator identification;
   private final Optional<RevocationFile> revocations;
   private long warnedAt = Long.MAX_VALUE;
 
@@ -60,7 +60,7 @@ final class NodeSecurity {
     }
     inPublic = mode == Mode.PUBLIC ? Optional.of(publicIdentity()) : Optional.empty();
     identification =
-        new Identification(
+        new PeerAuthenticator(
             mode,
             () -> inPublic.map(PublicIdentity::credentials).orElseGet(files::read),
             InstantSource.system());
@@ -111,16 +111,18 @@ final class NodeSecurity {
               .formatted(shown));
     }
     return new PublicIdentity(
-        files.ownKey(), config.data(), new IdWork(config.security().idWork()));
+        files.ownKey(), config.data(), new ProofOfWork(config.security().idWork()));
   }
 
   /** What the node does against hostile nodes of its ring. */
-  Defence defence(Peer self) {
-    return inPublic.map(own -> Defence.inPublic(own.signatures(self))).orElse(Defence.NONE);
+  SecureRoutingConfig defence(Peer self) {
+    return inPublic
+        .map(own -> SecureRoutingConfig.inPublic(own.signatures(self)))
+        .orElse(SecureRoutingConfig.NONE);
   }
 
   /** Proves the node's identity to its peers. */
-  Identification identification() {
+  PeerAuthenticator identification() {
     return identification;
   }
 

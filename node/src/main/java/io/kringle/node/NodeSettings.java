@@ -104,7 +104,7 @@ public final class NodeSettings {
                 + SettingsEnvironment.variable(setting)
                 + ") or a file");
       }
-      Similar.to(setting, known.names())
+      Suggestions.to(setting, known.names())
           .map(SettingsEnvironment::variable)
           .map(
               variable ->

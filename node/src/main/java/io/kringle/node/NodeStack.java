@@ -5,7 +5,7 @@ import io.kringle.NearCacheOptions;
 import io.kringle.RecoveryConsent;
 import io.kringle.pubsub.BroadcastStats;
 import io.kringle.pubsub.Broadcasting;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.pubsub.messages.RingWideMessage;
@@ -14,13 +14,13 @@ import io.kringle.pubsub.protocol.Broadcasts;
 import io.kringle.pubsub.protocol.Topics;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationStats;
-import io.kringle.replication.Room;
-import io.kringle.replication.Shelves;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
-import io.kringle.replication.Unserved;
+import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Codec;
@@ -41,7 +41,7 @@ import io.kringle.routing.Router;
 import io.kringle.routing.RouterStats;
 import io.kringle.routing.Routing;
 import io.kringle.routing.RoutingMessage;
-import io.kringle.services.Replies;
+import io.kringle.services.IdempotencyStore;
 import io.kringle.services.TaskQueues;
 import io.kringle.services.TasksStats;
 import io.kringle.services.protocol.Tasks;
@@ -104,7 +104,7 @@ public final class NodeStack implements ProtocolStack {
       StackConfig config,
       ArcStorage storage,
       RememberedPeers remembered,
-      UnaryOperator<Shelves> between) {
+      UnaryOperator<ItemCollections> between) {
     this.world = world;
     ring = new Ring(world, config.ring(), self, remembered, config.defence().leavesOfANetwork());
     router = new Router(world, codec, ring, config.routing(), config.defence());
@@ -332,7 +332,7 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
-  public Messaging topics() {
+  public TopicOperations topics() {
     return topics;
   }
 
@@ -347,7 +347,7 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
-  public Replies replies() {
+  public IdempotencyStore replies() {
     return tasks.replies();
   }
 
@@ -383,7 +383,7 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /** As {@link Replication#unserved}. */
-  public List<Unserved> unserved() {
+  public List<UnavailableArc> unserved() {
     return replication.unserved();
   }
 
@@ -439,7 +439,7 @@ public final class NodeStack implements ProtocolStack {
         .counter("replication.sent", stats.sent())
         .counter("replication.damaged", stats.damaged())
         .counter("replication.recovered", stats.recovered())
-        .gauge("replication.room", stats.space().room() == Room.PLENTY ? 1 : 0);
+        .gauge("replication.room", stats.space().room() == SpaceLevel.PLENTY ? 1 : 0);
     double used = 0;
     double limit = 0;
     if (stats.space() instanceof StorageSpace.Memory memory) {

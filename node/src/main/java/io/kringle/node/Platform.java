@@ -64,7 +64,7 @@ public interface Platform {
    * @param begun gets the mailbox of each instance before anything else is sent there
    * @param restarted runs when a later instance has joined the ring
    */
-  Supervisor supervisor(Calls calls, Consumer<Mailbox> begun, Runnable restarted);
+  Supervisor supervisor(CallQueue calls, Consumer<Mailbox> begun, Runnable restarted);
 
   /** Starts the HTTP server, if the node has one. */
   CompletionStage<Optional<HttpServerProvider.Server>> serveHttp(Kringle node);

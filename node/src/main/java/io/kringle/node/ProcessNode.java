@@ -12,7 +12,7 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.ring.tcp.RingAffiliation;
+import io.kringle.ring.tcp.RingIdSource;
 import io.kringle.ring.tcp.TcpConfig;
 import io.kringle.ring.tcp.TcpIdentity;
 import io.kringle.ring.tcp.TcpTransport;
@@ -204,7 +204,7 @@ final class ProcessNode implements NodeInstance {
             runtime.loop(),
             tcp(listen),
             identity,
-            new RingAffiliation() {
+            new RingIdSource() {
               @Override
               public Optional<Id> ringId() {
                 return ringIdNow();

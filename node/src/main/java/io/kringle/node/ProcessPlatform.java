@@ -170,7 +170,7 @@ final class ProcessPlatform implements Platform {
   }
 
   @Override
-  public Supervisor supervisor(Calls calls, Consumer<Mailbox> begun, Runnable restarted) {
+  public Supervisor supervisor(CallQueue calls, Consumer<Mailbox> begun, Runnable restarted) {
     return new RestartingSupervisor(config, instances, calls, begun, restarted);
   }
 

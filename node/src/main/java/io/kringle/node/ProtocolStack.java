@@ -4,7 +4,7 @@ import io.kringle.Health;
 import io.kringle.NearCacheOptions;
 import io.kringle.RecoveryConsent;
 import io.kringle.pubsub.Broadcasting;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.ring.Endpoint;
@@ -14,7 +14,7 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.membership.Ring;
 import io.kringle.routing.Routing;
-import io.kringle.services.Replies;
+import io.kringle.services.IdempotencyStore;
 import io.kringle.services.TaskQueues;
 import io.kringle.store.KeyValues;
 import io.kringle.store.NearCache;
@@ -102,7 +102,7 @@ public interface ProtocolStack extends Inbound {
   NearCache nearCache(NearCacheOptions options);
 
   /** Returns the topics. */
-  Messaging topics();
+  TopicOperations topics();
 
   /** Returns the broadcasts. */
   Broadcasting broadcasts();
@@ -111,7 +111,7 @@ public interface ProtocolStack extends Inbound {
   TaskQueues tasks();
 
   /** Returns what handles requests once. */
-  Replies replies();
+  IdempotencyStore replies();
 
   /** Returns the metrics of all layers. */
   MetricsSnapshot metrics();

@@ -8,7 +8,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.PeerSignatures;
 import io.kringle.ring.identity.AddressSignatures;
 import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.IdWork;
+import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.identity.SigningKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,7 +30,7 @@ final class PublicIdentity {
 
   private final SigningKey key;
   private final Optional<Path> file;
-  private final IdWork asked;
+  private final ProofOfWork asked;
   private Optional<Kept> kept = Optional.empty();
 
   /**
@@ -58,7 +58,7 @@ final class PublicIdentity {
    *
    * @param data the directory of the node; empty: the work is done again at each start
    */
-  PublicIdentity(SigningKey key, Optional<Path> data, IdWork asked) {
+  PublicIdentity(SigningKey key, Optional<Path> data, ProofOfWork asked) {
     this.key = key;
     this.file = data.map(directory -> directory.resolve("node.nonce"));
     this.asked = asked;
@@ -88,7 +88,7 @@ final class PublicIdentity {
     boolean isLost = file.filter(Files::exists).isEmpty();
     Optional<Kept> own =
         (isLost ? Optional.of(new Kept(search(), 0)) : stored())
-            .filter(found -> IdWork.id(key, found.nonce).equals(id));
+            .filter(found -> ProofOfWork.id(key, found.nonce).equals(id));
     own.filter(found -> isLost).ifPresent(this::keep);
     return own.isPresent();
   }
@@ -147,11 +147,11 @@ final class PublicIdentity {
     private static final long FIRST = Duration.ofSeconds(1).toNanos();
     private static final long EVERY = Duration.ofSeconds(10).toNanos();
 
-    private final IdWork asked;
+    private final ProofOfWork asked;
     private final LongSupplier nanos;
     private long next;
 
-    Progress(IdWork asked, LongSupplier nanos) {
+    Progress(ProofOfWork asked, LongSupplier nanos) {
       this.asked = asked;
       this.nanos = nanos;
       next = nanos.getAsLong() + FIRST;

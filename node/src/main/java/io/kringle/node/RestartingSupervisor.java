@@ -37,7 +37,7 @@ final class RestartingSupervisor implements Supervisor {
 
   private final NodeConfig config;
   private final NodeInstance.Factory factory;
-  private final Calls calls;
+  private final CallQueue calls;
   private final Consumer<Mailbox> begun;
   private final Runnable restarted;
   private final Deque<Long> restarts = new ArrayDeque<>();
@@ -61,7 +61,7 @@ final class RestartingSupervisor implements Supervisor {
   RestartingSupervisor(
       NodeConfig config,
       NodeInstance.Factory factory,
-      Calls calls,
+      CallQueue calls,
       Consumer<Mailbox> begun,
       Runnable restarted) {
     this.config = config;

@@ -2,7 +2,7 @@ package io.kringle.node;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.kringle.ring.identity.Identification;
+import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.Revocation;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +28,7 @@ final class RevocationFile {
   private static final int LARGEST_BYTES = 4 << 20;
 
   private final Path file;
-  private final Identification identification;
+  private final PeerAuthenticator identification;
   private final Set<Revocation> inFile = new HashSet<>();
   private @Nullable Version read;
   private Optional<String> invalidLines = Optional.empty();
@@ -37,7 +37,7 @@ final class RevocationFile {
   /** Includes the credentials, since the validity of a line depends on the trusted ring keys. */
   private record Version(FileTime modified, long size, int credentials) {}
 
-  RevocationFile(Path directory, Identification identification) {
+  RevocationFile(Path directory, PeerAuthenticator identification) {
     this.file = directory.resolve("revoked.txt");
     this.identification = identification;
   }

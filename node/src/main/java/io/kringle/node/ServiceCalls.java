@@ -20,15 +20,15 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Sends the requests of this node to services: to the owner of the key, unless {@link Refusals}
- * speak against it. Then a node near the key stands in, if the service allows that, or the request
- * is refused here. A node that is stopping names the next owners of the key, and the first of them
- * that is not stopping too takes its place. Used in steps of the node.
+ * Sends the requests of this node to services: to the owner of the key, unless {@link
+ * OverloadedPeers} speak against it. Then a node near the key stands in, if the service allows
+ * that, or the request is refused here. A node that is stopping names the next owners of the key,
+ * and the first of them that is not stopping too takes its place. Used in steps of the node.
  *
  * <p>Invariants: apart from nodes that are stopping, a request goes to the owner and to three
  * others at the most, to each once; to the next only when the last has said that it did nothing,
  * and {@link RetryBudget} pays. A call to a service with needs fails as {@code OVERLOADED} only if
- * each of its {@link Addressees} has refused it.
+ * each of its {@link BootIds} has refused it.
  */
 final class ServiceCalls {
   private static final int MOST_OTHERS = 3;
@@ -40,13 +40,13 @@ final class ServiceCalls {
   private static final int MAX_DETOURS = 8;
 
   private final LongSupplier nanos;
-  private final Refusals refusals;
+  private final OverloadedPeers refusals;
   private final RetryBudget budget;
-  private final Addressees addressees = new Addressees();
+  private final BootIds addressees = new BootIds();
 
   ServiceCalls(LongSupplier nanos, MeterRegistry registry) {
     this.nanos = nanos;
-    refusals = new Refusals(nanos);
+    refusals = new OverloadedPeers(nanos);
     budget = new RetryBudget(registry);
   }
 
@@ -95,7 +95,7 @@ final class ServiceCalls {
     private boolean isPossiblyHandled;
 
     /** The last refusal by the owner, remembered or new. Only the first fills {@code untried}. */
-    private Optional<Refusals.Refused> ofOwner = Optional.empty();
+    private Optional<OverloadedPeers.Refused> ofOwner = Optional.empty();
 
     Call(
         ProtocolStack stack,
@@ -130,7 +130,7 @@ final class ServiceCalls {
       return leaves.covers(key) ? Optional.of(leaves.closest(key)) : Optional.empty();
     }
 
-    private void plan(Refusals.Refused refused) {
+    private void plan(OverloadedPeers.Refused refused) {
       ofOwner = Optional.of(refused);
       Peer owner = refused.refusal().by();
       List<Peer> named = refused.refusal().others();
@@ -166,7 +166,7 @@ final class ServiceCalls {
     }
 
     private void askOwner(Optional<Peer> owner, Duration left) {
-      addressee = owner.map(addressees::of).orElse(Addressees.UNKNOWN);
+      addressee = owner.map(addressees::of).orElse(BootIds.UNKNOWN);
       stack
           .routing()
           .ask(key, request.to(addressee, left), AskOptions.within(left), this::ownerAnswered);
@@ -174,7 +174,7 @@ final class ServiceCalls {
 
     private void ownerAnswered(Result<Message> result) {
       if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
-        Refusals.Refused refused = refusals.remember(refusal.by().id(), request, refusal);
+        OverloadedPeers.Refused refused = refusals.remember(refusal.by().id(), request, refusal);
         if (!stack.ring().leafSet().covers(key)) {
           // The owner of a far key is not known before it answers, so the key stands for it.
           refusals.remember(key, request, refusal);
@@ -254,7 +254,7 @@ final class ServiceCalls {
     }
 
     private void noteUnheard() {
-      if (addressee != Addressees.UNKNOWN) {
+      if (addressee != BootIds.UNKNOWN) {
         unheard.add(addressee);
       }
     }
@@ -322,7 +322,7 @@ final class ServiceCalls {
     }
 
     private void giveUp() {
-      Refusals.Refused refused = ofOwner.orElseThrow();
+      OverloadedPeers.Refused refused = ofOwner.orElseThrow();
       long closed = Math.max(0, refused.closedUntil() - nanos.getAsLong());
       // Rounded up, so that the owner is closed no more by then.
       long millis = Duration.ofNanos(closed).toMillis() + 1;

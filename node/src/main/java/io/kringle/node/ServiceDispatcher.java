@@ -9,7 +9,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.Responder;
-import io.kringle.services.Replies;
+import io.kringle.services.IdempotencyStore;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -41,9 +41,9 @@ final class ServiceDispatcher {
   private static final Duration LONGEST_CALL = CallOptions.MAX_TIMEOUT;
 
   private final Map<String, Service> services = new ConcurrentHashMap<>();
-  private final Calls calls;
+  private final CallQueue calls;
   private final NodeConfig.Handlers limits;
-  private final Admission admission;
+  private final AdmissionController admission;
   private final LongSupplier nanos;
 
   /** Requests without an answer. */
@@ -57,10 +57,10 @@ final class ServiceDispatcher {
    */
   private final Set<Answer> asking = new HashSet<>();
 
-  private final OwedAnswers owed = new OwedAnswers();
+  private final InFlightRequests owed = new InFlightRequests();
 
   /** Of the present instance of the node; drawn when it is first needed. */
-  private long life = Addressees.UNKNOWN;
+  private long life = BootIds.UNKNOWN;
 
   /** Answers the requests of one service. */
   @FunctionalInterface
@@ -75,7 +75,7 @@ final class ServiceDispatcher {
 
   /** A service, and the threads on which it runs. */
   private record Service(
-      Answering answering, ServiceTerms terms, Executor where, Consumer<Throwable> logFailure) {}
+      Answering answering, ServiceOptions terms, Executor where, Consumer<Throwable> logFailure) {}
 
   /** A request that the node has accepted. */
   private record Job(
@@ -93,7 +93,10 @@ final class ServiceDispatcher {
    * @param nanos a clock
    */
   ServiceDispatcher(
-      Calls calls, NodeConfig.Handlers limits, Admission admission, LongSupplier nanos) {
+      CallQueue calls,
+      NodeConfig.Handlers limits,
+      AdmissionController admission,
+      LongSupplier nanos) {
     this.calls = calls;
     this.limits = limits;
     this.admission = admission;
@@ -101,7 +104,7 @@ final class ServiceDispatcher {
   }
 
   /** Adds a service; false if there is one of that name. */
-  boolean add(String service, Answering answering, ServiceTerms terms, Handlers where) {
+  boolean add(String service, Answering answering, ServiceOptions terms, Handlers where) {
     String name = "service '" + service + "'";
     Service added =
         new Service(answering, terms, where.atOnce(name), thrown -> where.failed(name, thrown));
@@ -129,7 +132,7 @@ final class ServiceDispatcher {
     asking.forEach(Answer::release);
     asking.clear();
     owed.forget();
-    life = Addressees.UNKNOWN;
+    life = BootIds.UNKNOWN;
     stack
         .routing()
         .onDeliver(
@@ -177,10 +180,10 @@ final class ServiceDispatcher {
   }
 
   private boolean isAddressee(ProtocolStack stack, NodeMessage.ServiceRequest request) {
-    if (life == Addressees.UNKNOWN) {
-      life = Addressees.draw(stack);
+    if (life == BootIds.UNKNOWN) {
+      life = BootIds.draw(stack);
     }
-    return request.addressee() == life || request.addressee() == Addressees.ANY;
+    return request.addressee() == life || request.addressee() == BootIds.ANY;
   }
 
   private void accept(
@@ -240,7 +243,7 @@ final class ServiceDispatcher {
   /** Only a request that is to be handled needs room: not one that gets the answer of another. */
   private void admitOnce(Job job) {
     NodeMessage.ServiceRequest request = job.request();
-    ServiceTerms terms = job.service().terms();
+    ServiceOptions terms = job.service().terms();
     long within = Math.min(Math.max(1, request.withinMillis()), LONGEST_CALL.toMillis());
     asking.add(job.answer());
     job.stack()
@@ -248,7 +251,8 @@ final class ServiceDispatcher {
         .once(
             request.key(),
             request.service() + '\n' + request.id(),
-            new Replies.Memory(terms.keep(), terms.isIdempotent(), Duration.ofMillis(within)),
+            new IdempotencyStore.Memory(
+                terms.keep(), terms.isIdempotent(), Duration.ofMillis(within)),
             given -> admit(job, given),
             job.answer()::give);
   }
@@ -261,7 +265,7 @@ final class ServiceDispatcher {
     }
     asking.add(job.answer());
     admission.enter(
-        new Admission.Entrant(
+        new AdmissionController.Entrant(
             job.request().service(),
             job.service().terms().needs(),
             job.request().priority(),
@@ -273,7 +277,8 @@ final class ServiceDispatcher {
             refusal -> calls.enter(job.stack(), () -> refuse(job, refusal, given))));
   }
 
-  private static void refuse(Job job, Admission.Refusal refusal, Consumer<Result<Bytes>> given) {
+  private static void refuse(
+      Job job, AdmissionController.Refusal refusal, Consumer<Result<Bytes>> given) {
     Peer self = job.stack().ring().self();
     List<Peer> others =
         job.service().terms().isAnywhere() ? others(job.stack(), job.key()) : List.of();

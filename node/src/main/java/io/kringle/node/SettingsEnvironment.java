@@ -99,7 +99,7 @@ final class SettingsEnvironment {
       return Optional.empty();
     }
     String upper = given.toUpperCase(Locale.ROOT);
-    return Similar.to(upper, names)
+    return Suggestions.to(upper, names)
         .or(() -> names.stream().filter(name -> upper.startsWith(name + "_")).findFirst());
   }
 }

@@ -84,7 +84,7 @@ final class SettingsFile {
                 + " stands outside kringle { … }, where it says nothing");
       }
       if (entry.getValue() instanceof ConfigObject
-          && Similar.to(key, List.of(KnownSettings.ROOT)).isPresent()) {
+          && Suggestions.to(key, List.of(KnownSettings.ROOT)).isPresent()) {
         throw new IllegalArgumentException(
             "unknown object "
                 + key

@@ -1,6 +1,6 @@
 package io.kringle.node;
 
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import java.util.Optional;
 
@@ -10,7 +10,7 @@ final class SpaceHealth {
 
   /** Returns a problem if writes are rejected. */
   static Optional<String> problem(StorageSpace space) {
-    if (space.room() == Room.PLENTY) {
+    if (space.room() == SpaceLevel.PLENTY) {
       return Optional.empty();
     }
     String subject =

@@ -3,8 +3,8 @@ package io.kringle.node;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.membership.RingConfig;
-import io.kringle.routing.Defence;
 import io.kringle.routing.RouterConfig;
+import io.kringle.routing.SecureRoutingConfig;
 import io.kringle.store.StoreConfig;
 import java.time.Duration;
 
@@ -24,7 +24,7 @@ public record StackConfig(
     ReplicationConfig replication,
     StoreConfig store,
     TopicsConfig topics,
-    Defence defence) {
+    SecureRoutingConfig defence) {
   /** What each layer does by default. */
   public static final StackConfig DEFAULT =
       new StackConfig(
@@ -33,7 +33,7 @@ public record StackConfig(
           ReplicationConfig.DEFAULT,
           StoreConfig.DEFAULT,
           TopicsConfig.DEFAULT,
-          Defence.NONE);
+          SecureRoutingConfig.NONE);
 
   /** What a node's settings mean for its layers: some settings of the node hold for several. */
   public static StackConfig of(NodeConfig node) {
@@ -54,7 +54,7 @@ public record StackConfig(
   }
 
   /** Returns the same for a node that defends itself in this way. */
-  StackConfig withDefence(Defence chosen) {
+  StackConfig withDefence(SecureRoutingConfig chosen) {
     return new StackConfig(ring, routing, replication, store, topics, chosen);
   }
 

@@ -11,10 +11,10 @@ import java.util.function.Function;
 
 /** The open watches of the Java API. They stay open when the node starts again. */
 final class StoreWatches {
-  private final Calls calls;
+  private final CallQueue calls;
   private final Set<LiveWatch> open = ConcurrentHashMap.newKeySet();
 
-  StoreWatches(Calls calls) {
+  StoreWatches(CallQueue calls) {
     this.calls = calls;
   }
 

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -69,7 +69,7 @@ final class AccessHttpTest {
 
   private static HttpRequest.Builder at(Kringle node, String path) {
     return HttpRequest.newBuilder(URI.create("http://" + node.httpEndpoint().orElseThrow() + path))
-        .timeout(Patience.LIMIT);
+        .timeout(Await.LIMIT);
   }
 
   private static HttpRequest.Builder by(String token, Kringle node, String path) {
@@ -77,7 +77,7 @@ final class AccessHttpTest {
   }
 
   private static HttpResponse<String> send(HttpRequest.Builder request) {
-    return Patience.join(CLIENT.sendAsync(request.build(), BodyHandlers.ofString()));
+    return Await.join(CLIENT.sendAsync(request.build(), BodyHandlers.ofString()));
   }
 
   private static int status(String token, Kringle node, String path) {
@@ -173,7 +173,7 @@ final class AccessHttpTest {
     String id = create("{\"name\": \"seen\", \"roles\": [\"read\"]}").path("id").asText();
     String key = ".kringle/tokens/" + id;
 
-    assertThat(Patience.join(first.store().get(key)).isPresent()).isTrue();
+    assertThat(Await.join(first.store().get(key)).isPresent()).isTrue();
     for (String path :
         List.of("/v1/kv/" + key, "/v1/kv?prefix=.kringle/", "/v1/watch?key=" + key)) {
       GatewayTest.assertProblem(send(by(local, first, path)), 403);
@@ -197,7 +197,7 @@ final class AccessHttpTest {
               send(by(token, second, "/v1/kv/large").PUT(BodyPublishers.ofByteArray(value)))
                   .statusCode())
           .isLessThan(300);
-      assertThat(Patience.join(second.store().get("large")).value()).contains(value);
+      assertThat(Await.join(second.store().get("large")).value()).contains(value);
     }
   }
 
@@ -206,7 +206,7 @@ final class AccessHttpTest {
     JsonNode made = create("{\"name\": \"brief\", \"roles\": [\"read\"]}");
     String token = made.path("token").asText();
     HttpResponse<InputStream> stream =
-        Patience.join(
+        Await.join(
             CLIENT.sendAsync(
                 by(token, second, "/v1/watch?prefix=x").build(), BodyHandlers.ofInputStream()));
     assertThat(stream.statusCode()).isEqualTo(200);
@@ -224,7 +224,7 @@ final class AccessHttpTest {
   void anExpiredTokenIsRefused() {
     String token = token("\"read\"", ", \"expires\": \"1s\"");
 
-    Patience.await().until(() -> status(token, second, "/v1/kv/a") == 401);
+    Await.await().until(() -> status(token, second, "/v1/kv/a") == 401);
     assertThat(status(token("\"read\"", ", \"expires\": \"1h\""), second, "/v1/kv/a"))
         .isEqualTo(404);
   }
@@ -294,7 +294,7 @@ final class AccessHttpTest {
       String port = wide.httpEndpoint().orElseThrow().replaceAll(".*:", "");
       HttpRequest request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + port + "/v1/ring")).build();
-      assertThat(Patience.join(CLIENT.sendAsync(request, BodyHandlers.discarding())).statusCode())
+      assertThat(Await.join(CLIENT.sendAsync(request, BodyHandlers.discarding())).statusCode())
           .isEqualTo(401);
     }
     Files.writeString(data.resolve("admin-token"), "secret");

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -44,7 +44,7 @@ class AcknowledgedStreamTest {
 
   private static HttpRequest.Builder at(String path) {
     return HttpRequest.newBuilder(URI.create("http://" + node.httpEndpoint().orElseThrow() + path))
-        .timeout(Patience.LIMIT);
+        .timeout(Await.LIMIT);
   }
 
   private static void publish(String topic, String... texts) {
@@ -190,8 +190,8 @@ class AcknowledgedStreamTest {
       publish("poison", "bad");
       assertThat(only.next()).isEqualTo("1 bad");
       assertThat(only.next()).isEqualTo("1 bad");
-      Patience.await()
-          .until(() -> Patience.join(node.topics().deadLetters("poison", "crew", 0)).size() == 1);
+      Await.await()
+          .until(() -> Await.join(node.topics().deadLetters("poison", "crew", 0)).size() == 1);
       publish("poison", "good");
       assertThat(only.next()).isEqualTo("2 good");
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.ring.Endpoint;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
@@ -46,7 +46,7 @@ class BrowserRulesTest {
   private static String send(Kringle to, String line, String... headers) throws IOException {
     int port = Endpoint.parse(to.httpEndpoint().orElseThrow()).port();
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      socket.setSoTimeout(Patience.millis());
+      socket.setSoTimeout(Await.millis());
       String body = List.of(headers).contains("Content-Length: 2") ? "ab" : "";
       String head =
           line + "\r\n" + String.join("\r\n", headers) + "\r\nConnection: close\r\n\r\n" + body;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.GroupOptions;
 import io.kringle.TopicMessage;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -24,13 +24,13 @@ final class DeadLettersHttpTest extends GatewayTest {
   }
 
   private static List<TopicMessage> deadLetters(String topic) {
-    return Patience.join(node.topics().deadLetters(topic, "crew", 0));
+    return Await.join(node.topics().deadLetters(topic, "crew", 0));
   }
 
   @Test
   void aPoisonMessageIsTriedSoOftenAndThenListedAndPublishedAgainAsItWas() throws Exception {
     BlockingQueue<TopicMessage> handed = new LinkedBlockingQueue<>();
-    Patience.join(
+    Await.join(
         node.topics()
             .join(
                 "poison",
@@ -42,15 +42,15 @@ final class DeadLettersHttpTest extends GatewayTest {
                   }
                 },
                 HASTY));
-    Patience.join(node.topics().publish("poison", "bad"));
+    Await.join(node.topics().publish("poison", "bad"));
     for (int delivery = 1; delivery <= 3; delivery++) {
-      TopicMessage message = Patience.next(handed);
+      TopicMessage message = Await.next(handed);
       assertThat(message.text()).isEqualTo("bad");
       assertThat(message.delivery()).isEqualTo(delivery);
     }
-    Patience.await().until(() -> deadLetters("poison").size() == 1);
-    Patience.join(node.topics().publish("poison", "good"));
-    assertThat(Patience.next(handed).text()).isEqualTo("good");
+    Await.await().until(() -> deadLetters("poison").size() == 1);
+    Await.join(node.topics().publish("poison", "good"));
+    assertThat(Await.next(handed).text()).isEqualTo("good");
 
     JsonNode listed = json(get("/v1/topics/poison/groups/crew/dead-letters"));
     assertThat(listed.path("topic").asText())
@@ -63,7 +63,7 @@ final class DeadLettersHttpTest extends GatewayTest {
     String again = "/v1/topics/poison/groups/crew/dead-letters?message=";
     JsonNode published = json(send(at(again + 1).POST(BodyPublishers.noBody())));
     assertThat(published.path("sequence").asLong()).isEqualTo(3);
-    TopicMessage back = Patience.next(handed);
+    TopicMessage back = Await.next(handed);
     assertThat(back.payload()).isEqualTo(utf8("bad"));
     assertThat(back.sequence()).isEqualTo(3);
     assertThat(json(send(at(again + 1).POST(BodyPublishers.noBody()))).path("sequence").asLong())
@@ -77,7 +77,7 @@ final class DeadLettersHttpTest extends GatewayTest {
   void aLargeMessageBecomesADeadLetterWhole() {
     byte[] large = new byte[3 << 20];
     large[17] = 5;
-    Patience.join(
+    Await.join(
         node.topics()
             .join(
                 "large",
@@ -86,8 +86,8 @@ final class DeadLettersHttpTest extends GatewayTest {
                   throw new IllegalStateException("thrown for a test");
                 },
                 HASTY));
-    Patience.join(node.topics().publish("large", large));
-    Patience.await().until(() -> deadLetters("large").size() == 1);
+    Await.join(node.topics().publish("large", large));
+    Await.await().until(() -> deadLetters("large").size() == 1);
     assertThat(deadLetters("large").get(0).payload()).isEqualTo(large);
   }
 }

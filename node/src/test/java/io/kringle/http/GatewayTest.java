@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.net.URI;
@@ -44,7 +44,7 @@ abstract class GatewayTest {
 
   static HttpRequest.Builder at(String path) {
     return HttpRequest.newBuilder(URI.create("http://" + node.httpEndpoint().orElseThrow() + path))
-        .timeout(Patience.LIMIT);
+        .timeout(Await.LIMIT);
   }
 
   static HttpResponse<String> send(HttpRequest.Builder request) {

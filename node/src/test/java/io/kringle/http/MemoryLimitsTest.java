@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.http.server.RequestBody;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import io.netty.buffer.Unpooled;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ class MemoryLimitsTest {
     return bodies
         .read(new Zeros(size), use)
         .toCompletableFuture()
-        .orTimeout(Patience.millis(), TimeUnit.MILLISECONDS)
+        .orTimeout(Await.millis(), TimeUnit.MILLISECONDS)
         .join();
   }
 
@@ -68,7 +68,7 @@ class MemoryLimitsTest {
               begun.complete(body.length);
               return work;
             });
-    assertThat(begun.orTimeout(Patience.millis(), TimeUnit.MILLISECONDS).join()).isEqualTo(1_000);
+    assertThat(begun.orTimeout(Await.millis(), TimeUnit.MILLISECONDS).join()).isEqualTo(1_000);
 
     assertThatThrownBy(() -> sizeOf(600)).hasMessageContaining("too many bodies");
     assertThat(sizeOf(500)).isEqualTo(500);

@@ -2,7 +2,7 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
@@ -71,7 +71,7 @@ final class MetricsTest extends GatewayTest {
     byte[] request = "x".getBytes(StandardCharsets.UTF_8);
     try (var offered = node.services().registerFunction("echo", same -> same)) {
       assertThat(offered).isNotNull();
-      Patience.join(node.services().ask("k", "echo", request, Duration.ofSeconds(60)));
+      Await.join(node.services().ask("k", "echo", request, Duration.ofSeconds(60)));
     }
     return get("/metrics").body();
   }

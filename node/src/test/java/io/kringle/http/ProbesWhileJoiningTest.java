@@ -3,8 +3,8 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
-import io.kringle.testkit.Patience;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -30,7 +30,7 @@ final class ProbesWhileJoiningTest {
 
   private HttpResponse<String> get(String at, String path) {
     HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + at + path)).build();
-    return Patience.join(client.sendAsync(request, BodyHandlers.ofString()));
+    return Await.join(client.sendAsync(request, BodyHandlers.ofString()));
   }
 
   @Test
@@ -39,15 +39,15 @@ final class ProbesWhileJoiningTest {
     String[] seeds = {addresses.get(0), addresses.get(1)};
     String http = addresses.get(2);
     CompletionStage<Kringle> first = start(seeds[0], http, seeds);
-    Patience.await().ignoreExceptions().until(() -> get(http, "/livez").statusCode() == 200);
+    Await.await().ignoreExceptions().until(() -> get(http, "/livez").statusCode() == 200);
     assertThat(get(http, "/readyz").statusCode()).isEqualTo(503);
     assertThat(get(http, "/healthz").body()).contains("the node is not part of a ring");
     assertThat(first.toCompletableFuture()).isNotDone();
 
     CompletionStage<Kringle> second = start(seeds[1], addresses.get(3), seeds);
-    try (Kringle one = Patience.join(first);
-        Kringle other = Patience.join(second)) {
-      Patience.await().until(() -> get(http, "/readyz").statusCode() == 200);
+    try (Kringle one = Await.join(first);
+        Kringle other = Await.join(second)) {
+      Await.await().until(() -> get(http, "/readyz").statusCode() == 200);
       assertThat(one.id()).isNotEqualTo(other.id());
     }
   }

@@ -3,7 +3,7 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -285,7 +285,7 @@ final class RecordsHttpTest extends GatewayTest {
   void aRecordWithATimeToLiveGoes() {
     assertThat(put("/v1/kv/brief?ttl=300ms", "soon gone").statusCode()).isEqualTo(201);
     assertThat(put("/v1/kv/long?ttl=2h", "there").statusCode()).isEqualTo(201);
-    Patience.await().untilAsserted(() -> assertProblem(get("/v1/kv/brief"), 404));
+    Await.await().untilAsserted(() -> assertProblem(get("/v1/kv/brief"), 404));
     assertThat(get("/v1/kv/long").body()).isEqualTo("there");
     assertProblem(put("/v1/kv/brief?ttl=soon", "v"), 400);
     assertProblem(put("/v1/kv/brief?ttl=0s", "v"), 400);

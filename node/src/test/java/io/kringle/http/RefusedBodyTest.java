@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.ring.Endpoint;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -47,7 +47,7 @@ class RefusedBodyTest {
     Client() throws IOException {
       Endpoint at = Endpoint.parse(node.httpEndpoint().orElseThrow());
       socket = new Socket(at.host(), at.port());
-      socket.setSoTimeout(Patience.millis());
+      socket.setSoTimeout(Await.millis());
       lines =
           new BufferedReader(
               new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
@@ -165,7 +165,7 @@ class RefusedBodyTest {
     HttpRequest request =
         HttpRequest.newBuilder(
                 URI.create("http://" + node.httpEndpoint().orElseThrow() + "/v1/kv/java"))
-            .timeout(Patience.LIMIT)
+            .timeout(Await.LIMIT)
             .version(HttpClient.Version.HTTP_1_1)
             .expectContinue(true)
             .PUT(BodyPublishers.ofByteArray(new byte[LIMIT]))

@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
 import io.kringle.Registration;
 import io.kringle.ServiceHandler;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -64,7 +64,7 @@ final class ServicesHttpTest {
   }
 
   private static HttpResponse<String> answer(CompletionStage<HttpResponse<String>> asked) {
-    return Patience.join(asked);
+    return Await.join(asked);
   }
 
   private static StreamWorker worker(String path) {
@@ -106,8 +106,8 @@ final class ServicesHttpTest {
     handled.add(node.services().register("slow", handler));
     var first = post("/v1/services/slow/k", "");
     var second = post("/v1/services/slow/k", "");
-    Patience.next(begun);
-    Patience.next(begun);
+    Await.next(begun);
+    Await.next(begun);
     HttpResponse<String> refused = answer(post("/v1/services/slow/k", ""));
     assertThat(refused.statusCode()).isEqualTo(429);
     assertThat(refused.headers().firstValue("Retry-After")).hasValue("1");
@@ -163,7 +163,7 @@ final class ServicesHttpTest {
       assertThat(answer(one).statusCode() + answer(other).statusCode()).isEqualTo(200 + 504);
     }
     // The node sees a closed connection when it writes the next time, at the latest.
-    Patience.await()
+    Await.await()
         .until(() -> answer(post("/v1/services/shared/k?timeout=100ms", "")).statusCode() == 404);
   }
 

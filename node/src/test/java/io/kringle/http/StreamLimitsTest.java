@@ -9,7 +9,7 @@ import ch.qos.logback.core.read.ListAppender;
 import io.kringle.Kringle;
 import io.kringle.node.NodeConfig;
 import io.kringle.ring.Endpoint;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -95,7 +95,7 @@ class StreamLimitsTest {
         each.close();
       }
     }
-    Patience.await().untilAsserted(() -> assertThat(openStreams()).isZero());
+    Await.await().untilAsserted(() -> assertThat(openStreams()).isZero());
   }
 
   private static double openStreams() {
@@ -130,7 +130,7 @@ class StreamLimitsTest {
           socket.close();
         }
       }
-      Patience.await().untilAsserted(() -> assertThat(openStreams()).isZero());
+      Await.await().untilAsserted(() -> assertThat(openStreams()).isZero());
       assertAnswers();
     } finally {
       root.detachAppender(log);

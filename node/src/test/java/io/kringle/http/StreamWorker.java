@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.Kringle;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -31,7 +31,7 @@ final class StreamWorker implements AutoCloseable {
   StreamWorker(Kringle node, String path) {
     this.node = node;
     HttpResponse<InputStream> stream =
-        Patience.join(CLIENT.sendAsync(at(path).build(), BodyHandlers.ofInputStream()));
+        Await.join(CLIENT.sendAsync(at(path).build(), BodyHandlers.ofInputStream()));
     assertThat(stream.statusCode()).isEqualTo(200);
     lines = new BufferedReader(new InputStreamReader(stream.body(), StandardCharsets.UTF_8));
     answers = next().path("answers").asText();
@@ -65,7 +65,7 @@ final class StreamWorker implements AutoCloseable {
   /** Answers a request, and returns what the node says to that. */
   HttpResponse<String> tell(JsonNode request, String more, byte[] body) {
     String path = answers + "/" + request.path("number").asText() + more;
-    return Patience.join(
+    return Await.join(
         CLIENT.sendAsync(
             at(path).POST(BodyPublishers.ofByteArray(body)).build(), BodyHandlers.ofString()));
   }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.KringleQueue;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -27,7 +27,7 @@ final class TasksHttpTest extends GatewayTest {
   }
 
   private static JsonNode await(String task, String state) {
-    Patience.await().until(() -> json(get(task)).path("state").asText().equals(state));
+    Await.await().until(() -> json(get(task)).path("state").asText().equals(state));
     return json(get(task));
   }
 

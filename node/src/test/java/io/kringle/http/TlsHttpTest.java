@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.ring.Endpoint;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.TestCertificate;
 import java.io.IOException;
 import java.io.InputStream;
@@ -68,7 +68,7 @@ final class TlsHttpTest {
       context.init(null, trust.getTrustManagers(), null);
       SSLSocket socket =
           (SSLSocket) context.getSocketFactory().createSocket("127.0.0.1", port(node));
-      socket.setSoTimeout(Patience.millis());
+      socket.setSoTimeout(Await.millis());
       return socket;
     } catch (GeneralSecurityException impossible) {
       throw new AssertionError(impossible);
@@ -98,7 +98,7 @@ final class TlsHttpTest {
   void aClientThatSpeaksPlainHttpIsToldSo() throws IOException {
     try (Kringle node = start(TestCertificate.in(directory, "EC"));
         Socket socket = new Socket(InetAddress.getLoopbackAddress(), port(node))) {
-      socket.setSoTimeout(Patience.millis());
+      socket.setSoTimeout(Await.millis());
 
       assertThat(get(socket, "/v1/ring"))
           .startsWith("HTTP/1.1 400 ")
@@ -116,9 +116,9 @@ final class TlsHttpTest {
       Certificate after = certificate(next);
 
       replace(next.certificate(), files.certificate());
-      Patience.await().during(Duration.ofMillis(1_500)).until(() -> isShown(node, before));
+      Await.await().during(Duration.ofMillis(1_500)).until(() -> isShown(node, before));
       replace(next.key(), files.key());
-      Patience.await().until(() -> isShown(node, after));
+      Await.await().until(() -> isShown(node, after));
       assertThat(isShown(node, before)).isFalse();
     }
   }

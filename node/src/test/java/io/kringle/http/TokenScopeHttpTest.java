@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
 import java.net.URI;
@@ -74,12 +74,12 @@ final class TokenScopeHttpTest {
   }
 
   private static HttpResponse<String> send(String token, String method, String path, String body) {
-    return Patience.join(
+    return Await.join(
         GatewayTest.CLIENT.sendAsync(request(token, method, path, body), BodyHandlers.ofString()));
   }
 
   private static HttpResponse<Stream<String>> open(String token, String path) {
-    return Patience.join(
+    return Await.join(
         GatewayTest.CLIENT.sendAsync(request(token, "GET", path, ""), BodyHandlers.ofLines()));
   }
 
@@ -99,7 +99,7 @@ final class TokenScopeHttpTest {
   @Test
   void noRouteRevealsANameOutsideThePrefixes() {
     for (String list : List.of("/v1/queues", "/v1/schedules")) {
-      Patience.await()
+      Await.await()
           .untilAsserted(() -> assertThat(send(root, "GET", list, "").body()).contains(SECRET));
       assertThat(send(limited, "GET", list, "").body()).contains("demo");
     }
@@ -153,7 +153,7 @@ final class TokenScopeHttpTest {
             route.path().toString().replace("{topic}", topic).replaceAll("\\{[^}]+}", "x");
         HttpRequest request = request(limited, route.method().name(), path, "");
         HttpResponse<Stream<String>> response =
-            Patience.join(GatewayTest.CLIENT.sendAsync(request, BodyHandlers.ofLines()));
+            Await.join(GatewayTest.CLIENT.sendAsync(request, BodyHandlers.ofLines()));
         response.body().close();
         assertThat(response.statusCode()).as(path).isEqualTo(403);
       }

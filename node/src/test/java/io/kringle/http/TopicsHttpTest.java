@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -301,7 +301,7 @@ final class TopicsHttpTest extends GatewayTest {
         CLIENT.send(at("/v1/topics/gone?accept=anycast").build(), BodyHandlers.ofInputStream());
     stream.body().close();
 
-    Patience.await()
+    Await.await()
         .untilAsserted(
             () ->
                 assertThat(

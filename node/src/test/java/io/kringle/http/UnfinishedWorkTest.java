@@ -8,7 +8,7 @@ import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.TaskOptions;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +42,7 @@ final class UnfinishedWorkTest {
   }
 
   private void addMail() {
-    Patience.join(node.tasks().queue("mail", String.class).enqueue("ann", TaskOptions.DEFAULT));
+    Await.join(node.tasks().queue("mail", String.class).enqueue("ann", TaskOptions.DEFAULT));
   }
 
   @Test
@@ -52,7 +52,7 @@ final class UnfinishedWorkTest {
       JsonNode task = worker.next();
       CompletionStage<Void> stopped = node.stop();
       assertThat(worker.answer(task, "", "sent")).isEqualTo(204);
-      Patience.join(stopped);
+      Await.join(stopped);
     }
   }
 
@@ -63,8 +63,8 @@ final class UnfinishedWorkTest {
       JsonNode request = worker.next();
       CompletionStage<Void> stopped = node.stop();
       assertThat(worker.answer(request, "", "paid")).isEqualTo(204);
-      assertThat(Patience.join(paid)).isEqualTo("paid");
-      Patience.join(stopped);
+      assertThat(Await.join(paid)).isEqualTo("paid");
+      Await.join(stopped);
     }
   }
 
@@ -85,15 +85,15 @@ final class UnfinishedWorkTest {
     try (StreamWorker worker = new StreamWorker(node, PAY)) {
       CompletionStage<String> first = pay("begun", "2s");
       JsonNode begun = worker.next();
-      assertThat(Patience.join(pay("waiting", "1s"))).isIn("TIMEOUT", "UNAVAILABLE");
-      assertThat(Patience.join(first)).isEqualTo("TIMEOUT");
-      assertThat(Patience.join(pay("begun", "200ms"))).isNotEqualTo("REFUSED");
+      assertThat(Await.join(pay("waiting", "1s"))).isIn("TIMEOUT", "UNAVAILABLE");
+      assertThat(Await.join(first)).isEqualTo("TIMEOUT");
+      assertThat(Await.join(pay("begun", "200ms"))).isNotEqualTo("REFUSED");
       assertThat(worker.answer(begun, "", "one")).isEqualTo(204);
-      assertThat(Patience.join(pay("begun", "1m"))).isEqualTo("one");
+      assertThat(Await.join(pay("begun", "1m"))).isEqualTo("one");
 
       CompletionStage<String> again = pay("waiting", "1m");
       assertThat(worker.answer(worker.next(), "", "two")).isEqualTo(204);
-      assertThat(Patience.join(again)).isEqualTo("two");
+      assertThat(Await.join(again)).isEqualTo("two");
     }
   }
 
@@ -103,7 +103,7 @@ final class UnfinishedWorkTest {
       paid = pay("a", "1m");
       worker.next();
     }
-    assertThat(Patience.join(paid)).isEqualTo("OUTCOME_UNKNOWN");
+    assertThat(Await.join(paid)).isEqualTo("OUTCOME_UNKNOWN");
   }
 
   @Test
@@ -113,7 +113,7 @@ final class UnfinishedWorkTest {
         .service("pay", byte[].class, byte[].class)
         .deduplicated(Duration.ofHours(1))
         .handle(body -> body);
-    assertThat(Patience.join(pay("a", "1m"))).isEqualTo("OUTCOME_UNKNOWN");
+    assertThat(Await.join(pay("a", "1m"))).isEqualTo("OUTCOME_UNKNOWN");
   }
 
   @Test
@@ -122,7 +122,7 @@ final class UnfinishedWorkTest {
     try (StreamWorker worker = new StreamWorker(node, PAY + "&idempotent")) {
       CompletionStage<String> again = pay("a", "1m");
       assertThat(worker.answer(worker.next(), "", "paid")).isEqualTo(204);
-      assertThat(Patience.join(again)).isEqualTo("paid");
+      assertThat(Await.join(again)).isEqualTo("paid");
     }
   }
 }

@@ -3,7 +3,7 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -41,7 +41,7 @@ final class WatchHttpTest {
   }
 
   private static <T> T join(CompletionStage<T> stage) {
-    return Patience.join(stage);
+    return Await.join(stage);
   }
 
   private static HttpRequest at(String path) {
@@ -65,7 +65,7 @@ final class WatchHttpTest {
   /** The streams of the test before may hold their places until a heartbeat finds them left. */
   private static BufferedReader watch(String query) {
     HttpResponse<InputStream> response =
-        Patience.await()
+        Await.await()
             .until(
                 () -> CLIENT.send(at("/v1/watch" + query), BodyHandlers.ofInputStream()),
                 answer -> answer.statusCode() != 503);
@@ -112,7 +112,7 @@ final class WatchHttpTest {
   @Test
   void streamsAreBoundedAndMakeRoomWhenTheyEnd() throws IOException, InterruptedException {
     // A stream that its reader has left is noticed at a heartbeat: a try must not meet the last.
-    Patience.await()
+    Await.await()
         .pollInterval(Duration.ofSeconds(2))
         .untilAsserted(
             () -> {

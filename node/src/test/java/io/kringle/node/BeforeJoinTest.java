@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.TopicMessage;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
@@ -30,22 +30,20 @@ final class BeforeJoinTest {
                 .set("stop-timeout", "1s")
                 .beforeJoin(
                     node -> {
-                      assertThat(Patience.join(first.nodes(Patience.LIMIT)).nodes()).hasSize(1);
+                      assertThat(Await.join(first.nodes(Await.LIMIT)).nodes()).hasSize(1);
                       String id = node.id();
                       node.services().registerFunction("echo", request -> request);
                       node.tasks().queue("q", String.class).work(task -> tasks.add(task + id));
                     })
                 .beforeJoin(node -> stages.add(node.topics().subscribe("news", messages::add)))
                 .startAndWait()) {
-      assertThat(
-              Patience.join(
-                  first.services().askId(second.id(), "echo", new byte[3], Patience.LIMIT)))
+      assertThat(Await.join(first.services().askId(second.id(), "echo", new byte[3], Await.LIMIT)))
           .hasSize(3);
-      Patience.join(stages.get(0));
-      Patience.join(first.topics().publish("news", "hello"));
-      assertThat(Patience.next(messages).sequence()).isEqualTo(1);
-      Patience.join(first.tasks().queue("q", String.class).enqueue("at "));
-      assertThat(Patience.next(tasks)).isEqualTo("at " + second.id());
+      Await.join(stages.get(0));
+      Await.join(first.topics().publish("news", "hello"));
+      assertThat(Await.next(messages).sequence()).isEqualTo(1);
+      Await.join(first.tasks().queue("q", String.class).enqueue("at "));
+      assertThat(Await.next(tasks)).isEqualTo("at " + second.id());
     }
   }
 
@@ -66,6 +64,6 @@ final class BeforeJoinTest {
         .cause()
         .isInstanceOf(IllegalStateException.class)
         .hasMessageContaining("cannot wait in beforeJoin");
-    assertThatThrownBy(() -> Patience.join(stages.get(0))).hasMessageContaining("closed");
+    assertThatThrownBy(() -> Await.join(stages.get(0))).hasMessageContaining("closed");
   }
 }

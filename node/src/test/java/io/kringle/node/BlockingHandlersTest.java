@@ -11,7 +11,7 @@ import io.kringle.KringleException;
 import io.kringle.StoreEntry;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.Test;
  * happens meanwhile does not wait for them.
  */
 final class BlockingHandlersTest {
-  private static final Duration LONG = Patience.LIMIT;
+  private static final Duration LONG = Await.LIMIT;
 
   private final List<Kringle> nodes = new ArrayList<>();
   private final CountDownLatch end = new CountDownLatch(1);
@@ -55,13 +55,13 @@ final class BlockingHandlersTest {
     Kringle first = start(Kringle.builder());
     start(Kringle.builder().seeds(first.endpoint()));
     start(Kringle.builder().seeds(first.endpoint()));
-    Patience.await()
+    Await.await()
         .until(() -> nodes.stream().allMatch(node -> join(node.nodes(LONG)).nodes().size() == 3));
     return List.copyOf(nodes);
   }
 
   private static <T> T join(CompletionStage<T> stage) {
-    return Patience.join(stage);
+    return Await.join(stage);
   }
 
   private static KringleException.Kind failureOf(CompletionStage<?> stage) {
@@ -121,7 +121,7 @@ final class BlockingHandlersTest {
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     join(node.topics().subscribe("topic", message -> heard.add(message.text())));
     join(node.topics().publish("topic", "hello"));
-    Patience.await().until(() -> heard.contains("hello"));
+    Await.await().until(() -> heard.contains("hello"));
 
     assertThat(slow).noneMatch(each -> each.toCompletableFuture().isDone());
     end.countDown();
@@ -150,7 +150,7 @@ final class BlockingHandlersTest {
     goesOn(ring);
     // Longer than an owner that does not acknowledge is waited for, and than a try lasts.
     long since = System.nanoTime();
-    Patience.await()
+    Await.await()
         .until(
             () -> {
               join(ring.get(0).services().askId(ring.get(1).id(), "quick", new byte[0], LONG));
@@ -180,10 +180,10 @@ final class BlockingHandlersTest {
     for (int i = 0; i < 20; i++) {
       join(node.topics().publish("news", "text"));
     }
-    Patience.await().until(() -> lively.size() == 20);
+    Await.await().until(() -> lively.size() == 20);
     goesOn(List.of(node));
     end.countDown();
-    Patience.await().until(() -> seen.size() == 20);
+    Await.await().until(() -> seen.size() == 20);
     assertThat(seen).isSorted().doesNotHaveDuplicates();
   }
 
@@ -214,14 +214,14 @@ final class BlockingHandlersTest {
                 hasty));
     join(node.topics().publish("work", "first"));
     // Once to the dispatcher, and twice to the member.
-    Patience.await()
+    Await.await()
         .untilAsserted(
             () -> assertThat(join(node.metrics())).containsPattern("topics_delivered_total [3-9]"));
 
     end.countDown();
     join(node.topics().publish("work", "second"));
 
-    Patience.await().until(() -> handled.contains(2L));
+    Await.await().until(() -> handled.contains(2L));
     assertThat(handled).startsWith(1L, 2L);
   }
 
@@ -375,7 +375,7 @@ final class BlockingHandlersTest {
             });
     CompletionStage<byte[]> asked = node.services().ask("k", "slow", new byte[0], LONG);
     await(begun);
-    Patience.await()
+    Await.await()
         .untilAsserted(
             () ->
                 assertThat(join(node.health()).warnings())

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ class CopiedDirectoryTest {
     start(temporary.resolve("node-1"), first.endpoint());
     start(temporary.resolve("node-2"), first.endpoint());
     awaitRingOf(3);
-    Patience.join(first.store().put("key", "value"));
+    Await.join(first.store().put("key", "value"));
   }
 
   @AfterEach
@@ -42,14 +42,13 @@ class CopiedDirectoryTest {
   }
 
   private void awaitRingOf(int size) {
-    Patience.await()
+    Await.await()
         .until(
             () ->
                 nodes.stream()
                     .allMatch(
                         node ->
-                            Patience.join(node.nodes(Duration.ofSeconds(5))).nodes().size()
-                                == size));
+                            Await.join(node.nodes(Duration.ofSeconds(5))).nodes().size() == size));
   }
 
   /** Of a node that rests for the moment of the copy, and then goes on at its address. */
@@ -79,26 +78,26 @@ class CopiedDirectoryTest {
           .hasMessageContaining("node " + original.id() + " lives at " + original.endpoint());
     }
     awaitRingOf(3);
-    assertThat(Patience.join(original.store().put("key", "two")).written()).isTrue();
+    assertThat(Await.join(original.store().put("key", "two")).written()).isTrue();
     for (Kringle node : nodes) {
-      assertThat(Patience.join(node.store().get("key")).text()).contains("two");
+      assertThat(Await.join(node.store().get("key")).text()).contains("two");
     }
   }
 
   @Test
   void theCopyOfANodeThatIsAloneAsksWhereItWas() throws IOException {
     Kringle first = start(temporary.resolve("node-0"));
-    Patience.join(first.store().put("key", "value"));
+    Await.join(first.store().put("key", "value"));
     Path copy = copyOf(0);
     Kringle original = nodes.get(0);
     assertThatThrownBy(() -> Kringle.builder().data(copy).startAndWait())
         .isInstanceOf(KringleException.class)
         .hasMessageContaining("node " + original.id() + " lives at " + original.endpoint());
-    assertThat(Patience.join(original.store().put("key", "two")).written()).isTrue();
+    assertThat(Await.join(original.store().put("key", "two")).written()).isTrue();
 
     nodes.remove(0).close();
     Kringle moved = start(copy);
-    assertThat(Patience.join(moved.store().get("key")).text()).contains("value");
+    assertThat(Await.join(moved.store().get("key")).text()).contains("value");
   }
 
   @Test
@@ -111,6 +110,6 @@ class CopiedDirectoryTest {
     assertThat(moved.id()).isEqualTo(original.id());
     assertThat(moved.endpoint()).isNotEqualTo(before);
     awaitRingOf(3);
-    assertThat(Patience.join(moved.store().get("key")).text()).contains("value");
+    assertThat(Await.join(moved.store().get("key")).text()).contains("value");
   }
 }

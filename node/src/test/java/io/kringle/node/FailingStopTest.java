@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.spi.HttpServerProvider;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -40,12 +40,12 @@ final class FailingStopTest {
                     method.getName().equals(replaced)
                         ? result.get()
                         : method.invoke(real, arguments));
-    return Patience.join(new LiveNode(config, platform).begin(node -> {}));
+    return Await.join(new LiveNode(config, platform).begin(node -> {}));
   }
 
   private static void assertStops(Kringle node) {
-    Patience.join(node.stop());
-    assertThatThrownBy(() -> Patience.join(node.store().get("key"))).hasMessageContaining("closed");
+    Await.join(node.stop());
+    assertThatThrownBy(() -> Await.join(node.store().get("key"))).hasMessageContaining("closed");
   }
 
   @Test

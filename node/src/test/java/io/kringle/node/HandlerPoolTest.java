@@ -2,7 +2,7 @@ package io.kringle.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 final class HandlerPoolTest {
   private static final Handlers NONE =
       new InlineHandlers((handler, call) -> call.run(), new HandlerFailureLog(System::nanoTime));
-  private static final Duration LONG = Patience.LIMIT;
+  private static final Duration LONG = Await.LIMIT;
 
   private static HandlerPool pool(int most) {
     return new HandlerPool(most, HandlerThreads.start(), HandlerPoolTest::later, NONE);
@@ -39,7 +39,7 @@ final class HandlerPoolTest {
   }
 
   private static void join(CompletionStage<?> stage) {
-    Patience.join(stage);
+    Await.join(stage);
   }
 
   @Test
@@ -220,7 +220,7 @@ final class HandlerPoolTest {
     IntStream.range(0, 10).forEach(i -> pool.run("the next", later::incrementAndGet));
     await(begun);
     join(pool.quiesce(Duration.ofMillis(10)));
-    Patience.await().until(() -> pool.running() == 0);
+    Await.await().until(() -> pool.running() == 0);
     assertThat(later).hasValue(0);
   }
 

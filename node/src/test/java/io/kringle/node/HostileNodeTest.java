@@ -9,13 +9,13 @@ import io.kringle.NodeInfo;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.Identification;
-import io.kringle.ring.identity.Identification.Mode;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.RingKey.Admission;
 import io.kringle.ring.identity.SigningKey;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.HostileBytes;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -54,16 +54,16 @@ class HostileNodeTest {
       KringleBuilder builder = Kringle.builder().data(data).set("restarts", 0);
       NODES.add((i == 0 ? builder : builder.seeds(NODES.get(0).endpoint())).startAndWait());
     }
-    Patience.await().until(() -> arcs().stream().allMatch(arc -> arc.contains("members=3")));
+    Await.await().until(() -> arcs().stream().allMatch(arc -> arc.contains("members=3")));
     for (int i = 0; i < KEYS; i++) {
-      Patience.join(NODES.get(i % 3).store().put("key " + i, "value " + i));
+      Await.join(NODES.get(i % 3).store().put("key " + i, "value " + i));
     }
   }
 
   @AfterEach
   void nothingHasChanged() {
     for (int i = 0; i < KEYS; i++) {
-      assertThat(Patience.join(NODES.get(1).store().get("key " + i)).text()).contains("value " + i);
+      assertThat(Await.join(NODES.get(1).store().get("key " + i)).text()).contains("value " + i);
     }
   }
 
@@ -79,7 +79,7 @@ class HostileNodeTest {
   }
 
   private static List<NodeInfo> infos() {
-    return Patience.join(NODES.get(0).nodes(Duration.ofSeconds(5))).nodes();
+    return Await.join(NODES.get(0).nodes(Duration.ofSeconds(5))).nodes();
   }
 
   /** What an attacker would want to change: leaders, their elections, and members. */
@@ -116,8 +116,8 @@ class HostileNodeTest {
     if (shown.isEmpty()) {
       return new Socket(to.host(), to.port());
     }
-    Identification identification =
-        new Identification(Mode.PREFER, shown::orElseThrow, InstantSource.system());
+    PeerAuthenticator identification =
+        new PeerAuthenticator(Mode.PREFER, shown::orElseThrow, InstantSource.system());
     return identification.tls().getSocketFactory().createSocket(to.host(), to.port());
   }
 
@@ -159,7 +159,7 @@ class HostileNodeTest {
         }
       }
 
-      Patience.join(lone.store().put("key", "value"));
+      Await.join(lone.store().put("key", "value"));
       assertThat(lone.ended().toCompletableFuture()).isNotDone();
     }
   }

@@ -12,7 +12,7 @@ import io.kringle.SubscribeOptions.Start;
 import io.kringle.SubscribeOptions.WhenSlow;
 import io.kringle.TopicDelivery;
 import io.kringle.TopicSubscription;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -59,7 +59,7 @@ final class KringleActorsTest {
   }
 
   private TopicDelivery next() throws InterruptedException {
-    TopicDelivery next = Patience.next(told);
+    TopicDelivery next = Await.next(told);
     assertThat(next).isNotNull();
     return next;
   }

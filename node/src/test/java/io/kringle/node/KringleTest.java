@@ -15,8 +15,8 @@ import io.kringle.StoreEntry;
 import io.kringle.TopicHandler;
 import io.kringle.TopicMessage;
 import io.kringle.WriteResult;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
-import io.kringle.testkit.Patience;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,16 +56,15 @@ class KringleTest {
     Kringle first = start(Kringle.builder());
     start(Kringle.builder().seeds(first.endpoint()));
     start(Kringle.builder().seeds(first.endpoint()));
-    Patience.await()
+    Await.await()
         .until(
             () ->
-                nodes.stream()
-                    .allMatch(node -> join(node.nodes(Patience.LIMIT)).nodes().size() == 3));
+                nodes.stream().allMatch(node -> join(node.nodes(Await.LIMIT)).nodes().size() == 3));
     return List.copyOf(nodes);
   }
 
   private static <T> T join(CompletionStage<T> stage) {
-    return Patience.join(stage);
+    return Await.join(stage);
   }
 
   private static KringleException.Kind failureOf(CompletionStage<?> stage) {
@@ -168,12 +167,12 @@ class KringleTest {
     join(ring.get(0).topics().publish("news", "!"));
 
     for (int i = 0; i < 3; i++) {
-      assertThat(Patience.next(heard)).isNotNull();
+      assertThat(Await.next(heard)).isNotNull();
     }
-    assertThat(join(ring.get(2).topics().anycast("work", utf8("job"), Patience.LIMIT)))
+    assertThat(join(ring.get(2).topics().anycast("work", utf8("job"), Await.LIMIT)))
         .asString()
         .isEqualTo("job");
-    assertThat(failureOf(ring.get(2).topics().anycast("news", utf8("job"), Patience.LIMIT)))
+    assertThat(failureOf(ring.get(2).topics().anycast("news", utf8("job"), Await.LIMIT)))
         .isEqualTo(KringleException.Kind.NO_TAKER);
   }
 
@@ -198,7 +197,7 @@ class KringleTest {
 
     Set<String> told = new TreeSet<>();
     for (int i = 0; i < 20; i++) {
-      told.add(Patience.next(handled));
+      told.add(Await.next(handled));
     }
     assertThat(told).isEqualTo(expected);
   }
@@ -217,13 +216,13 @@ class KringleTest {
     }
     ring.get(0).broadcasts().listen(message -> heard.add("closed")).close();
 
-    assertThat(join(ring.get(1).broadcasts().broadcast(utf8("!"), Patience.LIMIT)).nodes())
+    assertThat(join(ring.get(1).broadcasts().broadcast(utf8("!"), Await.LIMIT)).nodes())
         .isEqualTo(3);
     assertThat(join(ring.get(2).broadcasts().flood(utf8("?"), 3))).isEqualTo(2);
 
     Set<String> told = new TreeSet<>();
     for (int i = 0; i < 6; i++) {
-      told.add(Patience.next(heard));
+      told.add(Await.next(heard));
     }
     Set<String> expected = new TreeSet<>();
     ring.forEach(node -> expected.addAll(List.of(node.id() + "!", node.id() + "?")));
@@ -245,13 +244,12 @@ class KringleTest {
             });
 
     KringleServices services = ring.get(0).services();
-    assertThat(join(services.askId(asked.id(), "who", new byte[0], Patience.LIMIT)))
+    assertThat(join(services.askId(asked.id(), "who", new byte[0], Await.LIMIT)))
         .asString()
         .isEqualTo(asked.id());
-    assertThat(failureOf(services.askId(asked.id(), "none", new byte[0], Patience.LIMIT)))
+    assertThat(failureOf(services.askId(asked.id(), "none", new byte[0], Await.LIMIT)))
         .isEqualTo(KringleException.Kind.NO_SERVICE);
-    assertThatThrownBy(
-            () -> join(services.askId(asked.id(), "broken", new byte[0], Patience.LIMIT)))
+    assertThatThrownBy(() -> join(services.askId(asked.id(), "broken", new byte[0], Await.LIMIT)))
         .hasMessageContaining("out of order");
   }
 
@@ -265,10 +263,10 @@ class KringleTest {
 
     Breakdown.of(node);
 
-    Patience.await()
+    Await.await()
         .untilAsserted(() -> assertThat(join(node.store().get("kept")).text()).contains("yes"));
     assertThat(node.endpoint()).isEqualTo(endpoint);
-    Patience.await()
+    Await.await()
         .until(
             () -> {
               join(node.topics().publish("t", "again"));
@@ -281,7 +279,7 @@ class KringleTest {
     Kringle first = start(Kringle.builder());
     Kringle leaver = start(Kringle.builder().seeds(first.endpoint()));
 
-    CompletionStage<Void> left = leaver.leave(true, Patience.LIMIT.multipliedBy(2));
+    CompletionStage<Void> left = leaver.leave(true, Await.LIMIT.multipliedBy(2));
     Breakdown.of(leaver);
 
     assertThat(failureOf(left)).isEqualTo(KringleException.Kind.CLOSED);
@@ -384,7 +382,7 @@ class KringleTest {
 
     Kringle seed = start(Kringle.builder().listen(address));
 
-    Patience.await()
+    Await.await()
         .untilAsserted(
             () ->
                 assertThat(join(early.describe()).ringId())

@@ -1,6 +1,6 @@
 package io.kringle.node;
 
-import static io.kringle.testkit.Patience.join;
+import static io.kringle.testkit.Await.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.EnqueuedTask;
@@ -11,7 +11,7 @@ import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.TaskStatus;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -53,7 +53,7 @@ final class LiveTasksTest {
   }
 
   private static TaskStatus await(KringleQueue<?> queue, String id, TaskState state) {
-    Patience.await()
+    Await.await()
         .until(() -> join(queue.find(id)).filter(task -> task.state() == state).isPresent());
     return join(queue.find(id)).orElseThrow();
   }
@@ -69,7 +69,7 @@ final class LiveTasksTest {
     }
     List<Mail> all = new ArrayList<>();
     for (int i = 0; i < 200; i++) {
-      all.add(Patience.next(sent));
+      all.add(Await.next(sent));
     }
     assertThat(all).doesNotHaveDuplicates().hasSize(200);
     assertThat(await(mails(one, "mail"), ids.get(7), TaskState.DONE).attempt()).isEqualTo(1);
@@ -93,7 +93,7 @@ final class LiveTasksTest {
     EnqueuedTask good = join(queue.enqueue(new Mail("a", 1)));
     TaskStatus done = await(queue, good.id(), TaskState.DONE);
     assertThat(done.result()).hasValue("{\"to\":\"a\",\"size\":2}");
-    assertThat(Patience.next(runs))
+    assertThat(Await.next(runs))
         .isEqualTo(new TaskContext("counted", good.id(), 1, 10, Optional.empty()));
 
     EnqueuedTask bad = join(queue.enqueue(new Mail("a", -1), TaskOptions.DEFAULT.maxAttempts(1)));
@@ -133,12 +133,12 @@ final class LiveTasksTest {
         join(
             queue.enqueue(
                 new Mail("late", 1), TaskOptions.DEFAULT.maxAttempts(1).timeout("1500ms")));
-    assertThat(Patience.next(interrupted)).isEqualTo("late");
+    assertThat(Await.next(interrupted)).isEqualTo("late");
     assertThat(await(queue, late.id(), TaskState.DEAD).reason()).contains("longer than 1500 ms");
 
     EnqueuedTask cancelled = join(queue.enqueue(new Mail("cancelled", 1)));
     await(queue, cancelled.id(), TaskState.RUNNING);
     assertThat(join(queue.cancel(cancelled.id()))).isTrue();
-    assertThat(Patience.next(interrupted)).isEqualTo("cancelled");
+    assertThat(Await.next(interrupted)).isEqualTo("cancelled");
   }
 }

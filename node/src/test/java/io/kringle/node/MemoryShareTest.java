@@ -1,6 +1,6 @@
 package io.kringle.node;
 
-import static io.kringle.testkit.Patience.join;
+import static io.kringle.testkit.Await.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,7 +12,7 @@ import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.store.engine.MemoryStorage;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.AfterEach;
@@ -55,12 +55,12 @@ final class MemoryShareTest {
     assertThat(warns()).isFalse();
 
     fillTo(0.8);
-    Patience.await().until(this::warns);
+    Await.await().until(this::warns);
     join(node.store().put("k", "before"));
     assertThat(join(node.health()).problems()).isEmpty();
 
     fillTo(1.01);
-    Patience.await().until(() -> !join(node.health()).problems().isEmpty());
+    Await.await().until(() -> !join(node.health()).problems().isEmpty());
     List<CompletionStage<?>> writes =
         List.of(
             node.store().put("other", "x"),
@@ -69,7 +69,7 @@ final class MemoryShareTest {
     assertThat(join(node.store().get("k")).value()).isPresent();
     join(node.store().delete("k"));
     queue.work(body -> {});
-    Patience.await().until(() -> join(queue.find(task)).orElseThrow().state() == TaskState.DONE);
+    Await.await().until(() -> join(queue.find(task)).orElseThrow().state() == TaskState.DONE);
     for (CompletionStage<?> write : writes) {
       assertThatThrownBy(() -> join(write))
           .hasMessageContaining(

@@ -11,10 +11,10 @@ import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownMessage;
-import io.kringle.ring.wire.Farewell;
+import io.kringle.ring.wire.GoAway;
 import io.kringle.ring.wire.KryoCodec;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.HostileBytes;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -61,20 +61,20 @@ class MessageFuzzTest {
       builder.set("restarts", 0);
       nodes.add((i == 0 ? builder : builder.seeds(nodes.get(0).endpoint())).startAndWait());
     }
-    Patience.await().until(() -> nodes.stream().allMatch(node -> ringOf(node).size() == 3));
+    Await.await().until(() -> nodes.stream().allMatch(node -> ringOf(node).size() == 3));
   }
 
   /** So that messages about topics, groups and services find some. */
   private void useTopics() {
     for (Kringle node : nodes) {
-      Patience.join(node.topics().subscribe("topic", delivery -> {}));
-      Patience.join(node.topics().join("topic", "group", delivery -> {}, GroupOptions.DEFAULT));
+      Await.join(node.topics().subscribe("topic", delivery -> {}));
+      Await.join(node.topics().join("topic", "group", delivery -> {}, GroupOptions.DEFAULT));
     }
-    Patience.join(nodes.get(1).topics().publish("topic", "before"));
+    Await.join(nodes.get(1).topics().publish("topic", "before"));
   }
 
   private static List<NodeInfo> ringOf(Kringle node) {
-    return Patience.join(node.nodes(Duration.ofSeconds(5))).nodes();
+    return Await.join(node.nodes(Duration.ofSeconds(5))).nodes();
   }
 
   private static boolean hasEnded(Kringle node) {
@@ -142,7 +142,7 @@ class MessageFuzzTest {
   private static boolean isTaken(KryoCodec codec, byte[] message) {
     try {
       Message decoded = codec.decodeSent(message, 0, message.length);
-      return !(decoded instanceof Farewell || decoded instanceof UnknownMessage);
+      return !(decoded instanceof GoAway || decoded instanceof UnknownMessage);
     } catch (MalformedMessageException refused) {
       return false;
     }

@@ -10,11 +10,11 @@ import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingMessage;
-import io.kringle.ring.wire.AreYouThere;
 import io.kringle.ring.wire.CertificatesRevoked;
-import io.kringle.ring.wire.Farewell;
-import io.kringle.ring.wire.HereIAm;
+import io.kringle.ring.wire.GoAway;
 import io.kringle.ring.wire.KryoCodec;
+import io.kringle.ring.wire.LivenessProbe;
+import io.kringle.ring.wire.LivenessReply;
 import io.kringle.ring.wire.RevocationsKnown;
 import io.kringle.ring.wire.UnknownType;
 import io.kringle.routing.RoutingMessage;
@@ -32,11 +32,11 @@ class MessageRolesTest {
           ReplicationMessage.class,
           TreeMessage.class,
           RingWideMessage.class,
-          AreYouThere.class,
-          HereIAm.class,
+          LivenessProbe.class,
+          LivenessReply.class,
           RevocationsKnown.class,
           CertificatesRevoked.class,
-          Farewell.class,
+          GoAway.class,
           UnknownType.class);
 
   private final Schema schema = Schemas.all();

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.ring.Id;
-import io.kringle.ring.identity.IdWork;
-import io.kringle.ring.identity.Identification.Mode;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
+import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.RingKey.Admission;
@@ -162,7 +162,7 @@ class NodeSecurityTest {
       directory.joinedRing(Id.MAX);
     }
     Path nonce = data().resolve("node.nonce");
-    assertThat(new IdWork(6).isDone(NodeKeyFile.readOrCreate(data()), nonce(nonce))).isTrue();
+    assertThat(new ProofOfWork(6).isDone(NodeKeyFile.readOrCreate(data()), nonce(nonce))).isTrue();
     assertThat(PrivateFiles.close(data())).isEmpty();
 
     try (DataDirectory again = open()) {

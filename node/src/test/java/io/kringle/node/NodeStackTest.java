@@ -7,7 +7,7 @@ import io.kringle.NodeInfo;
 import io.kringle.PublishResult;
 import io.kringle.RingNodes;
 import io.kringle.WriteCondition;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
@@ -165,7 +165,7 @@ class NodeStackTest {
     Map<Id, List<String>> heard = new HashMap<>();
     for (Node node : nodes) {
       heard.put(node.peer.id(), new ArrayList<>());
-      this.<Messaging.Subscription>await(
+      this.<TopicOperations.Subscription>await(
           done ->
               node.stack
                   .topics()
@@ -186,7 +186,7 @@ class NodeStackTest {
   void anAnycastEndsAtTheOneThatAccepts() {
     ring(5);
     for (Node node : nodes) {
-      this.<Messaging.Subscription>await(
+      this.<TopicOperations.Subscription>await(
           done -> node.stack.topics().subscribe("work", new Taker(node == nodes.get(2)), done));
     }
 
@@ -203,12 +203,12 @@ class NodeStackTest {
   }
 
   /** Accepts anycasts, or refuses them. */
-  private record Taker(boolean willing) implements Messaging.Subscriber {
+  private record Taker(boolean willing) implements TopicOperations.Subscriber {
     @Override
-    public void received(Messaging.Event event) {}
+    public void received(TopicOperations.Event event) {}
 
     @Override
-    public void offered(Messaging.Event event, Consumer<Result<Bytes>> decide) {
+    public void offered(TopicOperations.Event event, Consumer<Result<Bytes>> decide) {
       decide.accept(
           willing
               ? Result.ok(Bytes.utf8("done: " + event.payload().toUtf8()))

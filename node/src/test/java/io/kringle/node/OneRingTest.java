@@ -1,12 +1,12 @@
 package io.kringle.node;
 
-import static io.kringle.testkit.Patience.join;
+import static io.kringle.testkit.Await.join;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
-import io.kringle.testkit.Patience;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,14 +46,14 @@ class OneRingTest {
   }
 
   private void awaitOneRing() {
-    Patience.await()
+    Await.await()
         .untilAsserted(
             () -> {
               assertThat(nodes.stream().map(OneRingTest::ring).distinct())
                   .singleElement()
                   .matches(Optional::isPresent);
               for (Kringle node : nodes) {
-                assertThat(join(node.nodes(Patience.LIMIT)).nodes()).hasSize(nodes.size());
+                assertThat(join(node.nodes(Await.LIMIT)).nodes()).hasSize(nodes.size());
                 assertThat(join(node.health()).problems()).isEmpty();
               }
             });
@@ -98,7 +98,7 @@ class OneRingTest {
     nodes.add(late);
     join(late.store().put("key", "late"));
 
-    Patience.await()
+    Await.await()
         .untilAsserted(
             () ->
                 assertThat(join(early.health()).problems())
@@ -143,7 +143,7 @@ class OneRingTest {
         at(addresses.get(0), addresses).expect(2).start().toCompletableFuture();
 
     assertThat(lonely)
-        .failsWithin(Patience.LIMIT)
+        .failsWithin(Await.LIMIT)
         .withThrowableThat()
         .withMessageContaining("1 of the 2 expected nodes")
         .withMessageContaining("nothing was heard from [" + addresses.get(1) + "]");

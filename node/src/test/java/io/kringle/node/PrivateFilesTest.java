@@ -7,7 +7,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.kringle.Kringle;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -131,9 +131,9 @@ class PrivateFilesTest {
   @Test
   void soAreTheFilesOfTheStorageEngine() {
     try (Kringle node = Kringle.builder().data(data()).startAndWait()) {
-      Patience.join(node.store().put("key", "value"));
+      Await.join(node.store().put("key", "value"));
       assertThat(data().resolve("records").resolve("CURRENT")).exists();
-      Patience.await().untilAsserted(() -> assertPrivate(data()));
+      Await.await().untilAsserted(() -> assertPrivate(data()));
     }
   }
 

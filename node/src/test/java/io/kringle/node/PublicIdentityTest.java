@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
-import io.kringle.ring.identity.IdWork;
+import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.identity.SigningKey;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,7 +32,8 @@ class PublicIdentityTest {
     log.addAppender(told);
     long[] tried = {0};
     var progress =
-        new PublicIdentity.Progress(new IdWork(20), () -> Duration.ofMillis(tried[0]).toNanos());
+        new PublicIdentity.Progress(
+            new ProofOfWork(20), () -> Duration.ofMillis(tried[0]).toNanos());
     while (tried[0] < 12_000) {
       progress.accept(++tried[0]);
     }
@@ -55,10 +56,10 @@ class PublicIdentityTest {
     SigningKey key = SigningKey.create();
     long ahead = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
     Files.writeString(data.resolve("node.nonce"), "1 " + ahead);
-    Peer self = new Peer(IdWork.id(key, 1), new Endpoint("203.0.113.1", 7400), 1);
+    Peer self = new Peer(ProofOfWork.id(key, 1), new Endpoint("203.0.113.1", 7400), 1);
 
     for (int start = 1; start <= 2; start++) {
-      PublicIdentity identity = new PublicIdentity(key, Optional.of(data), new IdWork(0));
+      PublicIdentity identity = new PublicIdentity(key, Optional.of(data), new ProofOfWork(0));
       assertThat(identity.signatures(self).own().since()).isEqualTo(ahead + start);
     }
   }
@@ -66,7 +67,7 @@ class PublicIdentityTest {
   @Test
   void aStartThatIsInterruptedEnds() {
     PublicIdentity endless =
-        new PublicIdentity(SigningKey.create(), Optional.empty(), new IdWork(64));
+        new PublicIdentity(SigningKey.create(), Optional.empty(), new ProofOfWork(64));
     Thread.currentThread().interrupt();
 
     assertThatThrownBy(endless::credentials).hasMessageContaining("interrupted while");

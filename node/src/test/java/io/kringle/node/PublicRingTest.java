@@ -9,11 +9,11 @@ import io.kringle.KringleBuilder;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.IdWork;
-import io.kringle.ring.identity.Identification;
-import io.kringle.ring.identity.Identification.Mode;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
+import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.identity.SigningKey;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A ring without an admission: five nodes with ids that have cost work, and some without. */
 class PublicRingTest {
-  private static final IdWork ASKED = new IdWork(8);
+  private static final ProofOfWork ASKED = new ProofOfWork(8);
   private static final List<Kringle> NODES = new ArrayList<>();
 
   @TempDir private static Path temporary;
@@ -38,8 +38,7 @@ class PublicRingTest {
       KringleBuilder builder = inPublic();
       NODES.add((i == 0 ? builder : builder.seeds(NODES.get(0).endpoint())).startAndWait());
     }
-    Patience.await()
-        .until(() -> Patience.join(NODES.get(0).nodes(Patience.LIMIT)).nodes().size() == 5);
+    Await.await().until(() -> Await.join(NODES.get(0).nodes(Await.LIMIT)).nodes().size() == 5);
   }
 
   @AfterAll
@@ -57,10 +56,10 @@ class PublicRingTest {
   @Test
   void everyNodeReadsWhatAnotherHasStored() {
     for (int i = 0; i < 25; i++) {
-      Patience.join(NODES.get(i % 5).store().put("key " + i, "value " + i));
+      Await.join(NODES.get(i % 5).store().put("key " + i, "value " + i));
     }
     for (int i = 0; i < 25; i++) {
-      assertThat(Patience.join(NODES.get((i + 1) % 5).store().get("key " + i)).text())
+      assertThat(Await.join(NODES.get((i + 1) % 5).store().get("key " + i)).text())
           .contains("value " + i);
     }
   }
@@ -72,8 +71,7 @@ class PublicRingTest {
     }
     for (Kringle node : NODES) {
       byte[] answer =
-          Patience.join(
-              NODES.get(1).services().askId(node.id(), "who", new byte[0], Patience.LIMIT));
+          Await.join(NODES.get(1).services().askId(node.id(), "who", new byte[0], Await.LIMIT));
       assertThat(answer).asString().isEqualTo(node.id());
     }
   }
@@ -117,7 +115,7 @@ class PublicRingTest {
   void aNodeThatShowsTheIdOfAnotherIsRefused() throws IOException, InterruptedException {
     SigningKey key = SigningKey.create();
     Credentials own = Credentials.worked(key, ASKED.search(key, tried -> {}), ASKED);
-    Identification thief = new Identification(Mode.PUBLIC, () -> own, InstantSource.system());
+    PeerAuthenticator thief = new PeerAuthenticator(Mode.PUBLIC, () -> own, InstantSource.system());
     Endpoint target = Endpoint.parse(NODES.get(0).endpoint());
 
     assertThat(

@@ -9,7 +9,7 @@ import io.kringle.KringleException;
 import io.kringle.KringleService;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -56,16 +56,16 @@ class RememberedServiceTest {
         IntStream.range(0, 40)
             .mapToObj(i -> service("charge").call("ann", "10", CALL.idempotencyKey("order 1")))
             .toList();
-    assertThat(calls.stream().map(Patience::join)).containsOnly(1);
-    assertThat(Patience.join(service("charge").call("ann", "10", CALL.idempotencyKey("order 2"))))
+    assertThat(calls.stream().map(Await::join)).containsOnly(1);
+    assertThat(Await.join(service("charge").call("ann", "10", CALL.idempotencyKey("order 2"))))
         .isEqualTo(2);
-    assertThat(Patience.join(service("charge").call("bob", "10", CALL.idempotencyKey("order 1"))))
+    assertThat(Await.join(service("charge").call("bob", "10", CALL.idempotencyKey("order 1"))))
         .isEqualTo(3);
-    assertThat(Patience.join(service("charge").call("ann", "10", CALL))).isEqualTo(4);
+    assertThat(Await.join(service("charge").call("ann", "10", CALL))).isEqualTo(4);
     for (int i = 0; i < 2; i++) {
       assertThatThrownBy(
               () ->
-                  Patience.join(
+                  Await.join(
                       service("charge").call("ann", "too much", CALL.idempotencyKey("order 3"))))
           .hasMessageContaining("refused 5");
     }
@@ -76,8 +76,7 @@ class RememberedServiceTest {
     service("forgetful").handle(amount -> handled.incrementAndGet());
     assertThatThrownBy(
             () ->
-                Patience.join(
-                    service("forgetful").call("ann", "10", CALL.idempotencyKey("order 1"))))
+                Await.join(service("forgetful").call("ann", "10", CALL.idempotencyKey("order 1"))))
         .hasMessageContaining("does not remember")
         .hasRootCauseInstanceOf(KringleException.class);
     assertThat(handled).hasValue(0);
@@ -93,27 +92,27 @@ class RememberedServiceTest {
     service("light").deduplicated(Duration.ofHours(1)).handle(amount -> 0);
     // A first call with needs takes a round trip more, in which later calls would overtake it.
     service("first").needs(ResourceRequest.cpu(1)).handle(amount -> 0);
-    Patience.join(service("first").call("ann", "10", CALL));
+    Await.join(service("first").call("ann", "10", CALL));
     List<CompletionStage<Integer>> calls =
         IntStream.range(0, 200)
             .mapToObj(i -> service("heavy").call("ann", "10", CALL.idempotencyKey("order 1")))
             .toList();
     // Requests arrive in their order: by this answer all of them have.
-    Patience.join(service("light").call("ann", "10", CALL));
+    Await.join(service("light").call("ann", "10", CALL));
     answer.complete(7);
-    assertThat(calls.stream().map(Patience::join)).containsOnly(7);
+    assertThat(calls.stream().map(Await::join)).containsOnly(7);
   }
 
   @Test
   void aRefusalLeavesTheNameUsable() {
     KringleService<String, Integer> huge = service("huge").deduplicated(Duration.ofHours(1));
     Registration tooLarge = huge.needs(ResourceRequest.cpu(10_000)).handle(amount -> 1);
-    assertThatThrownBy(() -> Patience.join(huge.call("ann", "10", CALL.idempotencyKey("order 1"))))
+    assertThatThrownBy(() -> Await.join(huge.call("ann", "10", CALL.idempotencyKey("order 1"))))
         .hasMessageContainingAll("has no room", "needs more 'cpu' than kringle.capacity");
     tooLarge.close();
     huge.handle(amount -> 2);
-    Patience.await()
+    Await.await()
         .ignoreExceptions()
-        .until(() -> Patience.join(huge.call("ann", "10", CALL.idempotencyKey("order 1"))) == 2);
+        .until(() -> Await.join(huge.call("ann", "10", CALL.idempotencyKey("order 1"))) == 2);
   }
 }

@@ -7,7 +7,7 @@ import io.kringle.KringleException;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -23,8 +23,8 @@ import org.junit.jupiter.api.Test;
 final class RestartingSupervisorTest {
   private static final Id RING = Id.ofKey("ring");
 
-  private final Calls calls =
-      new Calls(
+  private final CallQueue calls =
+      new CallQueue(
           16,
           Runnable::run,
           Runnable::run,
@@ -118,13 +118,13 @@ final class RestartingSupervisorTest {
     CompletableFuture<Void> restarted = new CompletableFuture<>();
     RestartingSupervisor supervisor =
         supervisor(() -> new Instance(rings.remove(), () -> {}), () -> restarted.complete(null));
-    Patience.join(supervisor.start());
+    Await.join(supervisor.start());
 
     CompletableFuture<Void> first = ringGivenUp;
     ringGivenUp = new CompletableFuture<>();
     first.complete(null);
 
-    Patience.join(restarted);
+    Await.join(restarted);
     assertThat(rings).isEmpty();
     assertThat(supervisor.ended().toCompletableFuture()).isNotDone();
   }
@@ -140,15 +140,14 @@ final class RestartingSupervisorTest {
                       throw ApiFailures.cannotStart("no space left on the device");
                     }),
             () -> {});
-    Patience.join(supervisor.start());
+    Await.join(supervisor.start());
     CompletionStage<String> asked = calls.ask((stack, done) -> {});
 
     ringGivenUp.complete(null);
 
-    assertThatThrownBy(() -> Patience.join(supervisor.ended()))
-        .hasMessageContaining("no space left");
-    assertThatThrownBy(() -> Patience.join(asked)).hasCauseInstanceOf(KringleException.class);
-    assertThatThrownBy(() -> Patience.join(calls.read(stack -> "read")))
+    assertThatThrownBy(() -> Await.join(supervisor.ended())).hasMessageContaining("no space left");
+    assertThatThrownBy(() -> Await.join(asked)).hasCauseInstanceOf(KringleException.class);
+    assertThatThrownBy(() -> Await.join(calls.read(stack -> "read")))
         .hasMessageContaining("closed");
   }
 
@@ -156,13 +155,13 @@ final class RestartingSupervisorTest {
   void aNodeThatHasLeftEndsThoughItCannotCloseItsFiles() {
     RestartingSupervisor supervisor =
         supervisor(() -> new Instance(CompletableFuture.completedFuture(RING), () -> {}), () -> {});
-    Patience.join(supervisor.start());
+    Await.join(supervisor.start());
     closing =
         () -> {
           throw new IllegalStateException("the disk is gone");
         };
 
-    assertThatThrownBy(() -> Patience.join(supervisor.endLeft()))
+    assertThatThrownBy(() -> Await.join(supervisor.endLeft()))
         .hasCauseInstanceOf(KringleException.class)
         .hasMessageContaining("the disk is gone");
   }

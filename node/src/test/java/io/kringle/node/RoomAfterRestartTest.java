@@ -6,7 +6,7 @@ import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleService;
 import io.kringle.ResourceRequest;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
@@ -32,19 +32,19 @@ class RoomAfterRestartTest {
       node.services().registerFunction("ping", request -> request);
 
       var unused = service.call("a", "first", CALL);
-      CompletableFuture<String> first = Patience.next(handled);
+      CompletableFuture<String> first = Await.next(handled);
       var unusedToo = service.call("a", "waits", CALL);
-      Patience.join(node.services().ask("a", "ping", new byte[1], Patience.LIMIT));
+      Await.join(node.services().ask("a", "ping", new byte[1], Await.LIMIT));
       Supervisor supervisor = ((LiveNode) node).supervisor;
       Mailbox ended = supervisor.mailbox();
       Breakdown.of(node);
-      Patience.await().until(() -> supervisor.mailbox() != ended);
-      Patience.join(node.services().ask("a", "ping", new byte[1], Patience.LIMIT));
+      Await.await().until(() -> supervisor.mailbox() != ended);
+      Await.join(node.services().ask("a", "ping", new byte[1], Await.LIMIT));
       first.complete("late");
 
       CompletableFuture<String> last = service.call("a", "last", CALL).toCompletableFuture();
-      Patience.next(handled).complete("done");
-      assertThat(Patience.join(last)).isEqualTo("done");
+      Await.next(handled).complete("done");
+      assertThat(Await.join(last)).isEqualTo("done");
     }
   }
 }

@@ -3,7 +3,7 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.Kringle;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -38,7 +38,7 @@ final class SteadyWriter {
       String key = "kept " + i % KEYS;
       tried.put(key, i);
       try {
-        Patience.join(nodes.get(i % nodes.size()).store().put(key, String.valueOf(i)));
+        Await.join(nodes.get(i % nodes.size()).store().put(key, String.valueOf(i)));
         acknowledged.put(key, i);
       } catch (CompletionException unavailable) {
         failed.incrementAndGet();
@@ -72,17 +72,16 @@ final class SteadyWriter {
           (key, number) -> {
             int value =
                 Integer.parseInt(
-                    eventually(() -> Patience.join(node.store().get(key)).text().orElse("-1")));
+                    eventually(() -> Await.join(node.store().get(key)).text().orElse("-1")));
             assertThat(value).as("%s: %s", description, key).isBetween(number, tried.get(key));
           });
-      assertThat(eventually(() -> Patience.join(node.store().put("last", "word")).written()))
-          .isTrue();
+      assertThat(eventually(() -> Await.join(node.store().put("last", "word")).written())).isTrue();
     }
   }
 
   /** An arc whose members have just been attacked may need a moment. */
   private static <T> T eventually(Supplier<T> operation) {
-    return Patience.await()
+    return Await.await()
         .ignoreException(CompletionException.class)
         .until(operation::get, result -> true);
   }

@@ -6,7 +6,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleStore;
 import io.kringle.NearCacheOptions;
 import io.kringle.StoreChange;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
@@ -35,7 +35,7 @@ final class StoreWatchTest {
   }
 
   private static <T> T join(CompletionStage<T> stage) {
-    return Patience.join(stage);
+    return Await.join(stage);
   }
 
   private static String text(StoreChange change) {
@@ -48,7 +48,7 @@ final class StoreWatchTest {
 
   private static void expect(BlockingQueue<String> heard, String... texts) {
     for (String text : texts) {
-      Patience.await()
+      Await.await()
           .untilAsserted(() -> assertThat(heard.poll(200, TimeUnit.MILLISECONDS)).isEqualTo(text));
     }
   }
@@ -92,7 +92,7 @@ final class StoreWatchTest {
     KringleStore cached = node.store().nearCache(NearCacheOptions.DEFAULT);
     assertServes(cached, "one");
     Breakdown.of(node);
-    Patience.await()
+    Await.await()
         .ignoreExceptions()
         .untilAsserted(() -> assertThat(join(cached.get("k")).text()).contains("one!"));
     assertServes(cached, "two");
@@ -102,7 +102,7 @@ final class StoreWatchTest {
     join(cached.put("k", value));
     assertThat(join(cached.get("k")).text()).contains(value);
     join(node.store().put("k", value + "!"));
-    Patience.await()
+    Await.await()
         .untilAsserted(() -> assertThat(join(cached.get("k")).text()).contains(value + "!"));
     join(cached.of(String.class).put("json", value));
     assertThat(join(cached.of(String.class).get("json"))).contains(value);

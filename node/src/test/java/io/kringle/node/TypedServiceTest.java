@@ -1,6 +1,6 @@
 package io.kringle.node;
 
-import static io.kringle.testkit.Patience.join;
+import static io.kringle.testkit.Await.join;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

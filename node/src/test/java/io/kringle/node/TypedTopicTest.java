@@ -1,6 +1,6 @@
 package io.kringle.node;
 
-import static io.kringle.testkit.Patience.join;
+import static io.kringle.testkit.Await.join;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +9,7 @@ import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleTopic;
 import io.kringle.SubscribeOptions;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.BlockingQueue;
@@ -61,11 +61,11 @@ final class TypedTopicTest {
     long number = join(photos.publishOnce("once", new Photo("cow", 1))).sequence();
     assertThat(join(photos.publishOnce("once", new Photo("cow", 1))).sequence()).isEqualTo(number);
 
-    assertThat(Patience.next(received)).isEqualTo(new Photo("cat", 640));
-    assertThat(Patience.next(received)).isEqualTo(new Photo("dog", 0));
-    assertThat(Patience.next(received)).isEqualTo(new Photo("cow", 1));
-    assertThat(Patience.next(numbers)).isEqualTo(1);
-    assertThat(Patience.next(numbers)).isEqualTo(3);
+    assertThat(Await.next(received)).isEqualTo(new Photo("cat", 640));
+    assertThat(Await.next(received)).isEqualTo(new Photo("dog", 0));
+    assertThat(Await.next(received)).isEqualTo(new Photo("cow", 1));
+    assertThat(Await.next(numbers)).isEqualTo(1);
+    assertThat(Await.next(numbers)).isEqualTo(3);
   }
 
   @Test
@@ -80,8 +80,8 @@ final class TypedTopicTest {
     publishText("jobs", "[]");
     publishText("jobs", "{}");
 
-    assertThat(Patience.next(received)).isEqualTo(new Photo(null, 0));
-    Patience.await().until(() -> !join(node.topics().deadLetters("jobs", "crew", 0)).isEmpty());
+    assertThat(Await.next(received)).isEqualTo(new Photo(null, 0));
+    Await.await().until(() -> !join(node.topics().deadLetters("jobs", "crew", 0)).isEmpty());
     join(member.leave());
   }
 

@@ -7,7 +7,7 @@ import io.kringle.Kringle;
 import io.kringle.RecoveryConsent;
 import io.kringle.Registration;
 import io.kringle.StoreWatch;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +23,7 @@ final class WaitingOnTheLoopTest {
 
   @AfterAll
   static void stop() {
-    Patience.join(NODE.stop());
+    Await.join(NODE.stop());
   }
 
   /** Returns what {@code action} throws on the event loop, or null. */
@@ -38,9 +38,9 @@ final class WaitingOnTheLoopTest {
                   thrown.complete(catchThrowable(action));
                   return request;
                 });
-    Patience.join(NODE.services().ask("key", "action", new byte[0], Duration.ofMinutes(1)));
+    Await.join(NODE.services().ask("key", "action", new byte[0], Duration.ofMinutes(1)));
     service.close();
-    return Patience.join(thrown);
+    return Await.join(thrown);
   }
 
   private static void assertRefused(ThrowingCallable wait) {
@@ -64,13 +64,13 @@ final class WaitingOnTheLoopTest {
     assertRefused(NODE::close);
     assertRefused(() -> Kringle.builder().startAndWait());
 
-    assertThat(Patience.join(NODE.store().put("b", "1")).written()).isTrue();
+    assertThat(Await.join(NODE.store().put("b", "1")).written()).isTrue();
   }
 
   @Test
   void stagesThatDoNotComeFromTheEventLoopRefuseToo() {
-    StoreWatch watch = Patience.join(NODE.store().watch("a", change -> {}));
-    Patience.join(watch.close());
+    StoreWatch watch = Await.join(NODE.store().watch("a", change -> {}));
+    Await.join(watch.close());
     for (CompletionStage<?> stage :
         List.of(
             NODE.ended(),
@@ -86,12 +86,12 @@ final class WaitingOnTheLoopTest {
   @Test
   void aCompletedStageCanBeRead() {
     CompletableFuture<?> done = read();
-    Patience.join(done);
+    Await.join(done);
     assertThat(onLoop(done::join)).isNull();
   }
 
   @Test
   void aCallbackOfTheStartMayCloseTheNode() {
-    Patience.join(Kringle.builder().start().thenAccept(Kringle::close));
+    Await.join(Kringle.builder().start().thenAccept(Kringle::close));
   }
 }

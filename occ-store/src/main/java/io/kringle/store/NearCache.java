@@ -140,7 +140,7 @@ public final class NearCache implements KeyValues {
   @Override
   public void getAll(List<String> keys, Consumer<Result<List<Result<Entry>>>> done) {
     ensureWatch();
-    new KnownAnswers<String, Entry>(keys, key -> held(key).map(Result::ok))
+    new BatchResults<String, Entry>(keys, key -> held(key).map(Result::ok))
         .ask(
             world,
             (missing, answered) -> {

@@ -42,7 +42,7 @@ public final class Store implements KeyValues {
   final World world;
   final Records records;
   final Duration timeout;
-  final Limits limits;
+  final StoreLimits limits;
 
   /** From 0 to {@link #MAX_UPDATES}. */
   private int updatesUnderWay;
@@ -52,7 +52,7 @@ public final class Store implements KeyValues {
     this.world = world;
     this.records = records;
     this.timeout = config.timeout();
-    this.limits = new Limits(config);
+    this.limits = new StoreLimits(config);
   }
 
   @Override
@@ -97,7 +97,7 @@ public final class Store implements KeyValues {
 
   @Override
   public void writeAll(List<Write> writes, Consumer<Result<List<Result<WriteOutcome>>>> done) {
-    new KnownAnswers<Write, WriteOutcome>(
+    new BatchResults<Write, WriteOutcome>(
             writes, write -> limits.ofWrite(write).map(Result::failed))
         .ask(world, (sound, answered) -> records.writeAll(sound, timeout, answered), done);
   }
@@ -106,7 +106,7 @@ public final class Store implements KeyValues {
   public void scan(Optional<String> after, String prefix, int limit, Consumer<Result<Page>> done) {
     Optional<Scan.Position> from =
         after.isPresent() ? ScanCursor.parse(after.get()) : Optional.of(Scan.START);
-    if (passes(Limits.ofScan(from, limit), done)) {
+    if (passes(StoreLimits.ofScan(from, limit), done)) {
       records.scan(
           new Scan(from.orElseThrow(), prefix, limit),
           timeout,

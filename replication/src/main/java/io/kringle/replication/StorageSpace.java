@@ -3,11 +3,11 @@ package io.kringle.replication;
 /** The space that a storage has left, measured against the limit that applies to it. Immutable. */
 public sealed interface StorageSpace {
   /** Returns which writes the storage accepts. */
-  Room room();
+  SpaceLevel room();
 
   /** Returns whether the node should release what it keeps only as an optimization. */
   default boolean isLow() {
-    return room() != Room.PLENTY;
+    return room() != SpaceLevel.PLENTY;
   }
 
   /** Returns the limit as a predicate, such as "less than 128 MiB free (store.reserve)". */
@@ -29,7 +29,7 @@ public sealed interface StorageSpace {
     private static final long NOMINAL_RESERVE = 128L << 20;
 
     /** Returns a disk in the given state, for a storage that has no file system to measure. */
-    public static Disk of(Room room) {
+    public static Disk of(SpaceLevel room) {
       long free =
           switch (room) {
             case PLENTY -> Long.MAX_VALUE;
@@ -40,11 +40,11 @@ public sealed interface StorageSpace {
     }
 
     @Override
-    public Room room() {
+    public SpaceLevel room() {
       if (freeBytes == 0 || freeBytes < reserveBytes / 2) {
-        return Room.NONE;
+        return SpaceLevel.NONE;
       }
-      return freeBytes < reserveBytes ? Room.LITTLE : Room.PLENTY;
+      return freeBytes < reserveBytes ? SpaceLevel.LITTLE : SpaceLevel.PLENTY;
     }
 
     @Override
@@ -64,11 +64,11 @@ public sealed interface StorageSpace {
     private static final double LOW_THRESHOLD = 0.8;
 
     @Override
-    public Room room() {
+    public SpaceLevel room() {
       if (usedBytes >= hardLimitBytes) {
-        return Room.NONE;
+        return SpaceLevel.NONE;
       }
-      return usedBytes >= limitBytes ? Room.LITTLE : Room.PLENTY;
+      return usedBytes >= limitBytes ? SpaceLevel.LITTLE : SpaceLevel.PLENTY;
     }
 
     /** Returns whether 80 % of the limit is in use. */

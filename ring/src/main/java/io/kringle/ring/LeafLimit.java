@@ -26,15 +26,15 @@ record LeafLimit(int most) {
 
   /** Checks the range. */
   LeafLimit {
-    Ranges.within("leaves of one network", most, 2, NetworkTally.ANY_NUMBER);
+    Ranges.within("leaves of one network", most, 2, SubnetCounter.ANY_NUMBER);
   }
 
   /** Those of the nearest peers that are too many of their network. */
   List<Peer> surplus(LeafSet nearest) {
-    if (most == NetworkTally.ANY_NUMBER) {
+    if (most == SubnetCounter.ANY_NUMBER) {
       return List.of();
     }
-    NetworkTally tally = new NetworkTally(most);
+    SubnetCounter tally = new SubnetCounter(most);
     List<Peer> neighbours =
         Stream.of(nearest.successor(), nearest.predecessor()).distinct().toList();
     neighbours.forEach(tally::add);
@@ -47,17 +47,17 @@ record LeafLimit(int most) {
 
   /** Whether there may be nodes between these leaves that are none. */
   boolean isReached(LeafSet leaves) {
-    NetworkTally tally = new NetworkTally(most);
+    SubnetCounter tally = new SubnetCounter(most);
     leaves.peers().forEach(tally::add);
     return tally.isAnyFull();
   }
 
   /** The network of a newcomer, if a node and its leaves have as many others of it as they may. */
-  Optional<Network> without(LeafSet leaves, Peer newcomer) {
-    NetworkTally tally = new NetworkTally(most);
+  Optional<Subnet> without(LeafSet leaves, Peer newcomer) {
+    SubnetCounter tally = new SubnetCounter(most);
     Stream.concat(Stream.of(leaves.self()), leaves.peers().stream())
         .filter(peer -> !peer.id().equals(newcomer.id()))
         .forEach(tally::add);
-    return tally.add(newcomer) ? Optional.empty() : Network.of(newcomer.endpoint());
+    return tally.add(newcomer) ? Optional.empty() : Subnet.of(newcomer.endpoint());
   }
 }

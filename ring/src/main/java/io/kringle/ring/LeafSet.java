@@ -58,7 +58,7 @@ public final class LeafSet {
    * @param size Pastry's l: even, at least 2
    */
   public static LeafSet alone(Peer self, int size) {
-    return alone(self, size, NetworkTally.ANY_NUMBER);
+    return alone(self, size, SubnetCounter.ANY_NUMBER);
   }
 
   /**
@@ -162,7 +162,7 @@ public final class LeafSet {
 
   /** Whether there is a limit by network, as in rings that any machine may join. */
   public boolean isLimited() {
-    return limit.most() != NetworkTally.ANY_NUMBER;
+    return limit.most() != SubnetCounter.ANY_NUMBER;
   }
 
   /**
@@ -174,7 +174,7 @@ public final class LeafSet {
   }
 
   /** The network of a newcomer, if it has as many nodes here as it may, this one included. */
-  public Optional<Network> withoutRoomFor(Peer newcomer) {
+  public Optional<Subnet> withoutRoomFor(Peer newcomer) {
     return limit.without(this, newcomer);
   }
 

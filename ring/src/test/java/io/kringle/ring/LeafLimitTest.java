@@ -44,17 +44,17 @@ class LeafLimitTest {
     return LeafSet.alone(ring.get(0), SIZE, most).with(ring);
   }
 
-  private static Map<Network, Integer> count(LeafSet leaves) {
-    Map<Network, Integer> counts = new LinkedHashMap<>();
+  private static Map<Subnet, Integer> count(LeafSet leaves) {
+    Map<Subnet, Integer> counts = new LinkedHashMap<>();
     leaves
         .peers()
-        .forEach(peer -> counts.merge(Network.of(peer.endpoint()).orElseThrow(), 1, Integer::sum));
+        .forEach(peer -> counts.merge(Subnet.of(peer.endpoint()).orElseThrow(), 1, Integer::sum));
     return counts;
   }
 
   @Property(tries = TRIES)
   void theArcIsThatWithoutALimit(@ForAll("rings") List<Peer> ring) {
-    assertThat(leaves(ring, MOST).arc()).isEqualTo(leaves(ring, NetworkTally.ANY_NUMBER).arc());
+    assertThat(leaves(ring, MOST).arc()).isEqualTo(leaves(ring, SubnetCounter.ANY_NUMBER).arc());
   }
 
   @Property(tries = TRIES)
@@ -66,7 +66,7 @@ class LeafLimitTest {
 
   @Property(tries = TRIES)
   void whereNoNetworkHasTooManyNothingIsLeftOut(@ForAll("rings") List<Peer> ring) {
-    LeafSet unlimited = leaves(ring, NetworkTally.ANY_NUMBER);
+    LeafSet unlimited = leaves(ring, SubnetCounter.ANY_NUMBER);
     boolean isWithin = count(unlimited).values().stream().allMatch(count -> count <= MOST);
     boolean isSame = leaves(ring, MOST).peers().equals(unlimited.peers());
     assertThat(isSame).isEqualTo(isWithin);

@@ -1,8 +1,8 @@
 package io.kringle.routing;
 
 import io.kringle.ring.Id;
-import io.kringle.ring.NetworkTally;
 import io.kringle.ring.Peer;
+import io.kringle.ring.SubnetCounter;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +114,7 @@ final class Candidates {
 
   /** The nearest that was not asked, if it is among so many nearest that answer in time. */
   Optional<Peer> next(int nearest) {
-    NetworkTally networks = new NetworkTally(ofANetwork);
+    SubnetCounter networks = new SubnetCounter(ofANetwork);
     int seen = 0;
     for (Map.Entry<Candidate, State> each : candidates.entrySet()) {
       if (seen == nearest) {
@@ -133,7 +133,7 @@ final class Candidates {
 
   /** The nearest that have answered, at most so many. */
   List<Peer> confirmed(int most) {
-    NetworkTally networks = new NetworkTally(ofANetwork);
+    SubnetCounter networks = new SubnetCounter(ofANetwork);
     return candidates.entrySet().stream()
         .filter(each -> each.getValue() == State.CONFIRMED)
         .map(each -> each.getKey().peer)

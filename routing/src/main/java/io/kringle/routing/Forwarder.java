@@ -26,9 +26,9 @@ import java.util.Set;
  * other node that took the message would not be the owner. It is sent the message again, until it
  * acknowledges it or the ring has found it dead; in between the message rests, as does one that has
  * nowhere to go, and is looked at again when the leaves change. Its origin has a copy then ({@link
- * Custody}). A node that has said that a request is with its handler is to its origin what a silent
- * owner is, even when another node owns the key by now: it alone is sent the request again, until
- * the ring has found it dead.
+ * OriginRetransmitter}). A node that has said that a request is with its handler is to its origin
+ * what a silent owner is, even when another node owns the key by now: it alone is sent the request
+ * again, until the ring has found it dead.
  *
  * <p>Invariant: at most {@code maxResting} messages rest, each until its deadline or the next
  * change.
@@ -58,7 +58,7 @@ final class Forwarder {
   private final UnacknowledgedHops unacknowledged;
   private final Deadlines deadlines;
   private final DeferredTasks deferred;
-  private final Custody custody;
+  private final OriginRetransmitter custody;
   private final RouterCounters counters;
   private final int maxResting;
   private final Set<Rest> resting = new LinkedHashSet<>();
@@ -73,7 +73,7 @@ final class Forwarder {
       UnacknowledgedHops unacknowledged,
       Deadlines deadlines,
       DeferredTasks deferred,
-      Custody custody,
+      OriginRetransmitter custody,
       RouterCounters counters,
       RouterConfig config) {
     this.world = world;
@@ -103,7 +103,7 @@ final class Forwarder {
    * Starts a message that begins here. Handlers and hooks are called in a later step, never within
    * the call.
    */
-  void begin(Journey journey) {
+  void begin(RoutedMessage journey) {
     if (journey.holder().filter(ring.self()::equals).isPresent()) {
       deferred.run(() -> localDelivery.deliver(journey));
       return;
@@ -117,7 +117,7 @@ final class Forwarder {
   }
 
   /** Starts a request to one peer. */
-  void begin(Journey journey, Peer to) {
+  void begin(RoutedMessage journey, Peer to) {
     if (to.id().equals(ring.self().id())) {
       deferred.run(() -> localDelivery.deliver(journey));
     } else {
@@ -125,7 +125,7 @@ final class Forwarder {
     }
   }
 
-  private Optional<Peer> next(Journey journey) {
+  private Optional<Peer> next(RoutedMessage journey) {
     return journey.holder().or(() -> nextHop.towards(journey.key(), journey.avoided()));
   }
 
@@ -134,7 +134,7 @@ final class Forwarder {
    * that was with a handler here goes no further, even when another node owns its key by now.
    */
   void received(Peer from, Hop hop) {
-    Journey journey = Journey.brought(from, hop);
+    RoutedMessage journey = RoutedMessage.brought(from, hop);
     if (hop.kind() == Kind.DIRECT) {
       acknowledgements.oweUnlessAnswered(from, hop.sequence());
       localDelivery.deliver(journey);
@@ -168,16 +168,16 @@ final class Forwarder {
   }
 
   /** A node has not acknowledged a message in time, or the connection to it was lost. */
-  void silent(Journey journey, Peer peer) {
+  void silent(RoutedMessage journey, Peer peer) {
     detour(journey, peer, true);
   }
 
   /** A node can do nothing with a message now. */
-  void refused(Journey journey, Peer peer) {
+  void refused(RoutedMessage journey, Peer peer) {
     detour(journey, peer, false);
   }
 
-  private void detour(Journey journey, Peer peer, boolean mayHaveBeenLost) {
+  private void detour(RoutedMessage journey, Peer peer, boolean mayHaveBeenLost) {
     journey.await(null);
     // A request to one peer has no other way; its origin asks again.
     if (journey.isOver() || journey.kind() == Kind.DIRECT || !hasPatience(journey)) {
@@ -214,7 +214,7 @@ final class Forwarder {
     return !ring.isFailed(peer.id()) && ring.find(peer.id()).map(peer::equals).orElse(true);
   }
 
-  private void holderSilent(Journey journey, boolean mayLive) {
+  private void holderSilent(RoutedMessage journey, boolean mayLive) {
     if (mayLive) {
       rest(journey);
     } else {
@@ -224,7 +224,7 @@ final class Forwarder {
   }
 
   /** Whether a message is to be kept going; if not, it is lost here. */
-  private boolean hasPatience(Journey journey) {
+  private boolean hasPatience(RoutedMessage journey) {
     boolean patient = journey.troubledFor(world.now()) <= PATIENCE.toNanos();
     if (!patient) {
       counters.lost++;
@@ -232,14 +232,14 @@ final class Forwarder {
     return patient;
   }
 
-  private void proceed(Journey journey) {
+  private void proceed(RoutedMessage journey) {
     if (!journey.isOver()) {
       proceed(journey, next(journey));
     }
   }
 
-  private void proceed(Journey journey, Optional<Peer> next) {
-    Optional<Forward<Message>> hook = upcalls.hookOf(journey);
+  private void proceed(RoutedMessage journey, Optional<Peer> next) {
+    Optional<ForwardHook<Message>> hook = upcalls.hookOf(journey);
     if (hook.isEmpty()) {
       move(journey, next);
     } else if (next.isPresent() || ring.owns(journey.key())) {
@@ -251,8 +251,8 @@ final class Forwarder {
     }
   }
 
-  private void decide(Journey journey, Forward<Message> hook, Optional<Peer> next) {
-    Forward.Decision decision;
+  private void decide(RoutedMessage journey, ForwardHook<Message> hook, Optional<Peer> next) {
+    ForwardHook.Decision decision;
     try {
       Message message = upcalls.message(journey);
       decision = hook.forward(LocalDelivery.delivery(journey), message, next.orElse(ring.self()));
@@ -261,15 +261,15 @@ final class Forwarder {
       localDelivery.refuse(journey, Failure.Kind.REFUSED, LocalDelivery.text(refusal));
       return;
     }
-    if (decision instanceof Forward.Decision.Continue) {
+    if (decision instanceof ForwardHook.Decision.Continue) {
       move(journey, next);
-    } else if (decision instanceof Forward.Decision.Redirect redirect) {
+    } else if (decision instanceof ForwardHook.Decision.Redirect redirect) {
       journey.redirect(redirect.key());
       move(journey, nextHop.towards(journey.key(), journey.avoided()));
     }
   }
 
-  private void move(Journey journey, Optional<Peer> next) {
+  private void move(RoutedMessage journey, Optional<Peer> next) {
     if (next.isPresent()) {
       send(journey, next.get());
     } else if (ring.owns(journey.key())) {
@@ -279,7 +279,7 @@ final class Forwarder {
     }
   }
 
-  private void send(Journey journey, Peer next) {
+  private void send(RoutedMessage journey, Peer next) {
     if (journey.hops() >= MAX_HOPS) {
       counters.lost++;
       localDelivery.refuse(
@@ -293,13 +293,13 @@ final class Forwarder {
     }
   }
 
-  private void restUnlessLost(Journey journey) {
+  private void restUnlessLost(RoutedMessage journey) {
     if (hasPatience(journey)) {
       rest(journey);
     }
   }
 
-  private void rest(Journey journey) {
+  private void rest(RoutedMessage journey) {
     if (resting.size() == maxResting) {
       counters.lost++;
       return;
@@ -326,9 +326,9 @@ final class Forwarder {
   }
 
   private final class Rest extends Deadline {
-    private final Journey journey;
+    private final RoutedMessage journey;
 
-    Rest(Journey journey) {
+    Rest(RoutedMessage journey) {
       this.journey = journey;
     }
 

@@ -72,7 +72,7 @@ final class LocalDelivery {
   }
 
   /** Hands a message to its handler, unless it has come before. */
-  void deliver(Journey journey) {
+  void deliver(RoutedMessage journey) {
     boolean isRemembered = journey.kind() != Kind.DIRECT || !upcalls.isSentOnce(journey);
     boolean isCopy =
         isRemembered
@@ -89,7 +89,7 @@ final class LocalDelivery {
       responder.fail(Failure.of(Failure.Kind.INVALID, text(malformed)));
       return;
     }
-    Optional<Deliver<Message>> handler = upcalls.handlerOf(message);
+    Optional<DeliveryHandler<Message>> handler = upcalls.handlerOf(message);
     if (handler.isEmpty()) {
       responder.fail(
           Failure.of(
@@ -101,7 +101,7 @@ final class LocalDelivery {
     call(handler.get(), journey, message, responder);
   }
 
-  private Responder begin(Journey journey) {
+  private Responder begin(RoutedMessage journey) {
     if (journey.kind() == Kind.ROUTE) {
       replies.passed(name(journey));
       return NO_CALLER;
@@ -112,7 +112,10 @@ final class LocalDelivery {
   }
 
   private static void call(
-      Deliver<Message> handler, Journey journey, Message message, Responder responder) {
+      DeliveryHandler<Message> handler,
+      RoutedMessage journey,
+      Message message,
+      Responder responder) {
     try {
       handler.deliver(delivery(journey), message, responder);
     } catch (RuntimeException refusal) {
@@ -122,7 +125,7 @@ final class LocalDelivery {
   }
 
   /** Whether a request was handed over here before. */
-  boolean knows(Journey journey) {
+  boolean knows(RoutedMessage journey) {
     return replies.state(name(journey)) != ReplyCache.State.NEW;
   }
 
@@ -130,7 +133,7 @@ final class LocalDelivery {
    * Whether a message was handed over before. The origin of a request hears the answer again, or
    * that it is under way.
    */
-  boolean isRepeated(Journey journey) {
+  boolean isRepeated(RoutedMessage journey) {
     ReplyCache.Name name = name(journey);
     ReplyCache.State state = replies.state(name);
     if (state == ReplyCache.State.NEW) {
@@ -175,13 +178,13 @@ final class LocalDelivery {
    * Tells the origin of a request that it has failed on the way; the request counts as never
    * handled.
    */
-  void refuse(Journey journey, Failure.Kind kind, String text) {
+  void refuse(RoutedMessage journey, Failure.Kind kind, String text) {
     if (journey.kind() != Kind.ROUTE) {
       send(journey, Result.failed(kind, brief(text)));
     }
   }
 
-  static Delivery delivery(Journey journey) {
+  static Delivery delivery(RoutedMessage journey) {
     return new Delivery(journey.key(), journey.origin(), journey.hops());
   }
 
@@ -194,12 +197,12 @@ final class LocalDelivery {
     return text.length() <= MAX_FAILURE_TEXT ? text : text.substring(0, MAX_FAILURE_TEXT);
   }
 
-  private static ReplyCache.Name name(Journey journey) {
+  private static ReplyCache.Name name(RoutedMessage journey) {
     return new ReplyCache.Name(journey.origin().id(), journey.request());
   }
 
   /** An answer that does not arrive is asked for again, so no timer watches over it. */
-  private void send(Journey journey, Result<Bytes> answer) {
+  private void send(RoutedMessage journey, Result<Bytes> answer) {
     if (journey.origin().id().equals(self)) {
       ownAnswers.answered(journey.request(), answer);
       return;
@@ -213,11 +216,11 @@ final class LocalDelivery {
             failure -> new Refusal(request, acked, failure.kind(), failure.message())));
   }
 
-  private long settled(Journey journey) {
+  private long settled(RoutedMessage journey) {
     boolean straight = journey.from().id().equals(journey.origin().id());
     return straight && acknowledgements.settle(journey.from(), journey.sequence())
         ? journey.sequence()
-        : Journey.NO_HOP;
+        : RoutedMessage.NO_HOP;
   }
 
   ReplyCache replies() {
@@ -225,11 +228,11 @@ final class LocalDelivery {
   }
 
   private final class Asker implements Responder {
-    private final Journey journey;
+    private final RoutedMessage journey;
     private final boolean isRemembered;
     private boolean answered;
 
-    Asker(Journey journey, boolean isRemembered) {
+    Asker(RoutedMessage journey, boolean isRemembered) {
       this.journey = journey;
       this.isRemembered = isRemembered;
     }

@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * answer, the nearest is the owner, once an honest node near the key was asked. Therefore not only
  * the nearest has to answer, but so many others beside it that some of them are honest.
  */
-final class OwnerSearch implements NearestQuestions.Outcome {
+final class OwnerSearch implements NearestPeerQueries.Outcome {
   /** Questions that wait for their answers at a time. */
   private static final int AT_ONCE = 8;
 
@@ -35,7 +35,7 @@ final class OwnerSearch implements NearestQuestions.Outcome {
   private final Means means;
   private final Consumer<List<Peer>> done;
   private final Candidates candidates;
-  private final Claims claims;
+  private final AddressSources claims;
 
   /** Those that this node knows by itself. */
   private final Set<Peer> known = new LinkedHashSet<>();
@@ -61,9 +61,9 @@ final class OwnerSearch implements NearestQuestions.Outcome {
 
   /** What all searches of a node share. */
   record Means(
-      Acquaintances acquaintances,
+      KnownPeers acquaintances,
       DensityTest density,
-      NearestQuestions questions,
+      NearestPeerQueries questions,
       AddressBook book,
       int witnessesOfANetwork,
       RandomGenerator random) {}
@@ -79,7 +79,7 @@ final class OwnerSearch implements NearestQuestions.Outcome {
     this.means = means;
     this.done = done;
     this.candidates = new Candidates(key, means.witnessesOfANetwork);
-    this.claims = new Claims(means.book);
+    this.claims = new AddressSources(means.book);
   }
 
   /**

@@ -28,12 +28,12 @@ final class OwnerSearches implements RingListener {
   private final RingView ring;
   private final Trust trust;
   private final RoutingTable table;
-  private final Acquaintances acquaintances;
+  private final KnownPeers acquaintances;
   private final AddressBook book;
-  private final NearestQuestions questions;
+  private final NearestPeerQueries questions;
   private final OwnerSearch.Means means;
-  private final Sequence sequences;
-  private final OwnPlace ownPlace;
+  private final SequenceGenerator sequences;
+  private final SelfLookup ownPlace;
   private final World world;
   private final Map<Id, List<Consumer<Peer>>> underWay = new LinkedHashMap<>();
 
@@ -45,20 +45,20 @@ final class OwnerSearches implements RingListener {
   OwnerSearches(
       World world,
       RingView ring,
-      Defence defence,
+      SecureRoutingConfig defence,
       RoutingTable usual,
       RoundTrips trips,
       Deadlines deadlines,
-      Sequence sequences) {
+      SequenceGenerator sequences) {
     this.world = world;
     this.ring = ring;
     this.trust = defence.trust();
     this.sequences = sequences;
     ConstrainedCells cells = new ConstrainedCells(ring.self().id(), defence.entriesOfANetwork());
     table = trust == Trust.NO_NODE ? cells.table() : usual;
-    acquaintances = new Acquaintances(ring, table);
+    acquaintances = new KnownPeers(ring, table);
     book = new AddressBook(defence.signatures());
-    questions = new NearestQuestions(world, book, trips, deadlines, sequences);
+    questions = new NearestPeerQueries(world, book, trips, deadlines, sequences);
     means =
         new OwnerSearch.Means(
             acquaintances,
@@ -73,7 +73,7 @@ final class OwnerSearches implements RingListener {
             .signatures()
             .<LongSupplier>map(own -> () -> own.secret(world.random()))
             .orElse(sequences::next);
-    ownPlace = new OwnPlace(world, ring, book, numbers, this::lookAround);
+    ownPlace = new SelfLookup(world, ring, book, numbers, this::lookAround);
     if (trust == Trust.NO_NODE) {
       ring.listen(this);
       ring.listen(new TableSurvey(world, ring, cells, this::survey));

@@ -50,7 +50,10 @@ final class PendingRequests {
    * Sends a request and waits for its answer. {@code send} is called now and for each further try.
    */
   void begin(
-      Journey journey, AskOptions options, Consumer<Journey> send, Consumer<Result<Message>> done) {
+      RoutedMessage journey,
+      AskOptions options,
+      Consumer<RoutedMessage> send,
+      Consumer<Result<Message>> done) {
     Ask ask = new Ask(journey, options, send, done);
     requests.put(journey.request(), ask);
     ask.tryNow();
@@ -112,16 +115,16 @@ final class PendingRequests {
   }
 
   private final class Ask extends Deadline {
-    private final Consumer<Journey> send;
+    private final Consumer<RoutedMessage> send;
     private final Consumer<Result<Message>> done;
     private final AskOptions options;
     private final long end;
-    private Journey journey;
+    private RoutedMessage journey;
 
     Ask(
-        Journey journey,
+        RoutedMessage journey,
         AskOptions options,
-        Consumer<Journey> send,
+        Consumer<RoutedMessage> send,
         Consumer<Result<Message>> done) {
       this.journey = journey;
       this.options = options;

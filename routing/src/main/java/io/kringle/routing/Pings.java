@@ -33,7 +33,7 @@ final class Pings {
   private final World world;
   private final RingView ring;
   private final Deadlines deadlines;
-  private final Sequence sequences;
+  private final SequenceGenerator sequences;
   private final Outcome outcome;
   private final Map<Long, Pinged> bySequence = new LinkedHashMap<>();
   private final Set<Question> asked = new LinkedHashSet<>();
@@ -49,7 +49,12 @@ final class Pings {
     void silent(Peer peer);
   }
 
-  Pings(World world, RingView ring, Deadlines deadlines, Sequence sequences, Outcome outcome) {
+  Pings(
+      World world,
+      RingView ring,
+      Deadlines deadlines,
+      SequenceGenerator sequences,
+      Outcome outcome) {
     this.world = world;
     this.ring = ring;
     this.deadlines = deadlines;

@@ -55,7 +55,7 @@ public final class Router implements Routing {
   private final RingView ring;
   private final RouterConfig config;
   private final RouterCounters counters = new RouterCounters();
-  private final Sequence sequences;
+  private final SequenceGenerator sequences;
   private final DeferredTasks deferred;
   private final Deadlines deadlines;
   private final RoundTrips trips;
@@ -67,11 +67,11 @@ public final class Router implements Routing {
   private final Upcalls upcalls;
   private final PendingRequests pending;
   private final LocalDelivery localDelivery;
-  private final Custody custody;
+  private final OriginRetransmitter custody;
   private final Forwarder forwarder;
   private final Trust trust;
   private final OwnerSearches searches;
-  private final Departures departures;
+  private final OutboundRouting departures;
 
   /**
    * A router among nodes of one operator, which listens to the ring; it sends nothing before it is
@@ -80,18 +80,19 @@ public final class Router implements Routing {
    * @param codec writes a message's number first, as a varint, low bits first
    */
   public Router(World world, Codec codec, RingView ring, RouterConfig config) {
-    this(world, codec, ring, config, Defence.NONE);
+    this(world, codec, ring, config, SecureRoutingConfig.NONE);
   }
 
   /** The same among nodes that may be hostile. */
-  public Router(World world, Codec codec, RingView ring, RouterConfig config, Defence defence) {
+  public Router(
+      World world, Codec codec, RingView ring, RouterConfig config, SecureRoutingConfig defence) {
     this.self = ring.self();
     this.codec = codec;
     this.ring = ring;
     this.config = config;
     this.trust = defence.trust();
     trips = new RoundTrips(config.ackDelay());
-    sequences = new Sequence(world.random());
+    sequences = new SequenceGenerator(world.random());
     deferred = new DeferredTasks(world);
     deadlines = new Deadlines(world);
     table = new RoutingTable(self.id(), trips);
@@ -108,7 +109,7 @@ public final class Router implements Routing {
     localDelivery =
         new LocalDelivery(
             world, self.id(), codec, config, upcalls, acknowledgements, counters, new Own());
-    custody = new Custody(world, self, this::again);
+    custody = new OriginRetransmitter(world, self, this::again);
     forwarder =
         new Forwarder(
             world,
@@ -124,7 +125,7 @@ public final class Router implements Routing {
             counters,
             config);
     searches = new OwnerSearches(world, ring, defence, table, trips, deadlines, sequences);
-    departures = new Departures(trust, ring, upcalls, searches, forwarder);
+    departures = new OutboundRouting(trust, ring, upcalls, searches, forwarder);
     ring.listen(maintenance);
     ring.listen(
         new RingListener() {
@@ -143,7 +144,7 @@ public final class Router implements Routing {
       counters.lost++;
       return;
     }
-    departures.begin(Journey.begin(Kind.ROUTE, key, self, sequences.next(), body, message));
+    departures.begin(RoutedMessage.begin(Kind.ROUTE, key, self, sequences.next(), body, message));
   }
 
   @Override
@@ -153,7 +154,7 @@ public final class Router implements Routing {
 
   @Override
   public void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done) {
-    Consumer<Journey> send = journey -> departures.begin(journey, peer);
+    Consumer<RoutedMessage> send = journey -> departures.begin(journey, peer);
     begin(Kind.DIRECT, peer.id(), request, options, send, done);
   }
 
@@ -162,7 +163,7 @@ public final class Router implements Routing {
       Id key,
       Message request,
       AskOptions options,
-      Consumer<Journey> send,
+      Consumer<RoutedMessage> send,
       Consumer<Result<Message>> done) {
     counters.routed++;
     Bytes body = Bytes.of(codec.encode(request));
@@ -173,7 +174,7 @@ public final class Router implements Routing {
       String text = config.maxInFlight() + " requests are in flight";
       fail(Failure.of(Failure.Kind.OVERLOADED, text), done);
     } else {
-      Journey journey = Journey.begin(kind, key, self, sequences.next(), body, request);
+      RoutedMessage journey = RoutedMessage.begin(kind, key, self, sequences.next(), body, request);
       pending.begin(journey, options, send, done);
     }
   }
@@ -195,12 +196,12 @@ public final class Router implements Routing {
   }
 
   @Override
-  public <M extends Message> void onDeliver(Class<M> type, Deliver<M> handler) {
+  public <M extends Message> void onDeliver(Class<M> type, DeliveryHandler<M> handler) {
     upcalls.onDeliver(type, handler);
   }
 
   @Override
-  public <M extends Message> void onForward(Class<M> type, Forward<M> hook) {
+  public <M extends Message> void onForward(Class<M> type, ForwardHook<M> hook) {
     upcalls.onForward(type, hook);
   }
 
@@ -215,7 +216,7 @@ public final class Router implements Routing {
   /**
    * The next hop of a request that the ring passes on itself: along the table, or along the leaves
    * where the table's choice is not usable. Shaped as a {@link
-   * io.kringle.ring.membership.Pathfinder}.
+   * io.kringle.ring.membership.NextHopFinder}.
    */
   public Optional<Peer> towards(Id target, Predicate<Peer> usable) {
     return nextHop(target).filter(usable).or(() -> throughLeaves(target, usable));
@@ -294,7 +295,7 @@ public final class Router implements Routing {
   /** The connection to a peer is lost: what it has not acknowledged goes another way. */
   public void unreachable(Peer peer, String reason) {
     maintenance.drop(peer);
-    List<Journey> back = unacknowledged.lost(peer.id());
+    List<RoutedMessage> back = unacknowledged.lost(peer.id());
     if (!back.isEmpty()) {
       ring.suspect(peer);
     }
@@ -308,13 +309,13 @@ public final class Router implements Routing {
     }
   }
 
-  private void silent(Peer peer, Journey journey) {
+  private void silent(Peer peer, RoutedMessage journey) {
     ring.suspect(peer);
     maintenance.doubt(peer);
     forwarder.silent(journey, peer);
   }
 
-  private void again(Journey journey) {
+  private void again(RoutedMessage journey) {
     departures.begin(journey);
   }
 

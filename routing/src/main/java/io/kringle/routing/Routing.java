@@ -47,7 +47,7 @@ public interface Routing {
    *
    * @throws IllegalStateException if the type has a handler already
    */
-  <M extends Message> void onDeliver(Class<M> type, Deliver<M> handler);
+  <M extends Message> void onDeliver(Class<M> type, DeliveryHandler<M> handler);
 
   /**
    * Sees messages of a type before they leave for the next hop, at every node on the path, the
@@ -55,5 +55,5 @@ public interface Routing {
    *
    * @throws IllegalStateException if the type has a hook already
    */
-  <M extends Message> void onForward(Class<M> type, Forward<M> hook);
+  <M extends Message> void onForward(Class<M> type, ForwardHook<M> hook);
 }

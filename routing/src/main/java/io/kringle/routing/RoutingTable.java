@@ -1,8 +1,8 @@
 package io.kringle.routing;
 
 import io.kringle.ring.Id;
-import io.kringle.ring.NetworkTally;
 import io.kringle.ring.Peer;
+import io.kringle.ring.SubnetCounter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 final class RoutingTable {
   private final Id self;
   private final Preference preference;
-  private final NetworkTally networks;
+  private final SubnetCounter networks;
   private final @Nullable Entry[] @Nullable [] rows = new Entry[Digits.COUNT][];
   private int size;
 
@@ -57,7 +57,7 @@ final class RoutingTable {
   }
 
   RoutingTable(Id self, RoundTrips trips) {
-    this(self, trips::isNearer, NetworkTally.ANY_NUMBER);
+    this(self, trips::isNearer, SubnetCounter.ANY_NUMBER);
   }
 
   /**
@@ -68,7 +68,7 @@ final class RoutingTable {
   RoutingTable(Id self, Preference preference, int ofANetwork) {
     this.self = self;
     this.preference = preference;
-    this.networks = new NetworkTally(ofANetwork);
+    this.networks = new SubnetCounter(ofANetwork);
   }
 
   /**

@@ -76,7 +76,7 @@ final class TableMaintenance implements RingListener {
       RoutingTable table,
       RoundTrips trips,
       Deadlines deadlines,
-      Sequence sequences,
+      SequenceGenerator sequences,
       Duration longestSilence) {
     this.world = world;
     this.ring = ring;

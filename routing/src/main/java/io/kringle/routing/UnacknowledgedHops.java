@@ -22,7 +22,7 @@ final class UnacknowledgedHops {
   private final World world;
   private final RoundTrips trips;
   private final Deadlines deadlines;
-  private final Sequence sequences;
+  private final SequenceGenerator sequences;
   private final Silence silence;
   private final int max;
   private final Map<Long, Sent> hops = new LinkedHashMap<>();
@@ -31,7 +31,7 @@ final class UnacknowledgedHops {
       World world,
       RoundTrips trips,
       Deadlines deadlines,
-      Sequence sequences,
+      SequenceGenerator sequences,
       int max,
       Silence silence) {
     this.world = world;
@@ -44,7 +44,7 @@ final class UnacknowledgedHops {
 
   /** Hears of hops that were not acknowledged in time. */
   interface Silence {
-    void silent(Peer peer, Journey journey);
+    void silent(Peer peer, RoutedMessage journey);
   }
 
   boolean isFull() {
@@ -52,7 +52,7 @@ final class UnacknowledgedHops {
   }
 
   /** Sends a message to the next node; false if it could not be sent. */
-  boolean send(Journey journey, Peer to) {
+  boolean send(RoutedMessage journey, Peer to) {
     long sequence = sequences.next();
     Hop hop =
         new Hop(
@@ -85,12 +85,12 @@ final class UnacknowledgedHops {
   }
 
   /** Ends a hop that was refused; gives the message back. */
-  Optional<Journey> refused(Peer from, long sequence) {
+  Optional<RoutedMessage> refused(Peer from, long sequence) {
     return Optional.ofNullable(end(from, sequence)).map(sent -> sent.journey);
   }
 
   /** Ends all hops to a peer; gives the messages back. */
-  List<Journey> lost(Id peer) {
+  List<RoutedMessage> lost(Id peer) {
     List<Sent> lost = hops.values().stream().filter(sent -> sent.to.id().equals(peer)).toList();
     lost.forEach(sent -> end(sent.to, sent.sequence));
     return lost.stream().map(sent -> sent.journey).toList();
@@ -116,10 +116,10 @@ final class UnacknowledgedHops {
   private final class Sent extends Deadline {
     private final long sequence;
     private final Peer to;
-    private final Journey journey;
+    private final RoutedMessage journey;
     private final long at;
 
-    Sent(long sequence, Peer to, Journey journey, long at) {
+    Sent(long sequence, Peer to, RoutedMessage journey, long at) {
       this.sequence = sequence;
       this.to = to;
       this.journey = journey;

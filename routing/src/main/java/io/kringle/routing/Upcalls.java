@@ -20,31 +20,31 @@ final class Upcalls {
   private static final int MAX_VARINT_BYTES = 5;
 
   private final Codec codec;
-  private final Map<Class<?>, Deliver<Message>> handlers = new LinkedHashMap<>();
-  private final Map<Class<?>, Forward<Message>> hooks = new LinkedHashMap<>();
+  private final Map<Class<?>, DeliveryHandler<Message>> handlers = new LinkedHashMap<>();
+  private final Map<Class<?>, ForwardHook<Message>> hooks = new LinkedHashMap<>();
   private final Map<Integer, Class<?>> types = new LinkedHashMap<>();
 
   Upcalls(Codec codec) {
     this.codec = codec;
   }
 
-  <M extends Message> void onDeliver(Class<M> type, Deliver<M> handler) {
-    Deliver<Message> untyped =
+  <M extends Message> void onDeliver(Class<M> type, DeliveryHandler<M> handler) {
+    DeliveryHandler<Message> untyped =
         (delivery, message, responder) -> handler.deliver(delivery, type.cast(message), responder);
     if (handlers.putIfAbsent(type, untyped) != null) {
       throw new IllegalStateException(type.getName() + " has a handler");
     }
   }
 
-  <M extends Message> void onForward(Class<M> type, Forward<M> hook) {
-    Forward<Message> untyped =
+  <M extends Message> void onForward(Class<M> type, ForwardHook<M> hook) {
+    ForwardHook<Message> untyped =
         (delivery, message, next) -> hook.forward(delivery, type.cast(message), next);
     if (hooks.putIfAbsent(type, untyped) != null) {
       throw new IllegalStateException(type.getName() + " has a hook");
     }
   }
 
-  Optional<Deliver<Message>> handlerOf(Message message) {
+  Optional<DeliveryHandler<Message>> handlerOf(Message message) {
     return Optional.ofNullable(handlers.get(message.getClass()));
   }
 
@@ -52,7 +52,7 @@ final class Upcalls {
    * The hook that wants to see a message; what is not well formed is left to the destination to
    * find out.
    */
-  Optional<Forward<Message>> hookOf(Journey journey) {
+  Optional<ForwardHook<Message>> hookOf(RoutedMessage journey) {
     if (hooks.isEmpty()) {
       return Optional.empty();
     }
@@ -60,12 +60,12 @@ final class Upcalls {
   }
 
   /** Whether a message is {@link SentOnce}. */
-  boolean isSentOnce(Journey journey) {
+  boolean isSentOnce(RoutedMessage journey) {
     Class<?> type = typeOf(journey);
     return type != null && SentOnce.class.isAssignableFrom(type);
   }
 
-  private @Nullable Class<?> typeOf(Journey journey) {
+  private @Nullable Class<?> typeOf(RoutedMessage journey) {
     Message decoded = journey.message();
     if (decoded != null) {
       return decoded.getClass();
@@ -86,7 +86,7 @@ final class Upcalls {
    *
    * @throws MalformedMessageException if it is none
    */
-  Message message(Journey journey) {
+  Message message(RoutedMessage journey) {
     Message message = journey.message();
     if (message == null) {
       message = codec.decode(journey.body().array());

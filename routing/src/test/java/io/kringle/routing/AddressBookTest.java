@@ -75,7 +75,7 @@ class AddressBookTest {
 
   @Test
   void aLiarCostsOneCheckAndHidesNoNode() {
-    Claims claims = new Claims(book);
+    AddressSources claims = new AddressSources(book);
     Peer first = peer(10, "first");
     for (int i = 0; i < 50; i++) {
       claims.add(LIAR, forged(peer(10 + i, "first")));

@@ -322,11 +322,11 @@ class AskTest {
   void aTypeHasOneHandlerAndOneHook() {
     owner.echo();
     assertThatThrownBy(owner::echo).isInstanceOf(IllegalStateException.class);
-    owner.router.onForward(Word.class, (delivery, word, next) -> Forward.Decision.CONTINUE);
+    owner.router.onForward(Word.class, (delivery, word, next) -> ForwardHook.Decision.CONTINUE);
     assertThatThrownBy(
             () ->
                 owner.router.onForward(
-                    Word.class, (delivery, word, next) -> Forward.Decision.CONTINUE))
+                    Word.class, (delivery, word, next) -> ForwardHook.Decision.CONTINUE))
         .isInstanceOf(IllegalStateException.class);
   }
 

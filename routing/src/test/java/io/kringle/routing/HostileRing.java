@@ -15,7 +15,7 @@ import io.kringle.routing.RoutingMessage.NearestRequest;
 import io.kringle.routing.RoutingMessage.Reply;
 import io.kringle.routing.RoutingMessage.SignedNearestReply;
 import io.kringle.routing.RoutingMessage.SignedNearestRequest;
-import io.kringle.testkit.Notary;
+import io.kringle.testkit.FakeSignatures;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,18 +47,18 @@ final class HostileRing {
   /** Each address that an honest node has lost, or never reached. */
   final List<Peer> unreachable = new ArrayList<>();
 
-  private final Notary notary = new Notary();
+  private final FakeSignatures notary = new FakeSignatures();
 
-  HostileRing(int size, Defence defence) {
+  HostileRing(int size, SecureRoutingConfig defence) {
     this(size, (notary, peer) -> defence);
   }
 
   /** One in which addresses are signed. */
   static HostileRing inPublic(int size) {
-    return new HostileRing(size, (notary, peer) -> Defence.inPublic(notary.of(peer)));
+    return new HostileRing(size, (notary, peer) -> SecureRoutingConfig.inPublic(notary.of(peer)));
   }
 
-  private HostileRing(int size, BiFunction<Notary, Peer, Defence> defences) {
+  private HostileRing(int size, BiFunction<FakeSignatures, Peer, SecureRoutingConfig> defences) {
     simulation = new Simulation(1, this::count);
     peers = TestRing.peers(TestRing.ids(1, size));
     for (int i = 0; i < size; i++) {
@@ -80,12 +80,12 @@ final class HostileRing {
     FixedRing ring =
         new FixedRing(newcomer, nearest(newcomer.id(), LEAVES, HOSTILE), LEAVES, id -> false);
     ring.doors(doors.stream().map(Peer::endpoint).toList());
-    start(ring, Defence.inPublic(notary.of(newcomer)));
+    start(ring, SecureRoutingConfig.inPublic(notary.of(newcomer)));
     ring.join();
     return ring;
   }
 
-  private void start(FixedRing ring, Defence defence) {
+  private void start(FixedRing ring, SecureRoutingConfig defence) {
     Peer self = ring.self();
     simulation.start(
         self,

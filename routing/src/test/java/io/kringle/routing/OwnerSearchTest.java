@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
-import io.kringle.ring.NetworkTally;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
+import io.kringle.ring.SubnetCounter;
 import io.kringle.routing.RoutingMessage.NearestRequest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -22,19 +22,20 @@ class OwnerSearchTest {
 
   @Test
   void whereNoNodeIsTrustedEveryMessageReachesItsOwner() {
-    assertThat(new HostileRing(NODES, Defence.AMONG_ADMITTED).send(WORDS)).isEqualTo(WORDS);
+    assertThat(new HostileRing(NODES, SecureRoutingConfig.AMONG_ADMITTED).send(WORDS))
+        .isEqualTo(WORDS);
   }
 
   @Test
   void whereEveryNodeIsTrustedHostileOnesGetManyAndNothingIsSearched() {
-    HostileRing ring = new HostileRing(NODES, Defence.NONE);
+    HostileRing ring = new HostileRing(NODES, SecureRoutingConfig.NONE);
     assertThat(ring.send(WORDS)).isLessThan(WORDS * 9 / 10);
     assertThat(ring.sent).doesNotContainKey(NearestRequest.class);
   }
 
   @Test
   void aRequestIsAnsweredByNoneButTheOwnerThatWasFound() {
-    HostileRing ring = new HostileRing(NODES, Defence.AMONG_ADMITTED);
+    HostileRing ring = new HostileRing(NODES, SecureRoutingConfig.AMONG_ADMITTED);
     Peer by = ring.peers.get(1);
     Peer owner = ring.peers.get(NODES / 2 + 1);
     List<Result<Message>> answers = new ArrayList<>();
@@ -89,7 +90,7 @@ class OwnerSearchTest {
   void aFalseAddressDoesNotHideTheTrueOne() {
     Peer owner = TestRing.peers(TestRing.ids(1, 1)).get(0);
     Peer invented = new Peer(owner.id(), new Endpoint("nowhere", 1), owner.incarnation());
-    Candidates candidates = new Candidates(owner.id(), NetworkTally.ANY_NUMBER);
+    Candidates candidates = new Candidates(owner.id(), SubnetCounter.ANY_NUMBER);
     candidates.name(invented);
     candidates.ask(invented);
     candidates.silent(invented);
@@ -105,7 +106,7 @@ class OwnerSearchTest {
   @Test
   void aPeerThatIsLateMayStillBeTheNearest() {
     List<Peer> peers = TestRing.peers(TestRing.ids(1, 2));
-    Candidates candidates = new Candidates(peers.get(0).id(), NetworkTally.ANY_NUMBER);
+    Candidates candidates = new Candidates(peers.get(0).id(), SubnetCounter.ANY_NUMBER);
     peers.forEach(candidates::ask);
     candidates.late(peers.get(0));
     candidates.confirm(peers.get(1));
@@ -116,7 +117,7 @@ class OwnerSearchTest {
 
   @Test
   void theHostileNodesAloneAreTooFarApart() {
-    HostileRing ring = new HostileRing(NODES, Defence.AMONG_ADMITTED);
+    HostileRing ring = new HostileRing(NODES, SecureRoutingConfig.AMONG_ADMITTED);
     DensityTest test = new DensityTest(FixedRing.at(0, ring.peers, 16, id -> false));
     Id key = ring.peers.get(NODES / 2).id();
     assertThat(test.isPassed(key, ring.nearest(key, 16, 1))).isTrue();
@@ -127,7 +128,7 @@ class OwnerSearchTest {
   @Test
   void aConstrainedCellKeepsThePeerNearestToItsPoint() {
     Id self = Id.ofHex("8000000000000000000000000000000000000000");
-    ConstrainedCells cells = new ConstrainedCells(self, NetworkTally.ANY_NUMBER);
+    ConstrainedCells cells = new ConstrainedCells(self, SubnetCounter.ANY_NUMBER);
     Id point = cells.point(0, 1);
     assertThat(point).isEqualTo(Id.ofHex("0400000000000000000000000000000000000000"));
     assertThat(cells.point(1, 1)).isEqualTo(Id.ofHex("8010000000000000000000000000000000000000"));

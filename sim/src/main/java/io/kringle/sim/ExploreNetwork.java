@@ -15,10 +15,10 @@ public final class ExploreNetwork {
 
   private ExploreNetwork() {}
 
-  /** A simulation; messages pass through bytes if it is {@linkplain Scrutiny watched closely}. */
+  /** A simulation; messages pass through bytes if it is {@linkplain CheckLevel watched closely}. */
   public static Simulation of(long seed, Codec codec) {
     UnaryOperator<Message> wire =
-        Scrutiny.isClose(seed)
+        CheckLevel.isClose(seed)
             ? message -> codec.decode(codec.encode(message))
             : message -> message;
     return seed % QUICK_EVERY == 0

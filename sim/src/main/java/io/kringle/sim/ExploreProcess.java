@@ -355,7 +355,7 @@ public final class ExploreProcess<N extends ExploredNode> {
   /** The stack, with its invariants checked after its steps. */
   private final class Life implements Inbound {
     private final N node;
-    private final int stepsPerCheck = Scrutiny.stepsPerCheck(stage.simulation().seed());
+    private final int stepsPerCheck = CheckLevel.stepsPerCheck(stage.simulation().seed());
     private long checkedAt;
     private int stepsNow;
     private long steps;

@@ -11,4 +11,4 @@ import io.kringle.testkit.Simulation;
  * @param story what is done to the ring
  */
 public record ExploreStage(
-    Simulation simulation, ExploreDice dice, WorldFilter filter, ExploreStory story) {}
+    Simulation simulation, SeededRandom dice, WorldFilter filter, SimulationLog story) {}

@@ -1,7 +1,7 @@
 package io.kringle.sim;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Inbound;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
@@ -32,12 +32,12 @@ public interface WorldFilter {
   }
 
   /** The shelves that the services of a node are given, of those that they would have. */
-  default Shelves around(World world, Shelves shelves) {
+  default ItemCollections around(World world, ItemCollections shelves) {
     return shelves;
   }
 
   /** The same, with something else between it and the shelves. */
-  default WorldFilter overShelves(BiFunction<World, Shelves, Shelves> below) {
+  default WorldFilter overShelves(BiFunction<World, ItemCollections, ItemCollections> below) {
     WorldFilter above = this;
     return new WorldFilter() {
       @Override
@@ -51,7 +51,7 @@ public interface WorldFilter {
       }
 
       @Override
-      public Shelves around(World world, Shelves shelves) {
+      public ItemCollections around(World world, ItemCollections shelves) {
         return above.around(world, below.apply(world, shelves));
       }
     };

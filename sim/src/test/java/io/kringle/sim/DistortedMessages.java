@@ -6,7 +6,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.wire.KryoCodec;
-import io.kringle.testkit.Distortion;
+import io.kringle.testkit.MessageMutator;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.SplittableRandom;
@@ -37,13 +37,13 @@ public final class DistortedMessages {
   /** Each node of a ring, once that has formed. */
   private static final class Confused implements FuzzedRun.Fuzz {
     private final SplittableRandom random;
-    private final Distortion distortion;
+    private final MessageMutator distortion;
     private String last = "none";
     private long count;
 
     Confused(long seed) {
       random = new SplittableRandom(seed);
-      distortion = new Distortion(new KryoCodec(Schemas.all()), random);
+      distortion = new MessageMutator(new KryoCodec(Schemas.all()), random);
     }
 
     @Override

@@ -3,13 +3,13 @@ package io.kringle.sim;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.DiskState;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Floor;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.RecordMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
@@ -61,7 +61,7 @@ public final class Forgery {
         offer.indexEpoch(),
         offer.configuration(),
         offer.splits(),
-        Floor.NONE,
+        TombstoneWatermark.NONE,
         offer.time());
   }
 
@@ -90,10 +90,11 @@ public final class Forgery {
   /** What a routed message carries; if that is a write, as if it were another than before. */
   public static Bytes withOperationNumber(Codec codec, Bytes body, long number) {
     Message message = codec.decode(body.array());
-    if (message instanceof RecordMessage.Operate operate) {
+    if (message instanceof RecordMessage.WriteRequest operate) {
       OpId another = new OpId(operate.op().session(), number);
       return Bytes.of(
-          codec.encode(new RecordMessage.Operate(another, operate.write(), operate.born(), 0)));
+          codec.encode(
+              new RecordMessage.WriteRequest(another, operate.write(), operate.born(), 0)));
     }
     return body;
   }

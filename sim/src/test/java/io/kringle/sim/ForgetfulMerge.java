@@ -4,8 +4,8 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.messages.ArcMeta;
 import io.kringle.replication.messages.LedgerItems;
+import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.RemovedReplica;
-import io.kringle.replication.messages.Seal;
 import io.kringle.replication.messages.Stored;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
@@ -111,7 +111,7 @@ public final class ForgetfulMerge implements WorldFilter {
     private void forget(List<ArcStorage.StoredRecord> records) {
       for (int i = records.size() - 1; i >= 0; i--) {
         ArcStorage.StoredRecord record = records.get(i);
-        Optional<Stored> stored = Seal.open(codec, record.record());
+        Optional<Stored> stored = RecordChecksum.open(codec, record.record());
         if (stored.isPresent() && forget(record, stored.get())) {
           return;
         }
@@ -149,7 +149,7 @@ public final class ForgetfulMerge implements WorldFilter {
               List.of(),
               state.forgotten(),
               state.contentType());
-      batch.putRecord(record.id(), record.key(), Seal.close(codec, forgetful));
+      batch.putRecord(record.id(), record.key(), RecordChecksum.close(codec, forgetful));
     }
   }
 

@@ -4,7 +4,7 @@ import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.Registration;
-import io.kringle.node.Calls;
+import io.kringle.node.CallQueue;
 import io.kringle.node.HandlerFailureLog;
 import io.kringle.node.Handlers;
 import io.kringle.node.InlineHandlers;
@@ -90,7 +90,7 @@ final class SimulatedPlatform implements Platform {
   }
 
   @Override
-  public Supervisor supervisor(Calls calls, Consumer<Mailbox> begun, Runnable restarted) {
+  public Supervisor supervisor(CallQueue calls, Consumer<Mailbox> begun, Runnable restarted) {
     return new SimulatedSupervisor(instance, calls, begun);
   }
 

@@ -56,7 +56,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
   private final Simulation simulation;
   private final Function<Kringle, S> application;
   private final SplittableRandom random;
-  private final List<Member<S>> members = new ArrayList<>();
+  private final List<SimulatedMember<S>> members = new ArrayList<>();
 
   SimulatedRing(SimulatedHost host, Function<Kringle, S> application) {
     this.host = host;
@@ -120,7 +120,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
   public int add() {
     List<Endpoint> seeds = seeds();
     SimulatedDirectory directory = new SimulatedDirectory(Id.random(random), random.split());
-    members.add(new Member<>(members.size(), directory, host, seeds, application));
+    members.add(new SimulatedMember<>(members.size(), directory, host, seeds, application));
     return members.size() - 1;
   }
 
@@ -159,7 +159,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
    * @throws IllegalStateException if it is up
    */
   public void restart(int node) {
-    Member<S> down = member(node);
+    SimulatedMember<S> down = member(node);
     if (down.isUp()) {
       throw new IllegalStateException("node " + node + " is up: " + this);
     }
@@ -319,7 +319,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
 
   /** Whether all nodes that are up are in one ring, and each knows the two next to it. */
   public boolean isWhole() {
-    return Circle.isWhole(members);
+    return ExpectedRing.isWhole(members);
   }
 
   /**
@@ -345,7 +345,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
   public void close() {
     advance(
         () -> {
-          members.forEach(Member::checkInvariants);
+          members.forEach(SimulatedMember::checkInvariants);
           return true;
         });
   }
@@ -363,19 +363,23 @@ public final class SimulatedRing<S> implements AutoCloseable {
   }
 
   private List<Endpoint> seeds() {
-    return members.stream().filter(Member::isActive).limit(SEEDS).map(Member::endpoint).toList();
+    return members.stream()
+        .filter(SimulatedMember::isActive)
+        .limit(SEEDS)
+        .map(SimulatedMember::endpoint)
+        .toList();
   }
 
   private Collection<Id> ids(Collection<Integer> nodes) {
     return nodes.stream().map(node -> member(node).id()).toList();
   }
 
-  private Member<S> member(int node) {
+  private SimulatedMember<S> member(int node) {
     return members.get(node);
   }
 
-  private Member<S> up(int node) {
-    Member<S> member = member(node);
+  private SimulatedMember<S> up(int node) {
+    SimulatedMember<S> member = member(node);
     if (!member.isUp()) {
       throw new IllegalStateException("node " + node + " is down: " + this);
     }

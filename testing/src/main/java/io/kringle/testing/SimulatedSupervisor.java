@@ -1,7 +1,7 @@
 package io.kringle.testing;
 
 import io.kringle.node.ApiFailures;
-import io.kringle.node.Calls;
+import io.kringle.node.CallQueue;
 import io.kringle.node.Mailbox;
 import io.kringle.node.ProtocolStack;
 import io.kringle.node.Supervisor;
@@ -19,13 +19,13 @@ import java.util.function.Consumer;
  */
 final class SimulatedSupervisor implements Supervisor {
   private final SimulatedInstance instance;
-  private final Calls calls;
+  private final CallQueue calls;
   private final Consumer<Mailbox> begun;
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private boolean member;
   private boolean stopping;
 
-  SimulatedSupervisor(SimulatedInstance instance, Calls calls, Consumer<Mailbox> begun) {
+  SimulatedSupervisor(SimulatedInstance instance, CallQueue calls, Consumer<Mailbox> begun) {
     this.instance = instance;
     this.calls = calls;
     this.begun = begun;

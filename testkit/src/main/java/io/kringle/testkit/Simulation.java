@@ -33,7 +33,7 @@ public final class Simulation {
   public static final Instant BEGIN = Instant.parse("2026-01-01T00:00:00Z");
 
   private final long seed;
-  private final Network network;
+  private final SimulatedNetwork network;
   private final UnaryOperator<Message> wire;
   private final EventCalendar events = new EventCalendar();
   private final Map<Id, SimulatedNode> nodes = new LinkedHashMap<>();
@@ -75,12 +75,12 @@ public final class Simulation {
     this.seed = seed;
     this.wire = wire;
     this.network =
-        new Network(
+        new SimulatedNetwork(
             new SplittableRandom(seed),
             (from, to) ->
                 latencies
                     .map(between -> between.oneWay(place(from), place(to)))
-                    .orElseGet(() -> Network.near(from, to)));
+                    .orElseGet(() -> SimulatedNetwork.near(from, to)));
     this.outside =
         new SimulatedNode(
             this,
@@ -151,7 +151,7 @@ public final class Simulation {
   }
 
   /** The network between the nodes, for faults to be set. */
-  public Network network() {
+  public SimulatedNetwork network() {
     return network;
   }
 
@@ -297,7 +297,9 @@ public final class Simulation {
       deliver(from, target, message, () -> from.contactFailed(to, "no answer"));
     } else if (gone.contains(to)) {
       schedule(
-          Network.SILENCE_NOTICED_AFTER.toNanos(), from, () -> from.contactFailed(to, "no answer"));
+          SimulatedNetwork.SILENCE_NOTICED_AFTER.toNanos(),
+          from,
+          () -> from.contactFailed(to, "no answer"));
     } else {
       schedule(
           network.latency(from.peer().id(), Id.ZERO),
@@ -314,7 +316,7 @@ public final class Simulation {
           from,
           () -> from.connectionLost(to, "connection refused"));
     } else {
-      schedule(Network.SILENCE_NOTICED_AFTER.toNanos(), from, () -> fellSilent(from, to));
+      schedule(SimulatedNetwork.SILENCE_NOTICED_AFTER.toNanos(), from, () -> fellSilent(from, to));
     }
   }
 
@@ -329,7 +331,7 @@ public final class Simulation {
       SimulatedNode from, SimulatedNode target, Message message, Runnable silence) {
     SimulatedLink link = from.link(target);
     if (!network.passes(from.peer().id(), target.peer().id())) {
-      schedule(Network.SILENCE_NOTICED_AFTER.toNanos(), from, silence);
+      schedule(SimulatedNetwork.SILENCE_NOTICED_AFTER.toNanos(), from, silence);
       return;
     }
     link.answer(from);

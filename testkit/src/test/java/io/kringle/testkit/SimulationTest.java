@@ -86,7 +86,7 @@ final class SimulationTest {
   void aLinkThatStaysCutFallsSilent() {
     cut();
     one.greet(other);
-    simulation.run(Network.SILENCE_NOTICED_AFTER);
+    simulation.run(SimulatedNetwork.SILENCE_NOTICED_AFTER);
     assertThat(one.heard).containsExactly("fell silent");
     assertThat(other.heard).isEmpty();
   }
@@ -98,7 +98,7 @@ final class SimulationTest {
     simulation.run(SOON);
     simulation.network().heal();
     one.greet(other);
-    simulation.run(Network.SILENCE_NOTICED_AFTER);
+    simulation.run(SimulatedNetwork.SILENCE_NOTICED_AFTER);
     assertThat(other.heard).containsExactly("hello");
     assertThat(one.heard).isEmpty();
   }
@@ -110,7 +110,7 @@ final class SimulationTest {
     simulation.run(SOON);
     simulation.kill(other.peer.id());
     simulation.network().heal();
-    simulation.run(Network.SILENCE_NOTICED_AFTER);
+    simulation.run(SimulatedNetwork.SILENCE_NOTICED_AFTER);
     assertThat(one.heard).contains("fell silent");
   }
 }

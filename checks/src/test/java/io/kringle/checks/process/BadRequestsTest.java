@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.ring.Endpoint;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Socket;
@@ -53,7 +53,7 @@ class BadRequestsTest {
   private static String raw(String request) throws IOException {
     Endpoint at = Endpoint.parse(node.http());
     try (Socket socket = new Socket(at.host(), at.port())) {
-      socket.setSoTimeout(Patience.millis());
+      socket.setSoTimeout(Await.millis());
       socket.getOutputStream().write(request.getBytes(StandardCharsets.ISO_8859_1));
       return new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     }

@@ -3,8 +3,8 @@ package io.kringle.checks.process;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.io.UncheckedIOException;
@@ -92,7 +92,7 @@ class DamagedDiskOfProcessTest {
         ring.awaitWhole();
       }
 
-      Patience.await()
+      Await.await()
           .untilAsserted(
               () -> {
                 for (int i = 0; i < KEYS; i++) {

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.cli.Main;
 import io.kringle.ring.Endpoint;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
@@ -56,7 +56,7 @@ class EventStreamOfProcessTest {
     byte[] large = new byte[LARGE];
     Arrays.fill(large, (byte) 'x');
     try (Socket slow = new Socket(at.host(), at.port())) {
-      slow.setSoTimeout(Patience.millis());
+      slow.setSoTimeout(Await.millis());
       slow.getOutputStream()
           .write(
               "GET /v1/topics/large HTTP/1.1\r\nHost: localhost\r\n\r\n"
@@ -112,9 +112,9 @@ class EventStreamOfProcessTest {
       List<String> meanwhile = List.of("one", "two", "three");
       meanwhile.forEach(text -> web.post("/v1/topics/t", text));
       for (String text : meanwhile) {
-        String next = Patience.next(heard);
+        String next = Await.next(heard);
         while ("before".equals(next)) {
-          next = Patience.next(heard);
+          next = Await.next(heard);
         }
         assertThat(next).isEqualTo(text);
       }
@@ -192,7 +192,7 @@ class EventStreamOfProcessTest {
   }
 
   private static void publishUntilHeard(Web node, String text, BlockingQueue<String> heard) {
-    Patience.await()
+    Await.await()
         .until(
             () -> {
               node.post("/v1/topics/t", text);

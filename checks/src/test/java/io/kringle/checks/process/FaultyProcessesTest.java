@@ -2,8 +2,8 @@ package io.kringle.checks.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Kind;
 import java.io.IOException;
@@ -97,7 +97,7 @@ class FaultyProcessesTest {
   private void endClients(List<Process> clients) throws IOException, InterruptedException {
     Files.createFile(directory.resolve("over"));
     for (Process client : clients) {
-      client.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS);
+      client.waitFor(Await.LIMIT.toSeconds(), TimeUnit.SECONDS);
       client.destroyForcibly().waitFor();
     }
     String said = Files.readString(directory.resolve("clients.log"));

@@ -2,8 +2,8 @@ package io.kringle.checks.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -34,7 +34,7 @@ class FullDiskOfProcessTest {
       long more = 2 * directory.toFile().getUsableSpace();
       JvmNode full = processes.start("a", "--config", config("kringle.store.reserve = " + more));
       Web web = new Web(full);
-      Patience.await().until(() -> web.get("/v1/kv/kept").statusCode() == 200);
+      Await.await().until(() -> web.get("/v1/kv/kept").statusCode() == 200);
       HttpResponse<String> refused = web.put("/v1/kv/kept", "more");
       assertThat(refused.statusCode()).isEqualTo(503);
       assertThat(refused.body()).contains("urn:kringle:unavailable", "store.reserve");
@@ -49,7 +49,7 @@ class FullDiskOfProcessTest {
       full.kill();
 
       Web again = new Web(processes.start("a"));
-      Patience.await().until(() -> again.get("/healthz").statusCode() == 200);
+      Await.await().until(() -> again.get("/healthz").statusCode() == 200);
       assertThat(Web.tag(again.put("/v1/kv/kept", "more"))).isEqualTo("\"2\"");
       assertThat(again.get("/v1/kv/dropped").statusCode()).isEqualTo(404);
     }

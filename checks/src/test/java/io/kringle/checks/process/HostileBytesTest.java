@@ -3,8 +3,8 @@ package io.kringle.checks.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ring.Endpoint;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -53,7 +53,7 @@ class HostileBytesTest {
   /** Sends, and waits for what a stranger gets in return: an end. */
   private static void attack(byte[] bytes) throws IOException {
     try (Socket socket = connect()) {
-      socket.setSoTimeout(Patience.millis());
+      socket.setSoTimeout(Await.millis());
       OutputStream out = socket.getOutputStream();
       out.write(bytes);
       socket.shutdownOutput();
@@ -66,7 +66,7 @@ class HostileBytesTest {
 
   @Test
   void readersAndWritersDoNotNotice() throws IOException {
-    Patience.await().until(() -> new Web(first).json("/v1/ring/nodes").path("nodes").size() == 2);
+    Await.await().until(() -> new Web(first).json("/v1/ring/nodes").path("nodes").size() == 2);
     AtomicBoolean over = new AtomicBoolean();
     AtomicInteger done = new AtomicInteger();
     List<CompletableFuture<?>> clients =
@@ -89,7 +89,7 @@ class HostileBytesTest {
       attack(greeting(1, 0xffff, new byte[0], 0));
       attack(ByteBuffer.allocate(8).put(MAGIC).putInt(Integer.MAX_VALUE).array());
       int before = done.get();
-      Patience.await().until(() -> done.get() > before + 50);
+      Await.await().until(() -> done.get() > before + 50);
     } finally {
       over.set(true);
       for (Socket socket : slow) {

@@ -2,8 +2,8 @@ package io.kringle.checks.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Unknown;
@@ -87,7 +87,7 @@ class KilledAtOnceTest {
     AtomicBoolean dead = new AtomicBoolean();
     CompletableFuture<List<Operation>> asking = HistoryClients.start(clients, dead::get);
     int enough = random.nextInt(FEWEST_WRITES, MOST_WRITES);
-    Patience.await()
+    Await.await()
         .pollInterval(Duration.ofMillis(1))
         .until(() -> clients.stream().mapToInt(HistoryClient::written).sum() >= enough);
     ring.killAll();

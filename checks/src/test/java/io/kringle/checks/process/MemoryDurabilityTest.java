@@ -2,8 +2,8 @@ package io.kringle.checks.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -49,7 +49,7 @@ class MemoryDurabilityTest {
         processes.startAsync("b", "--config", config, "--seeds", a.listen());
     JvmNode c = processes.start("c", "--config", config, "--seeds", a.listen());
     JvmNode b = starting.join();
-    Patience.await().until(() -> members(a) == 3);
+    Await.await().until(() -> members(a) == 3);
     assertThat(new Web(a).put("/v1/kv/key", "value").statusCode()).isEqualTo(201);
 
     c.kill();
@@ -58,8 +58,8 @@ class MemoryDurabilityTest {
 
     assertThat(again.id()).isEqualTo(c.id());
     assertThat(processes.data("c").resolve("records")).doesNotExist();
-    Patience.await().until(() -> members(again) == 3);
-    Patience.await()
+    Await.await().until(() -> members(again) == 3);
+    Await.await()
         .untilAsserted(
             () -> assertThat(new Web(again).get("/v1/kv/key").body()).isEqualTo("value"));
     assertThat(b.isAlive()).isTrue();

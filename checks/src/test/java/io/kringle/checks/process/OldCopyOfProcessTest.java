@@ -2,7 +2,7 @@ package io.kringle.checks.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,7 +50,7 @@ class OldCopyOfProcessTest {
       Files.move(ring.data("b"), directory.resolve("latest"));
       Files.move(directory.resolve("copy"), ring.data("b"));
       ring.startAll(List.of("b"), "--seeds", ring.node("a").listen());
-      Patience.await().until(() -> ring.log("b").contains("starts as a new member"));
+      Await.await().until(() -> ring.log("b").contains("starts as a new member"));
       ring.awaitWhole();
 
       assertThat(ring.log("b")).contains("ERROR", "the disk is an old copy", "records.aside-1");

@@ -3,7 +3,7 @@ package io.kringle.checks.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,12 +39,12 @@ final class OperatorOfProcessesTest {
       awaitLine(ring, read, "arc-filling arc=\\p{XDigit}{16} node=\\p{XDigit}{40} at=.*");
       awaitLine(ring, read, "arc-filled arc=.* records=\\d+ bytes=\\d+ millis=\\d+.*");
       awaitLine(ring, read, "arcs-whole led=\\d+ after=\\d+s.*");
-      Patience.await().until(() -> ring.web(survivors.get(0)).get("/readyz").statusCode() == 200);
+      Await.await().until(() -> ring.web(survivors.get(0)).get("/readyz").statusCode() == 200);
 
       ring.node(survivors.get(1)).kill();
       ring.node(survivors.get(2)).kill();
       Web last = ring.web(survivors.get(0));
-      Patience.await().until(() -> last.get("/healthz").statusCode() == 503);
+      Await.await().until(() -> last.get("/healthz").statusCode() == 503);
       assertThat(last.get("/livez").statusCode()).isEqualTo(200);
       assertThat(last.get("/readyz").statusCode()).isEqualTo(503);
       JsonNode problems = last.json("/healthz").path("problems");
@@ -62,7 +62,7 @@ final class OperatorOfProcessesTest {
 
   /** A line in one of the logs, behind what was read of each. */
   private static void awaitLine(ProcessRing ring, Map<String, Integer> read, String pattern) {
-    Patience.await()
+    Await.await()
         .until(
             () ->
                 read.entrySet().stream()

@@ -3,8 +3,8 @@ package io.kringle.checks.process;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.Main;
 import io.kringle.ring.Id;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -132,7 +132,7 @@ final class ProcessRing implements AutoCloseable {
    * ones, or have lost the disk with which they count.
    */
   void awaitWhole() {
-    Patience.await()
+    Await.await()
         .pollInterval(Duration.ofMillis(200))
         .until(() -> live().stream().allMatch(name -> isWhole(web(name))));
   }

@@ -1,8 +1,8 @@
 package io.kringle.checks.process;
 
 import io.kringle.cli.Main;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +53,7 @@ final class Processes implements AutoCloseable {
     }
     arguments.addAll(given);
     JvmNode node =
-        JvmNode.start(directory.resolve(name + ".log"), Patience.LIMIT, main.getName(), arguments);
+        JvmNode.start(directory.resolve(name + ".log"), Await.LIMIT, main.getName(), arguments);
     synchronized (nodes) {
       nodes.add(node);
     }
@@ -93,7 +93,7 @@ final class Processes implements AutoCloseable {
             },
             task -> new Thread(task, "stdout").start());
     try {
-      if (!process.waitFor(Patience.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
+      if (!process.waitFor(Await.LIMIT.toSeconds(), TimeUnit.SECONDS)) {
         throw new AssertionError(
             "still running: kringle " + String.join(" ", arguments) + ": " + read(err));
       }

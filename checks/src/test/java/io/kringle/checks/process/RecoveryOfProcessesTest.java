@@ -3,8 +3,8 @@ package io.kringle.checks.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,7 @@ class RecoveryOfProcessesTest {
   @TempDir Path directory;
 
   private static void await(Callable<Boolean> condition) {
-    Patience.await().pollInterval(Duration.ofMillis(300)).ignoreExceptions().until(condition);
+    Await.await().pollInterval(Duration.ofMillis(300)).ignoreExceptions().until(condition);
   }
 
   /** The numbers of all arcs that this node knows, if each has this health. */

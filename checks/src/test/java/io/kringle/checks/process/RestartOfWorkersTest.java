@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.checks.process.WorkingNode.Attempt;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -69,8 +69,8 @@ final class RestartOfWorkersTest {
       ring.awaitWhole();
     }
     writer.end();
-    System.out.println("restart of workers: " + Patience.join(writing));
-    Patience.await().until(this::isOver);
+    System.out.println("restart of workers: " + Await.join(writing));
+    Await.await().until(this::isOver);
 
     List<Attempt> attempts = attempts();
     Attempt last = attempts.stream().max(Comparator.comparing(Attempt::waited)).orElseThrow();

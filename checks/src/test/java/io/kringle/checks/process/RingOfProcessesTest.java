@@ -2,8 +2,8 @@ package io.kringle.checks.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.net.http.HttpResponse;
@@ -123,7 +123,7 @@ class RingOfProcessesTest {
     ring.node(killed).kill();
 
     String other = ring.live().get(0);
-    Patience.await()
+    Await.await()
         .pollInterval(Duration.ofMillis(50))
         .until(() -> ring.web(other).get(key).statusCode() == 200);
     assertThat(ring.leader("key-7", other)).isNotEqualTo(killed);
@@ -187,7 +187,7 @@ class RingOfProcessesTest {
     ring.startAll(List.of("b"));
     ring.awaitWhole();
     ring.node("a").kill();
-    Patience.await()
+    Await.await()
         .until(
             () ->
                 acknowledged.keySet().stream()
@@ -211,12 +211,12 @@ class RingOfProcessesTest {
   void aNodeThatWasSuspendedIsBackInAllLeafSetsSoonAfter() {
     JvmNode suspended = ring.node("c");
     List<Web> others = List.of(ring.web("a"), ring.web("b"));
-    Patience.await().until(() -> others.stream().allMatch(web -> isLeaf(suspended, web)));
+    Await.await().until(() -> others.stream().allMatch(web -> isLeaf(suspended, web)));
     suspended.pause();
-    Patience.await().until(() -> others.stream().noneMatch(web -> isLeaf(suspended, web)));
+    Await.await().until(() -> others.stream().noneMatch(web -> isLeaf(suspended, web)));
     long resumed = System.nanoTime();
     suspended.resume();
-    Patience.await()
+    Await.await()
         .pollInterval(Duration.ofMillis(50))
         .until(() -> others.stream().allMatch(web -> isLeaf(suspended, web)));
     assertThat(Duration.ofNanos(System.nanoTime() - resumed)).isLessThan(SOON);

@@ -8,8 +8,8 @@ import io.kringle.ring.Id;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.RingKey.Admission;
 import io.kringle.ring.identity.SigningKey;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,8 +109,8 @@ final class SecuredRingTest {
     assertThat(stranger.err()).contains("this ring admits only those that its key has admitted");
 
     bash(List.of("./kringle ring-key revoke oven-2 >> data/1/revoked.txt"));
-    Patience.await().until(() -> ring.log("1").contains("was revoked"));
-    Patience.await()
+    Await.await().until(() -> ring.log("1").contains("was revoked"));
+    Await.await()
         .until(() -> ring.log("2").contains("refused by the other side: the certificate of"));
   }
 
@@ -181,7 +181,7 @@ final class SecuredRingTest {
     }
 
     writer.end();
-    System.out.println("a ring that gets identities: " + Patience.join(writing));
+    System.out.println("a ring that gets identities: " + Await.join(writing));
     for (int last = writer.written() - KEYS; last < writer.written(); last++) {
       assertThat(ring.web("a").get("/v1/kv/key" + last % KEYS).body()).isEqualTo("value " + last);
     }

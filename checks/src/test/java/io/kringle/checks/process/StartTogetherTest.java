@@ -2,9 +2,9 @@ package io.kringle.checks.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.Await;
 import io.kringle.testkit.FreeAddresses;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
@@ -38,9 +38,9 @@ class StartTogetherTest {
                 "--expect",
                 String.valueOf(count)));
       }
-      List<Web> nodes = starting.stream().map(Patience::join).map(Web::new).toList();
+      List<Web> nodes = starting.stream().map(Await::join).map(Web::new).toList();
 
-      Patience.await()
+      Await.await()
           .until(
               () ->
                   nodes.stream()
@@ -48,7 +48,7 @@ class StartTogetherTest {
       assertThat(nodes.stream().map(node -> node.json("/v1/ring").path("ringId").asText()))
           .doesNotContain("")
           .containsOnly(nodes.get(0).json("/v1/ring").path("ringId").asText());
-      Patience.await()
+      Await.await()
           .untilAsserted(
               () -> {
                 HttpResponse<String> put = nodes.get(0).put("/v1/kv/key", "value");

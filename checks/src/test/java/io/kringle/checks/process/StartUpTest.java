@@ -3,8 +3,8 @@ package io.kringle.checks.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.checks.process.Processes.Ended;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -188,7 +188,7 @@ class StartUpTest {
       assertThat(alone.stop()).isZero();
     }
     try (JvmNode again = processes.start("alone")) {
-      Patience.await().until(() -> new Web(again).get("/healthz").statusCode() == 200);
+      Await.await().until(() -> new Web(again).get("/healthz").statusCode() == 200);
     }
   }
 }

@@ -2,8 +2,8 @@ package io.kringle.checks.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -63,7 +63,7 @@ final class StopAndLeaveTest {
       assertThat(snapshots(name)).as(name).isZero();
     }
     writer.end();
-    System.out.println("rolling restart: " + Patience.join(writing));
+    System.out.println("rolling restart: " + Await.join(writing));
     assertThat(writer.written()).isGreaterThan(KEYS);
   }
 
@@ -72,7 +72,7 @@ final class StopAndLeaveTest {
     Processes.Ended left = processes.run("leave", "--node", "http://" + leaver.http());
     assertThat(left.exit()).as(left.err()).isZero();
     assertThat(left.out()).contains("left");
-    Patience.await().until(() -> !leaver.isAlive());
+    Await.await().until(() -> !leaver.isAlive());
     assertThat(leaver.stop()).isZero();
     assertThat(Files.readString(ring.data(name).resolve("left.txt"))).contains("for good");
     ring.awaitWhole();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.checks.process.TopicReader.Heard;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ class TopicThroughKillsTest {
         long begin = System.nanoTime();
         CompletableFuture<Void> publishing = writers.start(PUBLISHERS);
         killAndStart(ring, victims, writers);
-        Patience.join(publishing);
+        Await.join(publishing);
         long published = seconds(begin);
 
         long last = new TreeSet<>(writers.acknowledged().keySet()).last();
@@ -110,13 +110,13 @@ class TopicThroughKillsTest {
   }
 
   private static void awaitPublished(TopicWriters writers, int many) {
-    Patience.await()
+    Await.await()
         .pollInterval(Duration.ofMillis(5))
         .until(() -> writers.acknowledged().size() >= many);
   }
 
   private static void awaitAll(String name, TopicReader reader, long last) {
-    Patience.await()
+    Await.await()
         .alias(name)
         .pollInterval(Duration.ofMillis(50))
         .until(() -> reader.last() >= last);

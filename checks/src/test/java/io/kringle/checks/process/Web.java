@@ -2,8 +2,8 @@ package io.kringle.checks.process;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -18,7 +18,7 @@ final class Web {
   private static final HttpClient CLIENT =
       HttpClient.newBuilder()
           .version(HttpClient.Version.HTTP_1_1)
-          .connectTimeout(Patience.LIMIT)
+          .connectTimeout(Await.LIMIT)
           .build();
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -37,7 +37,7 @@ final class Web {
   }
 
   private static HttpRequest.Builder request(String base, String path) {
-    return HttpRequest.newBuilder(URI.create(base + path)).timeout(Patience.LIMIT);
+    return HttpRequest.newBuilder(URI.create(base + path)).timeout(Await.LIMIT);
   }
 
   static HttpResponse<String> send(HttpRequest.Builder request) {

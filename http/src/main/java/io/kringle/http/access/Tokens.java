@@ -20,13 +20,13 @@ public final class Tokens {
   private static final int PAGE = 100;
 
   private final KringleStore store;
-  private final RecentTokens recent;
+  private final TokenCache recent;
   private final SecureRandom random = new SecureRandom();
 
   /** Makes the tokens of the ring that a store belongs to. */
   public Tokens(KringleStore store) {
     this.store = store;
-    recent = new RecentTokens(this::read, System::nanoTime);
+    recent = new TokenCache(this::read, System::nanoTime);
   }
 
   /**
@@ -72,7 +72,7 @@ public final class Tokens {
   }
 
   /**
-   * Revokes a token. This node refuses it at once, the others after {@link RecentTokens#FRESH}.
+   * Revokes a token. This node refuses it at once, the others after {@link TokenCache#FRESH}.
    *
    * @return whether there was one
    */

@@ -99,7 +99,9 @@ public final class HttpServer {
     RequestDecoder decoder = new RequestDecoder();
     HttpConnection connection = new HttpConnection(this, channel, from, decoder);
     tls.ifPresent(secure -> channel.pipeline().addLast(secure.first()));
-    channel.pipeline().addLast(FirstBytes.ofText(), decoder, new HttpResponseEncoder(), connection);
+    channel
+        .pipeline()
+        .addLast(ProtocolSniffer.ofText(), decoder, new HttpResponseEncoder(), connection);
     connections.add(connection, ClientNetwork.of(from)).ifPresent(HttpConnection::close);
     if (isStopping) {
       connection.end();

@@ -82,7 +82,7 @@ public final class Tls {
     return new OptionalSslHandler(current()) {
       @Override
       protected ChannelHandler newNonSslHandler(ChannelHandlerContext context) {
-        return FirstBytes.refusing("this port speaks TLS: the address begins with https://");
+        return ProtocolSniffer.refusing("this port speaks TLS: the address begins with https://");
       }
     };
   }

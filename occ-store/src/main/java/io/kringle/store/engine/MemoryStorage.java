@@ -1,6 +1,6 @@
 package io.kringle.store.engine;
 
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
@@ -18,7 +18,9 @@ import java.util.function.Consumer;
 public final class MemoryStorage extends TableStorage {
   private static final AtomicLong USED_BY_JVM = new AtomicLong();
 
-  /** The share of the heap above the limit that replication may use: see {@link Room#LITTLE}. */
+  /**
+   * The share of the heap above the limit that replication may use: see {@link SpaceLevel#LITTLE}.
+   */
   private static final double REPLICATION_SHARE = 0.1;
 
   private final Executor step;

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal;
 
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Ranges;
 import java.nio.ByteBuffer;
@@ -74,7 +74,9 @@ public record Manifest(int size, List<Long> pieces) {
     ByteBuffer buffer = ByteBuffer.wrap(payload.array());
     buffer.position(MARK.length);
     int size = buffer.getInt();
-    if (size < 0 || size > Messaging.MAX_MESSAGE_BYTES || pieceBytes != count(size) * Long.BYTES) {
+    if (size < 0
+        || size > TopicOperations.MAX_MESSAGE_BYTES
+        || pieceBytes != count(size) * Long.BYTES) {
       return Optional.empty();
     }
     List<Long> pieces = new ArrayList<>();

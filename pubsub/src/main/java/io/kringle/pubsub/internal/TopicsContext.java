@@ -16,8 +16,8 @@ public record TopicsContext(
     Ledgers ledgers,
     TopicsConfig config,
     TopicsCounters counters,
-    Pages pages,
-    Pieces pieces) {
+    PageFetcher pages,
+    MessageChunks pieces) {
 
   public Peer self() {
     return ring.self();

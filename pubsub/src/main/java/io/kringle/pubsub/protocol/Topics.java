@@ -7,13 +7,13 @@ import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.Messaging;
-import io.kringle.pubsub.Takers;
+import io.kringle.pubsub.ManycastResult;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.pubsub.internal.Manifest;
-import io.kringle.pubsub.internal.Pages;
-import io.kringle.pubsub.internal.Pieces;
+import io.kringle.pubsub.internal.MessageChunks;
+import io.kringle.pubsub.internal.PageFetcher;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.internal.TopicsCounters;
 import io.kringle.pubsub.internal.anycast.Anycast;
@@ -42,9 +42,9 @@ import io.kringle.pubsub.messages.TreeMessage.Refresh;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Bytes;
+import io.kringle.ring.DeferredCalls;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.LaterCalls;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
@@ -81,7 +81,7 @@ import java.util.function.Function;
  * <p>Used by one thread at a time, within steps of the node. Callbacks come in a later step, each
  * once.
  */
-public final class Topics implements Messaging {
+public final class Topics implements TopicOperations {
   private static final int MAX_TAKERS = 1_024;
 
   private final TopicsContext context;
@@ -91,7 +91,7 @@ public final class Topics implements Messaging {
   private final TreeJoins joins;
   private final AnycastRequests requests;
   private final SharedGroups groups;
-  private final LaterCalls acknowledgements;
+  private final DeferredCalls acknowledgements;
   private long numbers;
   private int pending;
 
@@ -109,15 +109,15 @@ public final class Topics implements Messaging {
             ledgers,
             config,
             counters,
-            new Pages(ledgers, config.timeouts().publish()),
-            new Pieces(ledgers, config.timeouts().publish()));
+            new PageFetcher(ledgers, config.timeouts().publish()),
+            new MessageChunks(ledgers, config.timeouts().publish()));
     this.durables = new DurableSubscriptions(context);
     this.topics = new TopicTable(context, durables);
     this.joins = new TreeJoins(context, topics);
     this.requests = new AnycastRequests(context, topics);
     this.numbers = world.random().nextLong() >>> 2;
     this.groups = new SharedGroups(context, this);
-    this.acknowledgements = new LaterCalls(world);
+    this.acknowledgements = new DeferredCalls(world);
     joins.serve(routing);
     requests.serve(routing);
     ring.listen(topics);
@@ -163,11 +163,12 @@ public final class Topics implements Messaging {
   private void retainPieces(
       String topic, Result<Retention> kept, Consumer<Result<Retention>> done) {
     if (kept instanceof Result.Ok<Retention> ok) {
-      Retention pieces = new Retention(Pieces.MOST_KEPT, ok.value().bytes(), ok.value().age());
+      Retention pieces =
+          new Retention(MessageChunks.MOST_KEPT, ok.value().bytes(), ok.value().age());
       context
           .ledgers()
           .retain(
-              Pieces.ledger(topic),
+              MessageChunks.ledger(topic),
               pieces,
               context.config().timeouts().publish(),
               result -> later(() -> done.accept(result.map(also -> ok.value()))));
@@ -232,9 +233,9 @@ public final class Topics implements Messaging {
       Bytes payload,
       int takers,
       AnycastOptions options,
-      Consumer<Result<Takers>> done) {
+      Consumer<Result<ManycastResult>> done) {
     if (takers < 1 || takers > MAX_TAKERS) {
-      Result<Takers> failed =
+      Result<ManycastResult> failed =
           Result.failed(
               Failure.Kind.INVALID,
               "takers must be between 1 and " + MAX_TAKERS + ", was " + takers);

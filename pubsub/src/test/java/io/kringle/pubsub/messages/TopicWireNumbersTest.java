@@ -11,7 +11,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Schema;
-import io.kringle.routing.Deliver;
+import io.kringle.routing.DeliveryHandler;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -95,7 +95,7 @@ class TopicWireNumbersTest {
   }
 
   private static <M extends Message> void handle(Node node, Class<M> type) {
-    Deliver<M> nothing = (delivery, message, responder) -> {};
+    DeliveryHandler<M> nothing = (delivery, message, responder) -> {};
     node.router.onDeliver(type, nothing);
   }
 }

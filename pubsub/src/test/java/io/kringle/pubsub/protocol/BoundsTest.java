@@ -3,8 +3,8 @@ package io.kringle.pubsub.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.pubsub.TopicsConfig;
-import io.kringle.pubsub.internal.Pages;
-import io.kringle.pubsub.internal.Pieces;
+import io.kringle.pubsub.internal.MessageChunks;
+import io.kringle.pubsub.internal.PageFetcher;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.internal.TopicsCounters;
 import io.kringle.pubsub.internal.cursor.TopicLog;
@@ -117,10 +117,10 @@ class BoundsTest {
                   new FakeLedgers(world, node.peer, cluster.ledgers),
                   TIGHT,
                   new TopicsCounters(),
-                  new Pages(
+                  new PageFetcher(
                       new FakeLedgers(world, node.peer, cluster.ledgers),
                       TIGHT.timeouts().publish()),
-                  new Pieces(
+                  new MessageChunks(
                       new FakeLedgers(world, node.peer, cluster.ledgers),
                       TIGHT.timeouts().publish()));
           TopicLog log = new TopicLog(context, message -> taken.add(message.sequence()));

@@ -7,8 +7,8 @@ import io.kringle.BroadcastReach;
 import io.kringle.GroupOptions;
 import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
-import io.kringle.pubsub.Messaging;
-import io.kringle.pubsub.Takers;
+import io.kringle.pubsub.ManycastResult;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.RingWideMessage;
 import io.kringle.pubsub.messages.TopicWireNumbers;
@@ -241,8 +241,9 @@ public final class Cluster {
       return outcome;
     }
 
-    public Outcome<Takers> manycast(String topic, String text, int takers, AnycastOptions options) {
-      Outcome<Takers> outcome = new Outcome<>();
+    public Outcome<ManycastResult> manycast(
+        String topic, String text, int takers, AnycastOptions options) {
+      Outcome<ManycastResult> outcome = new Outcome<>();
       topics.manycast(topic, Bytes.utf8(text), takers, options, outcome);
       return outcome;
     }
@@ -305,12 +306,12 @@ public final class Cluster {
    * A subscriber that writes down what it is told; it takes every anycast unless it is told
    * otherwise.
    */
-  public static final class Listener implements Messaging.Subscriber {
+  public static final class Listener implements TopicOperations.Subscriber {
     final Node node;
     final List<String> texts = new ArrayList<>();
     final List<Long> sequences = new ArrayList<>();
     final List<String> offers = new ArrayList<>();
-    final List<Result<Messaging.Subscription>> subscriptions = new ArrayList<>();
+    final List<Result<TopicOperations.Subscription>> subscriptions = new ArrayList<>();
     Consumer<Consumer<Result<Bytes>>> decision =
         decide -> decide.accept(Result.ok(Bytes.utf8("done")));
 
@@ -318,7 +319,7 @@ public final class Cluster {
       this.node = node;
     }
 
-    public void subscribed(Result<Messaging.Subscription> result) {
+    public void subscribed(Result<TopicOperations.Subscription> result) {
       subscriptions.add(result);
       assertThat(subscriptions).as("told once").hasSize(1);
     }
@@ -328,17 +329,17 @@ public final class Cluster {
     }
 
     public void cancel(Runnable done) {
-      ((Result.Ok<Messaging.Subscription>) subscriptions.get(0)).value().cancel(done);
+      ((Result.Ok<TopicOperations.Subscription>) subscriptions.get(0)).value().cancel(done);
     }
 
     @Override
-    public void received(Messaging.Event event) {
+    public void received(TopicOperations.Event event) {
       texts.add(event.payload().toUtf8());
       sequences.add(event.sequence());
     }
 
     @Override
-    public void offered(Messaging.Event event, Consumer<Result<Bytes>> decide) {
+    public void offered(TopicOperations.Event event, Consumer<Result<Bytes>> decide) {
       offers.add(event.payload().toUtf8());
       decision.accept(decide);
     }
@@ -350,9 +351,9 @@ public final class Cluster {
   }
 
   /** A member of a group; it acknowledges at once unless it is told otherwise. */
-  public static final class Worker implements Messaging.Member {
+  public static final class Worker implements TopicOperations.Member {
     final Node node;
-    final Outcome<Messaging.Membership> joined = new Outcome<>();
+    final Outcome<TopicOperations.Membership> joined = new Outcome<>();
     final List<Long> sequences = new ArrayList<>();
     final List<Bytes> payloads = new ArrayList<>();
     final List<Integer> deliveries = new ArrayList<>();
@@ -367,7 +368,7 @@ public final class Cluster {
     }
 
     @Override
-    public void handed(Messaging.Event event, Consumer<Boolean> handled) {
+    public void handed(TopicOperations.Event event, Consumer<Boolean> handled) {
       assertThat(hasJoined()).as("a member of its group").isTrue();
       sequences.add(event.sequence());
       payloads.add(event.payload());

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.GroupOptions;
 import io.kringle.Names;
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.internal.group.Place;
+import io.kringle.pubsub.internal.group.CommittedOffset;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Worker;
 import io.kringle.ring.Bytes;
@@ -119,10 +119,12 @@ class DeadLetterTest {
     Cluster cluster = Cluster.fixed(2, 6);
     LongPredicate isPoison = sequence -> sequence % 2 == 0;
     join(cluster, OPTIONS.maxAttempts(3).concurrency(1_000), isPoison, 1, 3);
-    publish(cluster, 3 * Place.MOST_ASIDE);
+    publish(cluster, 3 * CommittedOffset.MOST_ASIDE);
     cluster.run(120);
-    assertThat(handled(isPoison)).isEqualTo(upToBut(3 * Place.MOST_ASIDE, isPoison));
-    assertThat(deadLetters(cluster)).hasSize(3 * Place.MOST_ASIDE / 2).doesNotHaveDuplicates();
+    assertThat(handled(isPoison)).isEqualTo(upToBut(3 * CommittedOffset.MOST_ASIDE, isPoison));
+    assertThat(deadLetters(cluster))
+        .hasSize(3 * CommittedOffset.MOST_ASIDE / 2)
+        .doesNotHaveDuplicates();
   }
 
   @Test
@@ -218,11 +220,11 @@ class DeadLetterTest {
     SortedMap<Long, Integer> aside = new TreeMap<>();
     aside.put(3L, 2);
     aside.put(9L, 1);
-    Place place = new Place(7, List.of(9L), aside, false);
-    assertThat(Place.of(place.toBytes())).contains(place);
+    CommittedOffset place = new CommittedOffset(7, List.of(9L), aside, false);
+    assertThat(CommittedOffset.of(place.toBytes())).contains(place);
     byte[] bytes = place.toBytes().array();
     for (int length = 0; length < bytes.length; length++) {
-      assertThat(Place.of(Bytes.of(Arrays.copyOf(bytes, length)))).isEmpty();
+      assertThat(CommittedOffset.of(Bytes.of(Arrays.copyOf(bytes, length)))).isEmpty();
     }
   }
 }

@@ -7,7 +7,7 @@ import io.kringle.GroupOptions;
 import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.GroupMessage;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.pubsub.protocol.Cluster.Node;
@@ -20,7 +20,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
-import io.kringle.routing.Forward;
+import io.kringle.routing.ForwardHook;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -155,7 +155,7 @@ class GroupTest {
 
   private static Worker leaveAndJoin(Cluster cluster, Worker worker, String group) {
     List<String> left = new ArrayList<>();
-    ((Result.Ok<Messaging.Membership>) Objects.requireNonNull(worker.joined.result))
+    ((Result.Ok<TopicOperations.Membership>) Objects.requireNonNull(worker.joined.result))
         .value()
         .leave(() -> left.add("left"));
     cluster.run(10);
@@ -368,7 +368,7 @@ class GroupTest {
         GroupMessage.Report.class,
         (delivery, report, next) -> {
           numbers.add(report.member());
-          return Forward.Decision.CONTINUE;
+          return ForwardHook.Decision.CONTINUE;
         });
     Worker worker = join(cluster, nodes).get(0);
     publish(cluster, 3);

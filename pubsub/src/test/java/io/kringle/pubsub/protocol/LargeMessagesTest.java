@@ -9,9 +9,9 @@ import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.SubscribeOptions.WhenSlow;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.internal.Manifest;
-import io.kringle.pubsub.internal.Pieces;
+import io.kringle.pubsub.internal.MessageChunks;
 import io.kringle.pubsub.internal.durable.DurableSubscriptions;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
@@ -96,7 +96,7 @@ class LargeMessagesTest {
     }
     cluster.run(10);
     assertThat(heard).containsExactly(small, large);
-    for (String key : List.of("", "x".repeat(Messaging.MAX_KEY + 1))) {
+    for (String key : List.of("", "x".repeat(TopicOperations.MAX_KEY + 1))) {
       Outcome<PublishResult> refused = new Outcome<>();
       node.topics.publish(TOPIC, Optional.of(key), small, refused);
       cluster.run(1);
@@ -109,7 +109,7 @@ class LargeMessagesTest {
   void theLargestIsTakenAndWhatLooksLikeAManifestIsNone() {
     List<Bytes> heard = listen(cluster.nodes.get(3));
     cluster.run(2);
-    Bytes largest = message(1, Messaging.MAX_MESSAGE_BYTES);
+    Bytes largest = message(1, TopicOperations.MAX_MESSAGE_BYTES);
     Bytes sly = new Manifest(5, List.of(1L, 2L)).encode();
     assertThat(publish(largest).value().sequence()).isEqualTo(1);
     cluster.run(5);
@@ -142,7 +142,7 @@ class LargeMessagesTest {
   void ofWhichAPieceIsGoneItIsMissed() {
     publish(message(1, LARGE));
     publish(Bytes.utf8("small"));
-    cluster.ledgers.trim(Pieces.ledger(TOPIC), 2);
+    cluster.ledgers.trim(MessageChunks.ledger(TOPIC), 2);
     Taker taker = cluster.nodes.get(2).subscribe(OLDEST).confirmed();
     cluster.run(5);
     assertThat(taker.missed).containsExactly(new MissedMessages(TOPIC, 1, 1));
@@ -168,13 +168,13 @@ class LargeMessagesTest {
   @Test
   void aMemberOfAGroupGetsTheWholeOne() {
     List<Bytes> handled = new ArrayList<>();
-    Messaging.Member member =
+    TopicOperations.Member member =
         (event, done) -> {
           handled.add(event.payload());
           done.accept(true);
         };
     cluster.ledgers.unreadable(0.2);
-    Outcome<Messaging.Membership> joined = new Outcome<>();
+    Outcome<TopicOperations.Membership> joined = new Outcome<>();
     cluster.nodes.get(5).topics.join(TOPIC, "group", member, GroupOptions.DEFAULT, joined);
     cluster.run(5);
     assertThat(joined.value()).isNotNull();
@@ -186,7 +186,9 @@ class LargeMessagesTest {
 
   @Test
   void noPieceLiesWhereATopicDoes() {
-    assertThat(Pieces.ledger("a")).isNotEqualTo(Id.ofKey("a")).isNotEqualTo(Pieces.ledger("b"));
+    assertThat(MessageChunks.ledger("a"))
+        .isNotEqualTo(Id.ofKey("a"))
+        .isNotEqualTo(MessageChunks.ledger("b"));
     assertThat(DurableSubscriptions.ledger("a", "b"))
         .isNotEqualTo(DurableSubscriptions.ledger("ab", ""));
   }

@@ -4,7 +4,7 @@ import static io.kringle.pubsub.protocol.Cluster.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.AnycastOptions;
-import io.kringle.pubsub.Takers;
+import io.kringle.pubsub.ManycastResult;
 import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.ring.Bytes;
@@ -52,10 +52,10 @@ class ManycastTest {
       List<Listener> listeners = many(cluster);
       for (int takers : new int[] {1, 2, 5, 13}) {
         int before = offers(listeners);
-        Outcome<Takers> outcome =
+        Outcome<ManycastResult> outcome =
             cluster.nodes.get(11).manycast(TOPIC, "x", takers, OPTIONS.inOrder(order));
         cluster.run(5);
-        Takers took = outcome.value();
+        ManycastResult took = outcome.value();
         assertThat(took.replies()).as(cluster + " " + took).hasSize(takers);
         assertThat(took.refused()).isEqualTo(offers(listeners) - before - takers);
       }
@@ -67,10 +67,10 @@ class ManycastTest {
   void fewerAreAnAnswerThatSaysSo(AnycastOptions.Order order) {
     Cluster cluster = Cluster.fixed(1, 12);
     List<Listener> listeners = many(cluster);
-    Outcome<Takers> outcome =
+    Outcome<ManycastResult> outcome =
         cluster.nodes.get(11).manycast(TOPIC, "x", 17, OPTIONS.inOrder(order));
     cluster.run(5);
-    Takers took = outcome.value();
+    ManycastResult took = outcome.value();
     assertThat(took.replies()).hasSize(13);
     assertThat(took.refused()).isEqualTo(7);
     assertThat(took.askedAll()).isTrue();
@@ -80,16 +80,16 @@ class ManycastTest {
   @Test
   void withoutSubscribersItIsTakenByNone() {
     Cluster cluster = Cluster.fixed(2, 6);
-    Outcome<Takers> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
+    Outcome<ManycastResult> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
     cluster.run(5);
-    assertThat(outcome.value()).isEqualTo(new Takers(2, List.of(), 0, 0, true));
+    assertThat(outcome.value()).isEqualTo(new ManycastResult(2, List.of(), 0, 0, true));
   }
 
   @Test
   void withoutARootItFails() {
     Cluster cluster = Cluster.fixed(3, 6);
     cluster.ledgers.unsettled(true);
-    Outcome<Takers> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
+    Outcome<ManycastResult> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
     cluster.run(OPTIONS.timeout().toSeconds() + 1.0);
     assertThat(outcome.result).isInstanceOf(Result.Failed.class);
   }
@@ -99,9 +99,9 @@ class ManycastTest {
     Cluster cluster = Cluster.fixed(4, 6);
     List<Listener> listeners = cluster.subscribeAll();
     listeners.forEach(listener -> listener.decision = decide -> {});
-    Outcome<Takers> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
+    Outcome<ManycastResult> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", 2, OPTIONS);
     cluster.run(20);
-    assertThat(outcome.value()).isEqualTo(new Takers(2, List.of(), 0, 2, false));
+    assertThat(outcome.value()).isEqualTo(new ManycastResult(2, List.of(), 0, 2, false));
     assertThat(offers(listeners)).isEqualTo(2);
   }
 
@@ -109,7 +109,7 @@ class ManycastTest {
   void anImpossibleNumberOfTakersIsRefused() {
     Cluster cluster = Cluster.fixed(5, 1);
     for (int takers : new int[] {0, 1_025}) {
-      Outcome<Takers> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", takers, OPTIONS);
+      Outcome<ManycastResult> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", takers, OPTIONS);
       cluster.run(1);
       assertThat(Objects.requireNonNull(outcome.result).fold(ok -> null, Failure::kind))
           .isEqualTo(Failure.Kind.INVALID);
@@ -133,14 +133,15 @@ class ManycastTest {
       }
       for (int i = 0; i < 40; i++) {
         String text = "work " + i;
-        Outcome<Takers> outcome = cluster.nodes.get(i % 12).manycast(TOPIC, text, 4, OPTIONS);
+        Outcome<ManycastResult> outcome =
+            cluster.nodes.get(i % 12).manycast(TOPIC, text, 4, OPTIONS);
         cluster.run(20);
         long handled =
             listeners.stream()
                 .flatMap(listener -> listener.texts.stream())
                 .filter(text::equals)
                 .count();
-        Takers took = outcome.value();
+        ManycastResult took = outcome.value();
         assertThat(handled).as(cluster + " " + took).isLessThanOrEqualTo(4);
         assertThat(handled).isGreaterThanOrEqualTo(took.replies().size());
       }

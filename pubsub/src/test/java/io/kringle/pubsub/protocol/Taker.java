@@ -3,7 +3,7 @@ package io.kringle.pubsub.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.MissedMessages;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.testkit.Simulation;
@@ -19,13 +19,14 @@ import org.jspecify.annotations.Nullable;
  * A subscriber that is done with messages when the test says so. It checks what must hold for every
  * subscriber: that numbers come without gap, but for what it is told, and never again.
  */
-final class Taker implements Messaging.Subscriber, Consumer<Result<Messaging.Subscription>> {
+final class Taker
+    implements TopicOperations.Subscriber, Consumer<Result<TopicOperations.Subscription>> {
   final List<Long> sequences = new ArrayList<>();
   final List<MissedMessages> missed = new ArrayList<>();
   final List<Failure> ends = new ArrayList<>();
   private final Simulation simulation;
   private final Deque<Runnable> undone = new ArrayDeque<>();
-  private @Nullable Result<Messaging.Subscription> opened;
+  private @Nullable Result<TopicOperations.Subscription> opened;
   private boolean isHolding;
   private long expected;
   int mostUndone;
@@ -41,7 +42,7 @@ final class Taker implements Messaging.Subscriber, Consumer<Result<Messaging.Sub
   }
 
   @Override
-  public void accept(Result<Messaging.Subscription> result) {
+  public void accept(Result<TopicOperations.Subscription> result) {
     assertThat(opened).as("told once").isNull();
     opened = result;
   }
@@ -62,7 +63,7 @@ final class Taker implements Messaging.Subscriber, Consumer<Result<Messaging.Sub
 
   void cancel() {
     assertThat(opened).isInstanceOf(Result.Ok.class);
-    ((Result.Ok<Messaging.Subscription>) opened).value().cancel(() -> {});
+    ((Result.Ok<TopicOperations.Subscription>) opened).value().cancel(() -> {});
   }
 
   /** Is done with the first of what it was handed. */
@@ -79,12 +80,12 @@ final class Taker implements Messaging.Subscriber, Consumer<Result<Messaging.Sub
   }
 
   @Override
-  public void received(Messaging.Event event) {
+  public void received(TopicOperations.Event event) {
     throw new AssertionError("the other form is called");
   }
 
   @Override
-  public void received(Messaging.Event event, Runnable done) {
+  public void received(TopicOperations.Event event, Runnable done) {
     takes(event.sequence(), 1);
     sequences.add(event.sequence());
     if (isHolding) {

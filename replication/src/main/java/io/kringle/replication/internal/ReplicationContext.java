@@ -3,7 +3,7 @@ package io.kringle.replication.internal;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.messages.ArcMeta;
 import io.kringle.replication.messages.Configuration;
@@ -40,14 +40,14 @@ public final class ReplicationContext {
   public final Replicas replicas;
 
   /** Listens to the ledgers that this node leads. */
-  private Ledgers.Desk desk = new NoAudience();
+  private Ledgers.Desk desk = new NoOpLedgerListener();
 
   /** Answers for the shelves that this node leads. */
-  public final ShelfHandlers shelfHandlers = new ShelfHandlers();
+  public final CollectionHandlers shelfHandlers = new CollectionHandlers();
 
   public final ReplicationCounters counters = new ReplicationCounters();
   public final RemovedReplicas removedReplicas;
-  public final Presence presence;
+  public final MemberLiveness presence;
   public final MemberDisks memberDisks;
   public final DoubtedMembers doubtedMembers = new DoubtedMembers(this);
 
@@ -61,7 +61,7 @@ public final class ReplicationContext {
   public final Map<Id, Long> deadSince = new TreeMap<>();
 
   /** Of this node's disk, as of the last tick. */
-  private StorageSpace space = StorageSpace.Disk.of(Room.PLENTY);
+  private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.PLENTY);
 
   private Promises promises = this::transmit;
 
@@ -126,7 +126,7 @@ public final class ReplicationContext {
     this.replicas = replicas;
     this.journal = new Journal(world, storage);
     this.removedReplicas = new RemovedReplicas(codec);
-    this.presence = new Presence(ring);
+    this.presence = new MemberLiveness(ring);
     this.memberDisks = new MemberDisks(codec, replicas::isFellow);
   }
 
@@ -160,7 +160,7 @@ public final class ReplicationContext {
   }
 
   /** Returns which writes this node's storage accepts. */
-  public Room room() {
+  public SpaceLevel room() {
     return space.room();
   }
 

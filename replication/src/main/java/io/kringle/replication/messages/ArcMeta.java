@@ -30,7 +30,7 @@ public record ArcMeta(
     boolean installing,
     Optional<String> cursor,
     List<PastSplit> splits,
-    Floor floor,
+    TombstoneWatermark floor,
     long time)
     implements Message {
   public ArcMeta {
@@ -69,7 +69,7 @@ public record ArcMeta(
         true,
         Optional.empty(),
         List.of(),
-        Floor.NONE,
+        TombstoneWatermark.NONE,
         0);
   }
 }

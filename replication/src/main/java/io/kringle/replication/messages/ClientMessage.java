@@ -53,7 +53,7 @@ public interface ClientMessage extends Message {
 
   /** What becomes of a write, or of an item that is appended. */
   sealed interface OperateReply extends Reply
-      permits RecordMessage.Decided,
+      permits RecordMessage.WriteReply,
           RecordMessage.Forgotten,
           LedgerMessage.Added,
           LedgerMessage.NotNext,

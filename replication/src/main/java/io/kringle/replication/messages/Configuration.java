@@ -31,7 +31,7 @@ public record Configuration(
     long generation,
     List<Peer> voters,
     List<Peer> learners,
-    Optional<Claim> claim,
+    Optional<RecoveryFence> claim,
     @Added Optional<Merging> merging) {
   /** More than any group has, also while all of its members are being replaced. */
   private static final int MOST_MEMBERS = 31;
@@ -48,7 +48,7 @@ public record Configuration(
       long generation,
       List<Peer> voters,
       List<Peer> learners,
-      Optional<Claim> claim) {
+      Optional<RecoveryFence> claim) {
     this(from, to, generation, voters, learners, claim, Optional.empty());
   }
 
@@ -73,7 +73,7 @@ public record Configuration(
 
   /** This arc once {@code survivor} has begun anew by itself alone. */
   public Configuration recovered(long arc, Peer survivor, RandomGenerator random) {
-    Claim ours = Claim.by(arc, this, random);
+    RecoveryFence ours = RecoveryFence.by(arc, this, random);
     return new Configuration(
         from, to, ours.generation(), List.of(survivor), List.of(), Optional.of(ours));
   }

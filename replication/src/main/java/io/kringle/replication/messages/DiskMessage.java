@@ -48,7 +48,7 @@ public sealed interface DiskMessage extends ReplicationMessage {
    * @param sparing arcs that the answering node leads, and that do without the other's records; at
    *     most {@value #MOST_SPARING}, and none if nothing was lost
    */
-  record RestartReply(long life, long sequence, Soundness disk, @Added List<Long> sparing)
+  record RestartReply(long life, long sequence, DiskIntegrity disk, @Added List<Long> sparing)
       implements DiskMessage {
     /** Many more than two nodes share in a ring of any size. */
     public static final int MOST_SPARING = 1_024;

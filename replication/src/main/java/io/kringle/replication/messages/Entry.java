@@ -1,7 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.Retention;
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Write;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
@@ -33,7 +33,7 @@ public sealed interface Entry extends Message {
   default boolean hasValue() {
     return this instanceof AddItem
         || this instanceof AddItems
-        || (this instanceof ChangeShelf change && change.addsData())
+        || (this instanceof ChangeCollection change && change.addsData())
         || (this instanceof Put put && put.write().value().isPresent());
   }
 
@@ -42,7 +42,7 @@ public sealed interface Entry extends Message {
     return this instanceof Expire
         || this instanceof Collect
         || this instanceof KeepItems
-        || (this instanceof ChangeShelf change && !change.removed().isEmpty())
+        || (this instanceof ChangeCollection change && !change.removed().isEmpty())
         || (this instanceof Put put && put.write().value().isEmpty());
   }
 
@@ -60,7 +60,7 @@ public sealed interface Entry extends Message {
     if (this instanceof AddItems items) {
       return Optional.of(items.ledger());
     }
-    if (this instanceof ChangeShelf change) {
+    if (this instanceof ChangeCollection change) {
       return Optional.of(change.shelf());
     }
     return this instanceof KeepItems keep ? Optional.of(keep.ledger()) : Optional.empty();
@@ -88,7 +88,7 @@ public sealed interface Entry extends Message {
    * A write; whether its condition holds is seen when it is applied.
    *
    * @param time of the arc's clock
-   * @param endedBefore as the origin said, see {@link RecordMessage.Operate}
+   * @param endedBefore as the origin said, see {@link RecordMessage.WriteRequest}
    */
   record Put(long epoch, OpId op, Write write, long time, @Added long endedBefore)
       implements Entry {}
@@ -168,17 +168,17 @@ public sealed interface Entry extends Message {
    * or over a later state, does no harm.
    *
    * @param time of the arc's clock
-   * @param addsData see {@link Shelves.Change#addsData}
+   * @param addsData see {@link ItemCollections.Change#addsData}
    */
-  record ChangeShelf(
+  record ChangeCollection(
       long epoch,
       Id shelf,
-      List<Shelves.Item> puts,
+      List<ItemCollections.Item> puts,
       List<String> removed,
       long time,
       boolean addsData)
       implements Entry {
-    public ChangeShelf {
+    public ChangeCollection {
       puts = List.copyOf(puts);
       removed = List.copyOf(removed);
     }

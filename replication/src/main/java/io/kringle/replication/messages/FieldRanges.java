@@ -44,14 +44,14 @@ public final class FieldRanges {
 
   /**
    * The generation and the epoch of a message belong together: a recovery begins both anew at the
-   * same number ({@link Claim}), and neither ever reaches the next lineage's numbers.
+   * same number ({@link RecoveryFence}), and neither ever reaches the next lineage's numbers.
    *
    * @param generation 0: the sender has no replica
    */
   static void place(long generation, long epoch) {
     notNegative("a generation", generation);
     notNegative("an epoch", epoch);
-    if (generation != 0 && Claim.lineage(generation) != Claim.lineage(epoch)) {
+    if (generation != 0 && RecoveryFence.lineage(generation) != RecoveryFence.lineage(epoch)) {
       throw new IllegalArgumentException(
           "epoch " + epoch + " is of another lineage than generation " + generation);
     }

@@ -17,7 +17,7 @@ public sealed interface LedgerMessage extends ClientMessage {
    *
    * @param ops one for each payload
    * @param at the number that the first item is to have, or {@link #ANYWHERE}
-   * @param born as of {@link RecordMessage.Operate}, for all of them
+   * @param born as of {@link RecordMessage.WriteRequest}, for all of them
    */
   record Add(Id ledger, List<OpId> ops, List<Bytes> payloads, long at, long born)
       implements LedgerMessage, Mutation, SentOnce {

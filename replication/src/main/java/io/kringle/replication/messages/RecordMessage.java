@@ -60,8 +60,9 @@ public sealed interface RecordMessage extends ClientMessage {
    *
    * @param limit at most that many records
    */
-  record Browse(Id id, String key, String prefix, int limit) implements RecordMessage, SentOnce {
-    public Browse {
+  record ScanRequest(Id id, String key, String prefix, int limit)
+      implements RecordMessage, SentOnce {
+    public ScanRequest {
       FieldRanges.refuse(FieldRanges.wrongPrefix(prefix));
       FieldRanges.atLeast(1, "a limit", limit);
     }
@@ -75,11 +76,11 @@ public sealed interface RecordMessage extends ClientMessage {
    * @param endedBefore the operations of the same session with a lower counter have ended: their
    *     callers have their answers, and records need not remember them; 0: nothing is said
    */
-  record Operate(OpId op, Write write, long born, @Added long endedBefore)
+  record WriteRequest(OpId op, Write write, long born, @Added long endedBefore)
       implements ByKey, Mutation, SentOnce {
     private static final int ENVELOPE_BYTES = 64;
 
-    public Operate {
+    public WriteRequest {
       FieldRanges.refuse(FieldRanges.wrongKey(write.key()));
       FieldRanges.refuse(FieldRanges.wrongLife(write.timeToLive()));
       FieldRanges.notNegative("an index", born);
@@ -88,8 +89,8 @@ public sealed interface RecordMessage extends ClientMessage {
     }
 
     @Override
-    public Operate bornAt(long applied) {
-      return new Operate(op, write, Math.max(born, applied), endedBefore);
+    public WriteRequest bornAt(long applied) {
+      return new WriteRequest(op, write, Math.max(born, applied), endedBefore);
     }
 
     @Override
@@ -106,7 +107,7 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /** Writes keys of whatever arcs the receiver leads; each write is decided for itself. */
-  record OperateAll(List<Operate> writes) implements RecordMessage, SentOnce {
+  record OperateAll(List<WriteRequest> writes) implements RecordMessage, SentOnce {
     public OperateAll {
       FieldRanges.atMost(Records.MAX_BATCH, "the number of writes", writes.size());
       writes = List.copyOf(writes);
@@ -187,8 +188,8 @@ public sealed interface RecordMessage extends ClientMessage {
    *
    * @param applied where the log is now
    */
-  record Decided(WriteOutcome outcome, long applied) implements RecordMessage, OperateReply {
-    public Decided {
+  record WriteReply(WriteOutcome outcome, long applied) implements RecordMessage, OperateReply {
+    public WriteReply {
       FieldRanges.notNegative("an index", applied);
     }
   }

@@ -60,13 +60,14 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
    * @param generation the first of its lineage
    * @param splits which the arc has been through
    */
-  record Recovered(long arc, long generation, long epoch, Claim claim, List<PastSplit> splits)
+  record Recovered(
+      long arc, long generation, long epoch, RecoveryFence claim, List<PastSplit> splits)
       implements RecoveryMessage {
     /** Checks the ranges, and copies the list. */
     public Recovered {
       FieldRanges.place(generation, epoch);
       // The arc has gone on since the recovery, and may have been split.
-      splits = FieldRanges.splits(Claim.lastOfLineage(generation), epoch, splits);
+      splits = FieldRanges.splits(RecoveryFence.lastOfLineage(generation), epoch, splits);
     }
   }
 }

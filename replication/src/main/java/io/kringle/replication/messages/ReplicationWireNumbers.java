@@ -4,8 +4,8 @@ import io.kringle.Retention;
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Scan;
-import io.kringle.replication.Shelves;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Arc;
@@ -39,7 +39,7 @@ public final class ReplicationWireNumbers {
         .add(111, MemberMessage.Removed.class)
         .add(112, MemberMessage.Leave.class)
         .addCarried(113, PastSplit.class)
-        .addCarried(114, Floor.class)
+        .addCarried(114, TombstoneWatermark.class)
         .add(115, Configuration.class)
         .addCarried(116, ArcMeta.class)
         .addCarried(117, Entry.Noop.class)
@@ -62,10 +62,10 @@ public final class ReplicationWireNumbers {
         .addCarried(134, Entry.Audit.class)
         .addCarried(135, ClientMessage.Locate.class)
         .addCarried(136, RecordMessage.Read.class)
-        .addCarried(137, RecordMessage.Operate.class)
+        .addCarried(137, RecordMessage.WriteRequest.class)
         .addCarried(138, ClientMessage.Located.class)
         .addCarried(139, RecordMessage.Found.class)
-        .addCarried(140, RecordMessage.Decided.class)
+        .addCarried(140, RecordMessage.WriteReply.class)
         .addCarried(141, ClientMessage.NotLeader.class)
         .addCarried(142, ClientMessage.Dropped.class)
         .addCarried(143, ClientMessage.Busy.class)
@@ -73,7 +73,7 @@ public final class ReplicationWireNumbers {
         .addCarried(145, RecordMessage.Forgotten.class)
         .addCarried(146, ClientMessage.NoRoom.class)
         .addCarried(147, RecordMessage.ReadStale.class)
-        .addCarried(148, RecordMessage.Browse.class)
+        .addCarried(148, RecordMessage.ScanRequest.class)
         .addCarried(149, RecordMessage.Browsed.class)
         .add(150, RepairMessage.Audited.class)
         .add(151, RepairMessage.Differs.class)
@@ -95,7 +95,7 @@ public final class ReplicationWireNumbers {
         .add(167, Retention.class)
         .addCarried(168, Entry.AddItem.class)
         .addCarried(169, Entry.KeepItems.class)
-        .add(171, Claim.class)
+        .add(171, RecoveryFence.class)
         .add(172, RecoveryMessage.Survey.class)
         .add(173, RecoveryMessage.Surveyed.class)
         .add(174, RecoveryMessage.Holding.class)
@@ -129,11 +129,11 @@ public final class ReplicationWireNumbers {
         .addCarried(303, Entry.CommitMerge.class)
         .addCarried(304, Merging.class)
         .addCarried(305, PastMerge.class)
-        .addCarried(306, Stored.ShelfItem.class)
-        .addCarried(307, Entry.ChangeShelf.class)
-        .addCarried(308, Shelves.Item.class)
-        .addCarried(309, ShelfMessage.AskShelf.class)
-        .addCarried(310, ShelfMessage.ShelfReply.class)
+        .addCarried(306, Stored.CollectionItem.class)
+        .addCarried(307, Entry.ChangeCollection.class)
+        .addCarried(308, ItemCollections.Item.class)
+        .addCarried(309, CollectionMessage.CollectionRequest.class)
+        .addCarried(310, CollectionMessage.CollectionReply.class)
         .addCarried(311, Entry.Tick.class);
   }
 }

@@ -28,7 +28,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       long indexEpoch,
       Configuration configuration,
       List<PastSplit> splits,
-      Floor floor,
+      TombstoneWatermark floor,
       long time)
       implements SnapshotMessage {
     /** Checks the ranges, and copies the list. */

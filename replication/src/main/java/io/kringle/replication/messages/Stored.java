@@ -5,10 +5,10 @@ import io.kringle.ring.Message;
 
 /** What lies in storage under an id and a key. */
 public sealed interface Stored extends Message
-    permits StoredState, LedgerHead, LedgerItem, LedgerItems, Stored.ShelfItem {
+    permits StoredState, LedgerHead, LedgerItem, LedgerItems, Stored.CollectionItem {
   /** The log entry that touched it last; entries up to that one have had their effect. */
   long index();
 
   /** An item of a shelf. */
-  record ShelfItem(long index, Bytes value) implements Stored {}
+  record CollectionItem(long index, Bytes value) implements Stored {}
 }

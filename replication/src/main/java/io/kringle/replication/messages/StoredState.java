@@ -60,7 +60,7 @@ public record StoredState(
   }
 
   /** Of a key without a record: it was never written, or its tombstone was collected. */
-  public static StoredState absent(Floor floor) {
+  public static StoredState absent(TombstoneWatermark floor) {
     return new StoredState(
         0, 0, 0, Optional.empty(), 0, 0, List.of(), floor.index(), Optional.empty());
   }
@@ -131,7 +131,7 @@ public record StoredState(
   }
 
   /** What a write would come to now. */
-  public WriteOutcome judge(WriteCondition condition, Floor floor) {
+  public WriteOutcome judge(WriteCondition condition, TombstoneWatermark floor) {
     boolean met;
     if (condition instanceof WriteCondition.AtVersion at) {
       met = at.version() == version;

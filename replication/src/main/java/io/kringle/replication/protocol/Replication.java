@@ -4,46 +4,45 @@ import io.kringle.RecoveryConsent;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.ReplicationStats;
-import io.kringle.replication.Shelves;
-import io.kringle.replication.Unserved;
+import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.group.ArcHealthCheck;
-import io.kringle.replication.internal.group.Claims;
-import io.kringle.replication.internal.group.Departure;
+import io.kringle.replication.internal.group.Decommission;
 import io.kringle.replication.internal.group.DiskCheck;
 import io.kringle.replication.internal.group.DiskGossip;
 import io.kringle.replication.internal.group.FinalCheckpoint;
-import io.kringle.replication.internal.group.Group;
-import io.kringle.replication.internal.group.Groups;
-import io.kringle.replication.internal.group.LaterVoters;
 import io.kringle.replication.internal.group.Merger;
 import io.kringle.replication.internal.group.Merges;
+import io.kringle.replication.internal.group.NewerVoterSets;
 import io.kringle.replication.internal.group.PlannedAbsence;
+import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.internal.group.RaftGroups;
 import io.kringle.replication.internal.group.Recoveries;
+import io.kringle.replication.internal.group.RecoveryFencing;
 import io.kringle.replication.internal.group.ReplicaCreation;
 import io.kringle.replication.internal.group.SenderVerification;
 import io.kringle.replication.internal.group.SpaceMonitor;
 import io.kringle.replication.internal.group.StaleReplicaCheck;
 import io.kringle.replication.internal.group.UnderReplication;
 import io.kringle.replication.internal.leading.RecordService;
-import io.kringle.replication.internal.operations.Client;
+import io.kringle.replication.internal.operations.OperationClient;
+import io.kringle.replication.internal.operations.OperationServer;
+import io.kringle.replication.internal.operations.RingCollections;
 import io.kringle.replication.internal.operations.RingLedgers;
 import io.kringle.replication.internal.operations.RingRecords;
-import io.kringle.replication.internal.operations.RingShelves;
-import io.kringle.replication.internal.operations.Server;
 import io.kringle.replication.internal.transfer.Transfers;
 import io.kringle.replication.messages.ArcMeta;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.DiskReport;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Floor;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.Merging;
 import io.kringle.replication.messages.PastMerge;
@@ -52,6 +51,7 @@ import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RemovedReplica;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.ReplicationWireNumbers;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Failure;
@@ -83,7 +83,7 @@ public final class Replication {
   private static final long FIRST_ARC = 1;
 
   /** The replicas of this node. */
-  final Groups groups = new Groups();
+  final RaftGroups groups = new RaftGroups();
 
   private final ReplicationContext node;
 
@@ -91,24 +91,24 @@ public final class Replication {
   private final List<Configuration> apart = new ArrayList<>();
 
   private final Transfers transfers;
-  private final LaterVoters laterVoters;
+  private final NewerVoterSets laterVoters;
   private final DiskCheck diskCheck;
   private final SenderVerification verification;
-  private final Server server;
+  private final OperationServer server;
   private final ReplicaCreation creation;
   private final StaleReplicaCheck staleReplicas;
   private final UnderReplication underReplication;
   private final SpaceMonitor spaceMonitor;
   private final Merges merges;
   private final Merger merger;
-  private final Claims claims;
+  private final RecoveryFencing claims;
   private final Recoveries recoveries;
   private final PlannedAbsence plannedAbsence;
-  private final Departure departure;
+  private final Decommission departure;
   private final DiskGossip diskGossip;
   private final Records records;
   private final Ledgers ledgers;
-  private final Shelves shelves;
+  private final ItemCollections shelves;
   private boolean hasStarted;
 
   /** A protocol that does nothing before {@link #start}. */
@@ -124,11 +124,11 @@ public final class Replication {
     this.transfers = new Transfers(world, config.transfer());
     this.staleReplicas = new StaleReplicaCheck(node, groups.byArc());
     this.verification = new SenderVerification(node, staleReplicas);
-    this.laterVoters = new LaterVoters(node);
+    this.laterVoters = new NewerVoterSets(node);
     this.diskCheck = new DiskCheck(node, groups.all(), laterVoters::of);
     node.sendPromisesBy(diskCheck);
-    this.server = new Server(node, groups);
-    this.departure = new Departure(node, groups.byArc());
+    this.server = new OperationServer(node, groups);
+    this.departure = new Decommission(node, groups.byArc());
     this.creation =
         new ReplicaCreation(
             node, groups.byArc(), verification, this::adoptOffered, staleReplicas, departure);
@@ -136,14 +136,14 @@ public final class Replication {
     this.spaceMonitor = new SpaceMonitor(node, groups);
     this.merges = new Merges(node, groups.byArc(), staleReplicas);
     this.merger = new Merger(node, groups);
-    this.claims = new Claims(node, groups.byArc(), verification);
+    this.claims = new RecoveryFencing(node, groups.byArc(), verification);
     this.recoveries = new Recoveries(node, groups.byArc(), this::adopt);
     this.plannedAbsence = new PlannedAbsence(node, groups.byArc());
     this.diskGossip = new DiskGossip(node);
-    Client client = new Client(node, server);
+    OperationClient client = new OperationClient(node, server);
     this.records = new RingRecords(node, client, server, groups.all());
     this.ledgers = new RingLedgers(node, client, server);
-    this.shelves = new RingShelves(node, client, server);
+    this.shelves = new RingCollections(node, client, server);
   }
 
   /** Recovers what storage holds, and begins to listen. Called once, before anything else. */
@@ -155,7 +155,7 @@ public final class Replication {
       } else if (meta instanceof DiskReport.All heard) {
         node.memberDisks.found(heard);
       } else {
-        Group group = adopt(stored.arc(), (ArcMeta) meta);
+        RaftGroup group = adopt(stored.arc(), (ArcMeta) meta);
         group.recover();
         group.election.begin();
       }
@@ -185,7 +185,17 @@ public final class Replication {
     Configuration alone = Configuration.first(Arc.CIRCLE, node.self());
     ArcMeta meta =
         new ArcMeta(
-            alone, 0, Optional.empty(), 0, 0, 0, false, Optional.empty(), List.of(), Floor.NONE, 0);
+            alone,
+            0,
+            Optional.empty(),
+            0,
+            0,
+            0,
+            false,
+            Optional.empty(),
+            List.of(),
+            TombstoneWatermark.NONE,
+            0);
     adopt(FIRST_ARC, meta).election.standNow();
   }
 
@@ -201,7 +211,7 @@ public final class Replication {
         && !diskCheck.isReliable(from, promise)) {
       return;
     }
-    Group group = groups.byArc().get(message.arc());
+    RaftGroup group = groups.byArc().get(message.arc());
     if (message instanceof DiskMessage.RestartNotice returned) {
       diskCheck.returned(from, returned);
     } else if (message instanceof DiskMessage.RestartReply recalled) {
@@ -258,7 +268,7 @@ public final class Replication {
 
   /** Hears that a connection was lost: pings the peer if a replica here follows it. */
   public void unreachable(Peer peer, String reason) {
-    for (Group group : List.copyOf(groups.all())) {
+    for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.leader().filter(leader -> leader.id().equals(peer.id())).isPresent()) {
         group.election.doubtLeader();
       }
@@ -336,7 +346,7 @@ public final class Replication {
     spaceMonitor.tick();
     node.deadSince.keySet().removeIf(id -> !node.ring.isFailed(id));
     node.presence.keepOnly(this::isMember);
-    for (Group group : List.copyOf(groups.all())) {
+    for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.isAlive()) {
         group.election.look();
         group.leadership().ifPresent(Leadership::govern);
@@ -370,7 +380,7 @@ public final class Replication {
   }
 
   /** The shelves of the ring, as seen from here. */
-  public Shelves shelves() {
+  public ItemCollections shelves() {
     return shelves;
   }
 
@@ -395,7 +405,7 @@ public final class Replication {
   }
 
   /** The arcs kept here that no leader serves at the moment, in the order of their numbers. */
-  public List<Unserved> unserved() {
+  public List<UnavailableArc> unserved() {
     return groups.all().stream().flatMap(group -> group.availability.report().stream()).toList();
   }
 
@@ -409,7 +419,7 @@ public final class Replication {
     int leading = 0;
     int broken = 0;
     int pending = 0;
-    for (Group group : groups.all()) {
+    for (RaftGroup group : groups.all()) {
       leading += group.replica.isLeader() ? 1 : 0;
       broken += group.replica.isBroken() ? 1 : 0;
       pending += group.service().map(RecordService::pending).orElse(0);
@@ -437,7 +447,7 @@ public final class Replication {
     groups.checkInvariants();
     int count = 0;
     boolean known = apart.size() == groups.all().size();
-    for (Group group : groups.all()) {
+    for (RaftGroup group : groups.all()) {
       group.checkInvariants();
       known = known && apart.get(count++).equals(group.replica.configurations.applied());
     }
@@ -447,7 +457,7 @@ public final class Replication {
     }
   }
 
-  private void checkApart(Group group) {
+  private void checkApart(RaftGroup group) {
     for (Configuration other : apart) {
       if (group.replica.range().overlaps(other.arc())) {
         throw new IllegalStateException(group + " overlaps " + other);
@@ -456,15 +466,15 @@ public final class Replication {
     apart.add(group.replica.configurations.applied());
   }
 
-  private Group adopt(long arc, ArcMeta meta) {
-    Group group = new Group(node, transfers, arc, meta);
+  private RaftGroup adopt(long arc, ArcMeta meta) {
+    RaftGroup group = new RaftGroup(node, transfers, arc, meta);
     groups.add(group);
     node.removedReplicas.opened(arc);
     return group;
   }
 
-  private Group adoptOffered(long arc, ArcMeta meta) {
-    Group group = adopt(arc, meta);
+  private RaftGroup adoptOffered(long arc, ArcMeta meta) {
+    RaftGroup group = adopt(arc, meta);
     diskCheck.offered(group);
     return group;
   }
@@ -472,7 +482,7 @@ public final class Replication {
   private final class Registry implements ReplicationContext.Replicas {
     @Override
     public void begin(long arc, ArcMeta meta, boolean stands) {
-      Group group = adopt(arc, meta);
+      RaftGroup group = adopt(arc, meta);
       if (stands) {
         group.election.standNow();
       } else {
@@ -488,7 +498,7 @@ public final class Replication {
 
     @Override
     public boolean isOff(Merging merging, long right, Id border) {
-      Group left = groups.byArc().get(merging.with());
+      RaftGroup left = groups.byArc().get(merging.with());
       return left != null
           ? left.replica.hasOutlived(merging.epoch())
           : node.removedReplicas
@@ -529,7 +539,7 @@ public final class Replication {
 
     @Override
     public void leafSetChanged(LeafSet before, LeafSet after) {
-      for (Group group : List.copyOf(groups.all())) {
+      for (RaftGroup group : List.copyOf(groups.all())) {
         group.leadership().ifPresent(Leadership::govern);
       }
     }
@@ -560,7 +570,7 @@ public final class Replication {
       if (!node.ring.isFailed(peer.id()) && !node.absences.contains(peer)) {
         node.leavingPeers.add(peer, node.world.now());
       }
-      for (Group group : List.copyOf(groups.all())) {
+      for (RaftGroup group : List.copyOf(groups.all())) {
         group.election.look();
       }
     }

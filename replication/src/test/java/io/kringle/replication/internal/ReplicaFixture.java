@@ -1,19 +1,19 @@
 package io.kringle.replication.internal;
 
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.internal.consensus.Application;
 import io.kringle.replication.internal.consensus.Election;
 import io.kringle.replication.internal.consensus.Follower;
 import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.replication.internal.consensus.LogApplier;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.internal.consensus.Roles;
+import io.kringle.replication.internal.consensus.RoleTransitions;
 import io.kringle.replication.messages.ArcMeta;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Floor;
 import io.kringle.replication.messages.Merging;
 import io.kringle.replication.messages.PastMerge;
 import io.kringle.replication.messages.PastSplit;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Disk;
 import io.kringle.replication.protocol.FakeRing;
@@ -34,7 +34,7 @@ import java.util.Optional;
  * as in a real group; the other parts are absent.
  */
 public final class ReplicaFixture
-    implements Roles, Replica.Owner, Application.Listener, ReplicationContext.Replicas {
+    implements RoleTransitions, Replica.Owner, LogApplier.Listener, ReplicationContext.Replicas {
   public static final long ARC = 7;
 
   public final ManualWorld world = new ManualWorld();
@@ -42,7 +42,7 @@ public final class ReplicaFixture
   public final FakeRing ring;
   public final ReplicationContext node;
   public final Replica replica;
-  public final Application application;
+  public final LogApplier application;
 
   public Optional<Election> election = Optional.empty();
   public Optional<Follower> follower = Optional.empty();
@@ -71,7 +71,7 @@ public final class ReplicaFixture
             new Disk().open(world),
             this);
     this.replica = new Replica(node, ARC, startOf(configuration), this);
-    this.application = new Application(replica, this);
+    this.application = new LogApplier(replica, this);
     ring.see(configuration.members(), List.of());
   }
 
@@ -86,7 +86,7 @@ public final class ReplicaFixture
         false,
         Optional.empty(),
         List.of(),
-        Floor.NONE,
+        TombstoneWatermark.NONE,
         0);
   }
 
@@ -174,7 +174,7 @@ public final class ReplicaFixture
   }
 
   @Override
-  public void applied(Application.Effects effects) {}
+  public void applied(LogApplier.Effects effects) {}
 
   @Override
   public void auditBegun(Entry.Audit audit) {}

@@ -22,9 +22,10 @@ final class StoredStateTest {
   }
 
   private static StoredState afterPuts(int count) {
-    StoredState state = StoredState.absent(Floor.NONE);
+    StoredState state = StoredState.absent(TombstoneWatermark.NONE);
     for (int i = 1; i <= count; i++) {
-      state = state.after(10L * i, put(i), state.judge(WriteCondition.NONE, Floor.NONE));
+      state =
+          state.after(10L * i, put(i), state.judge(WriteCondition.NONE, TombstoneWatermark.NONE));
     }
     return state;
   }
@@ -47,12 +48,14 @@ final class StoredStateTest {
 
   private static StoredState then(StoredState state, OpId op, long endedBefore) {
     return state.after(
-        state.index() + 10, put(op, endedBefore), state.judge(WriteCondition.NONE, Floor.NONE));
+        state.index() + 10,
+        put(op, endedBefore),
+        state.judge(WriteCondition.NONE, TombstoneWatermark.NONE));
   }
 
   @Test
   void whatHasEndedMakesRoomForOtherSessions() {
-    StoredState state = StoredState.absent(Floor.NONE);
+    StoredState state = StoredState.absent(TombstoneWatermark.NONE);
     for (int i = 1; i <= 100; i++) {
       state = then(state, new OpId(i % StoredState.REMEMBERED, i), i);
     }
@@ -82,7 +85,7 @@ final class StoredStateTest {
   @Test
   void aConflictChangesNothingButIsRemembered() {
     StoredState before = afterPuts(2);
-    WriteOutcome conflict = before.judge(WriteCondition.version(1), Floor.NONE);
+    WriteOutcome conflict = before.judge(WriteCondition.version(1), TombstoneWatermark.NONE);
     StoredState after = before.after(30, put(3), conflict);
     assertThat(conflict).isEqualTo(new WriteOutcome.Conflict(2, true));
     assertThat(after.versioned()).isEqualTo(before.versioned());

@@ -7,7 +7,7 @@ import io.kringle.replication.Records;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -94,7 +94,7 @@ final class BatchTest {
   }
 
   /** The arcs of these keys, of which {@code node} keeps a replica or not. */
-  private static List<Group> arcs(
+  private static List<RaftGroup> arcs(
       Cluster cluster, List<String> keys, Cluster.Node node, boolean isHere) {
     return cluster.leaders().stream()
         .filter(
@@ -106,7 +106,7 @@ final class BatchTest {
   }
 
   /** Who leads them, but for the node itself. */
-  private static int others(List<Group> arcs, Cluster.Node node) {
+  private static int others(List<RaftGroup> arcs, Cluster.Node node) {
     return (int)
         arcs.stream()
             .map(group -> group.replica.node.self())
@@ -120,7 +120,7 @@ final class BatchTest {
     Cluster cluster = settled(3);
     Cluster.Node node = cluster.node(0);
     List<String> keys = keys(100);
-    List<Group> arcs = arcs(cluster, keys, node, true);
+    List<RaftGroup> arcs = arcs(cluster, keys, node, true);
     assertThat(arcs).hasSizeGreaterThanOrEqualTo(3);
     assertThat(others(arcs, node)).isEqualTo(2);
     count(cluster);
@@ -140,8 +140,8 @@ final class BatchTest {
     Cluster cluster = settled(12);
     Cluster.Node node = cluster.node(0);
     List<String> keys = keys(300);
-    List<Group> known = arcs(cluster, keys, node, true);
-    List<Group> foreign = arcs(cluster, keys, node, false);
+    List<RaftGroup> known = arcs(cluster, keys, node, true);
+    List<RaftGroup> foreign = arcs(cluster, keys, node, false);
     assertThat(foreign).hasSizeGreaterThan(5);
     count(cluster);
     value(readAll(node, keys));
@@ -149,7 +149,7 @@ final class BatchTest {
         .containsOnly(
             entry("Locate", foreign.size()),
             entry("ReadAll", others(known, node) + foreign.size()));
-    List<Group> all = new ArrayList<>(known);
+    List<RaftGroup> all = new ArrayList<>(known);
     all.addAll(foreign);
     count(cluster);
     value(readAll(node, keys));

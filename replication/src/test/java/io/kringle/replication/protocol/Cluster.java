@@ -9,7 +9,7 @@ import io.kringle.replication.Scan;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -199,13 +199,13 @@ public final class Cluster {
     }
 
     /** The node's replicas. */
-    List<Group> groups() {
+    List<RaftGroup> groups() {
       return List.copyOf(replication.groups.all());
     }
 
     private void check() {
       replication.checkInvariants();
-      for (Group group : groups()) {
+      for (RaftGroup group : groups()) {
         if (group.replica.isLeader()) {
           Peer known =
               leaders.putIfAbsent(new Place(group.replica.arc, group.replica.epoch()), peer);
@@ -476,10 +476,10 @@ public final class Cluster {
   }
 
   /** The leaders of the newest epochs, one for each arc. */
-  List<Group> leaders() {
-    Map<Long, Group> newest = new TreeMap<>();
+  List<RaftGroup> leaders() {
+    Map<Long, RaftGroup> newest = new TreeMap<>();
     for (Node node : live()) {
-      for (Group group : node.groups()) {
+      for (RaftGroup group : node.groups()) {
         if (group.replica.isLeader()) {
           newest.merge(
               group.replica.arc, group, (a, b) -> a.replica.epoch() > b.replica.epoch() ? a : b);
@@ -490,7 +490,7 @@ public final class Cluster {
   }
 
   boolean coversCircleOnce() {
-    List<Group> all = leaders();
+    List<RaftGroup> all = leaders();
     if (all.size() <= 1) {
       return all.stream().anyMatch(only -> only.replica.range().isCircle());
     }
@@ -498,7 +498,7 @@ public final class Cluster {
     Id at = begin;
     for (int i = 0; i < all.size(); i++) {
       Id from = at;
-      List<Group> here =
+      List<RaftGroup> here =
           all.stream().filter(group -> group.replica.range().from().equals(from)).toList();
       if (here.size() != 1 || (i > 0 && at.equals(begin))) {
         return false;
@@ -525,7 +525,7 @@ public final class Cluster {
     return coversCircleOnce() && leaders().stream().allMatch(this::isSettled) && noStrays();
   }
 
-  private boolean isSettled(Group leader) {
+  private boolean isSettled(RaftGroup leader) {
     int wanted = Math.min(config.replicas(), live().size());
     Configuration now = leader.replica.configuration();
     Id at = leader.replica.range().from();
@@ -558,10 +558,10 @@ public final class Cluster {
 
   /** Whether every replica of an arc holds the same records. */
   boolean replicasAgree() {
-    for (Group leader : leaders()) {
+    for (RaftGroup leader : leaders()) {
       List<ArcStorage.StoredRecord> reference = records(leader, leader.replica.range());
       for (Peer voter : leader.replica.configuration().voters()) {
-        for (Group group : nodes.get(voter.id()).groups()) {
+        for (RaftGroup group : nodes.get(voter.id()).groups()) {
           if (group.replica.arc == leader.replica.arc
               && !records(group, leader.replica.range()).equals(reference)) {
             return false;
@@ -572,7 +572,7 @@ public final class Cluster {
     return true;
   }
 
-  private static List<ArcStorage.StoredRecord> records(Group group, Arc arc) {
+  private static List<ArcStorage.StoredRecord> records(RaftGroup group, Arc arc) {
     return group.replica.node.storage.scan(arc, Optional.empty(), Integer.MAX_VALUE);
   }
 
@@ -580,7 +580,7 @@ public final class Cluster {
     StringBuilder text = new StringBuilder("seed " + simulation.seed() + "\n");
     for (Node node : live()) {
       text.append(node.number).append(' ').append(node.peer).append('\n');
-      for (Group group : node.groups()) {
+      for (RaftGroup group : node.groups()) {
         text.append(
             String.format(
                 "  %x %s epoch %d %s leader %s gen %d voters %s learners %s log %d-%d commit %d"

@@ -1,6 +1,6 @@
 package io.kringle.replication.protocol;
 
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
@@ -20,28 +20,28 @@ import java.util.function.Consumer;
  * Numbers questions, each once: the first is told 1, and the same question the same number. It
  * decides by changes that are under way, as a handler may.
  */
-final class CountingHandler implements Shelves.Handler {
-  static final Shelves.Kind KIND = new Shelves.Kind(7);
+final class CountingHandler implements ItemCollections.Handler {
+  static final ItemCollections.Kind KIND = new ItemCollections.Kind(7);
 
   private static final String COUNT = "count";
-  private final Shelves shelves;
+  private final ItemCollections shelves;
   private final Map<Id, Counter> counters = new HashMap<>();
 
   /** Shelves that were met on a walk. */
   final Set<Id> found = new LinkedHashSet<>();
 
-  CountingHandler(Shelves shelves) {
+  CountingHandler(ItemCollections shelves) {
     this.shelves = shelves;
   }
 
   /** What is known of a shelf in one term. */
   private final class Counter {
-    final Shelves.Term term;
+    final ItemCollections.Term term;
     final Id shelf;
     long count;
     final Map<Long, List<Consumer<Message>>> underWay = new HashMap<>();
 
-    Counter(Id shelf, Shelves.Term term) {
+    Counter(Id shelf, ItemCollections.Term term) {
       this.shelf = shelf;
       this.term = term;
       this.count = shelves.item(shelf, COUNT).map(CountingHandler::number).orElse(0L);
@@ -59,8 +59,8 @@ final class CountingHandler implements Shelves.Handler {
         return;
       }
       long mine = count + 1;
-      Shelves.Change change =
-          new Shelves.Change(
+      ItemCollections.Change change =
+          new ItemCollections.Change(
               List.of(item(COUNT, mine), item(key(question), mine)), List.of(), true);
       if (shelves
           .change(shelf, change, isDecided -> decided(question, mine, isDecided))
@@ -104,13 +104,13 @@ final class CountingHandler implements Shelves.Handler {
     return Long.parseLong(new String(value.array(), StandardCharsets.UTF_8));
   }
 
-  private static Shelves.Item item(String key, long number) {
-    return new Shelves.Item(key, Bytes.utf8(String.valueOf(number)));
+  private static ItemCollections.Item item(String key, long number) {
+    return new ItemCollections.Item(key, Bytes.utf8(String.valueOf(number)));
   }
 
   @Override
   public void asked(Id shelf, Message question, Consumer<Message> answer) {
-    Shelves.Term now = shelves.term(shelf).orElseThrow();
+    ItemCollections.Term now = shelves.term(shelf).orElseThrow();
     Counter counter = counters.get(shelf);
     if (counter == null || !counter.term.equals(now)) {
       counter = new Counter(shelf, now);

@@ -1,9 +1,9 @@
 package io.kringle.replication.protocol;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
-import io.kringle.replication.messages.Places;
+import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -31,7 +31,7 @@ public final class Disk {
   private Tables flushed = new Tables();
   private Deque<Changes> unflushed = new ArrayDeque<>();
   private boolean failing;
-  private Room room = Room.PLENTY;
+  private SpaceLevel room = SpaceLevel.PLENTY;
   private long limitBytes;
   private Duration flushTime = Duration.ofMillis(1);
   private Optional<Tables> opened = Optional.empty();
@@ -43,7 +43,7 @@ public final class Disk {
   }
 
   /** How much it takes from now on. */
-  void room(Room left) {
+  void room(SpaceLevel left) {
     room = left;
   }
 
@@ -73,7 +73,7 @@ public final class Disk {
 
   /** One bit of a record is not what it was. */
   void rot(String key) {
-    ArcStorage.RecordKey place = Places.of(key);
+    ArcStorage.RecordKey place = StorageKeys.of(key);
     for (Tables tables : List.of(flushed, opened.orElseThrow())) {
       tables.records.computeIfPresent(place, (each, record) -> withABitFlipped(record));
     }
@@ -87,7 +87,7 @@ public final class Disk {
 
   /** A record is lost, with nothing to show for it. */
   void forget(String key) {
-    ArcStorage.RecordKey place = Places.of(key);
+    ArcStorage.RecordKey place = StorageKeys.of(key);
     for (Tables tables : List.of(flushed, opened.orElseThrow())) {
       tables.records.remove(place);
     }

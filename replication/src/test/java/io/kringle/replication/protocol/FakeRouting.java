@@ -11,9 +11,9 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.AskOptions;
-import io.kringle.routing.Deliver;
 import io.kringle.routing.Delivery;
-import io.kringle.routing.Forward;
+import io.kringle.routing.DeliveryHandler;
+import io.kringle.routing.ForwardHook;
 import io.kringle.routing.Responder;
 import io.kringle.routing.Routing;
 import java.time.Duration;
@@ -43,7 +43,7 @@ public final class FakeRouting implements Routing {
   private final Codec codec;
   private final RingView ring;
   private final Function<Id, Peer> closestOfAll;
-  private final Map<Class<?>, Deliver<?>> handlers = new HashMap<>();
+  private final Map<Class<?>, DeliveryHandler<?>> handlers = new HashMap<>();
   private final Map<Long, Asked> asked = new TreeMap<>();
   private long numbers;
 
@@ -128,7 +128,7 @@ public final class FakeRouting implements Routing {
       answer(from, new Reply(request.number(), Bytes.of(new byte[1])));
       return;
     }
-    Deliver<M> handler = (Deliver<M>) handlers.get(body.getClass());
+    DeliveryHandler<M> handler = (DeliveryHandler<M>) handlers.get(body.getClass());
     handler.deliver(
         new Delivery(request.key(), from, 1),
         body,
@@ -164,12 +164,12 @@ public final class FakeRouting implements Routing {
   }
 
   @Override
-  public <M extends Message> void onDeliver(Class<M> type, Deliver<M> handler) {
+  public <M extends Message> void onDeliver(Class<M> type, DeliveryHandler<M> handler) {
     handlers.put(type, handler);
   }
 
   @Override
-  public <M extends Message> void onForward(Class<M> type, Forward<M> hook) {
+  public <M extends Message> void onForward(Class<M> type, ForwardHook<M> hook) {
     throw new UnsupportedOperationException();
   }
 }

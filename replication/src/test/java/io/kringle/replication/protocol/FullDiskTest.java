@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -31,7 +31,7 @@ final class FullDiskTest {
     assertThat(cluster.node(0).put("k", "before")).isInstanceOf(Result.Ok.class);
   }
 
-  private void room(Room room, Cluster.Node... nodes) {
+  private void room(SpaceLevel room, Cluster.Node... nodes) {
     for (Cluster.Node node : nodes) {
       node.disk.room(room);
     }
@@ -39,7 +39,7 @@ final class FullDiskTest {
   }
 
   private Cluster.Node leader() {
-    Group group =
+    RaftGroup group =
         cluster.leaders().stream()
             .filter(each -> each.replica.range().contains(Id.ofKey("k")))
             .findFirst()
@@ -61,7 +61,7 @@ final class FullDiskTest {
 
   @Test
   void withEveryDiskFullValuesAreRefusedAndAllElseGoesOn() {
-    room(Room.LITTLE, cluster.node(0), cluster.node(1), cluster.node(2));
+    room(SpaceLevel.LITTLE, cluster.node(0), cluster.node(1), cluster.node(2));
     assertRefused(cluster.node(1).put("k", "more"));
     assertThat(cluster.node(1).get("k").isOk()).isTrue();
     Cluster.Node leader = leader();
@@ -71,7 +71,7 @@ final class FullDiskTest {
     assertThat(other.delete("k")).isEqualTo(Result.ok(new WriteOutcome.Written(2, false)));
     assertRefused(other.put("k", "more"));
     leader.restart();
-    room(Room.PLENTY, cluster.node(0), cluster.node(1), cluster.node(2));
+    room(SpaceLevel.PLENTY, cluster.node(0), cluster.node(1), cluster.node(2));
     assertThat(cluster.node(1).put("k", "after"))
         .isEqualTo(Result.ok(new WriteOutcome.Written(3, true)));
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
@@ -102,10 +102,10 @@ final class FullDiskTest {
   @Test
   void aLeaderWithAFullDiskGivesWayToOneWithRoom() {
     Cluster.Node before = leader();
-    room(Room.NONE, before);
+    room(SpaceLevel.NONE, before);
     assertThat(leader()).isNotEqualTo(before);
     assertThat(cluster.node(1).put("k", "more")).isInstanceOf(Result.Ok.class);
-    room(Room.PLENTY, before);
+    room(SpaceLevel.PLENTY, before);
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     assertThat(leader()).isEqualTo(before);
   }
@@ -115,7 +115,7 @@ final class FullDiskTest {
     Cluster.Node leader = leader();
     Cluster.Node follower =
         cluster.live().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
-    room(Room.NONE, follower);
+    room(SpaceLevel.NONE, follower);
     for (int i = 0; i < 100; i++) {
       assertThat(leader.put("k", "value " + i)).isInstanceOf(Result.Ok.class);
     }
@@ -123,7 +123,7 @@ final class FullDiskTest {
     cluster.run(Duration.ofSeconds(20));
     assertThat(cluster.simulation.messages() - before).as("asked seldom").isLessThan(400);
     assertThat(cluster.replicasAgree()).isFalse();
-    room(Room.PLENTY, follower);
+    room(SpaceLevel.PLENTY, follower);
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
     assertThat(cluster.replicasAgree()).isTrue();
   }
@@ -138,7 +138,7 @@ final class FullDiskTest {
     for (int i = 0; i < 40; i++) {
       assertThat(full.put("k" + i, "value")).isInstanceOf(Result.Ok.class);
     }
-    full.disk.room(Room.NONE);
+    full.disk.room(SpaceLevel.NONE);
     shortLog.run(TICKS);
     for (int i = 0; i < 6; i++) {
       assertThat(shortLog.node(0).put("k" + i, "more")).isInstanceOf(Result.Ok.class);
@@ -150,7 +150,7 @@ final class FullDiskTest {
     shortLog.partition(List.of(full));
     shortLog.run(TICKS);
     shortLog.heal();
-    full.disk.room(Room.PLENTY);
+    full.disk.room(SpaceLevel.PLENTY);
     shortLog.restartAll();
     assertThat(shortLog.settles(Duration.ofSeconds(60))).isTrue();
     assertThat(shortLog.replicasAgree()).isTrue();

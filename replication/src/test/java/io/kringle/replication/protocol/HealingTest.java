@@ -6,7 +6,7 @@ import io.kringle.WriteCondition;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
@@ -32,14 +32,14 @@ final class HealingTest {
     assertThat(cluster.settles(Duration.ofSeconds(10))).isTrue();
   }
 
-  private Group leaderOf(String key) {
+  private RaftGroup leaderOf(String key) {
     return cluster.leaders().stream()
         .filter(group -> group.replica.range().contains(Id.ofKey(key)))
         .findFirst()
         .orElseThrow();
   }
 
-  private Cluster.Node nodeOf(Group group) {
+  private Cluster.Node nodeOf(RaftGroup group) {
     return cluster.live().stream()
         .filter(node -> node.peer.equals(group.replica.node.self()))
         .findFirst()
@@ -88,7 +88,7 @@ final class HealingTest {
   @Test
   void aReaderNeverSeesRot() {
     grow(3);
-    Group leader = leaderOf("key 7");
+    RaftGroup leader = leaderOf("key 7");
     nodeOf(leader).disk.rot("key 7");
     assertThat(cluster.node(1).get("key 7"))
         .isEqualTo(Result.ok(new Versioned(1, Optional.of(Bytes.utf8("value 7")))));
@@ -153,7 +153,7 @@ final class HealingTest {
   @Test
   void aDamagedPartThatASplitCutsInTwoIsMendedOnBothSides() {
     grow(3);
-    Group replica = replicaAt(followerOf("key 7"), "key 7");
+    RaftGroup replica = replicaAt(followerOf("key 7"), "key 7");
     Cluster.Node away = nodeOf(replica);
     cluster.partition(List.of(away));
     cluster.run(Duration.ofSeconds(6));
@@ -163,7 +163,7 @@ final class HealingTest {
     for (int i = 0; i < 50; i++) {
       away.disk.rot("key " + i);
     }
-    Group before = replicaAt(away, "key 7");
+    RaftGroup before = replicaAt(away, "key 7");
     assertThat(before.replica.range()).isNotEqualTo(leaderOf("key 7").replica.range());
     before.replica.damaged(before.replica.range());
     cluster.heal();
@@ -172,14 +172,14 @@ final class HealingTest {
     assertMended();
   }
 
-  private static Group replicaAt(Cluster.Node node, String key) {
+  private static RaftGroup replicaAt(Cluster.Node node, String key) {
     return node.groups().stream()
         .filter(group -> group.replica.range().contains(Id.ofKey(key)))
         .findFirst()
         .orElseThrow();
   }
 
-  private static List<Id> splitsOf(List<Group> leaders) {
+  private static List<Id> splitsOf(List<RaftGroup> leaders) {
     return new ArrayList<>(leaders.stream().map(group -> group.replica.range().from()).toList());
   }
 
@@ -194,7 +194,7 @@ final class HealingTest {
   }
 
   private String keyBeside(String key) {
-    Group leader = leaderOf(key);
+    RaftGroup leader = leaderOf(key);
     for (int i = 0; i < 50; i++) {
       String other = "key " + i;
       if (!other.equals(key) && leader.replica.range().contains(Id.ofKey(other))) {

@@ -11,9 +11,9 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Scan;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Places;
+import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -373,7 +373,7 @@ final class LedgerTest {
             leads.add(ledgers.leads(LEDGER));
           }
         });
-    Group group = leader.replication.groups.at(LEDGER).orElseThrow();
+    RaftGroup group = leader.replication.groups.at(LEDGER).orElseThrow();
 
     leader.later(
         Duration.ZERO,
@@ -447,7 +447,7 @@ final class LedgerTest {
     grow(1);
     String outcome =
         anyNode()
-            .put(Places.ofLedger(LEDGER), "no")
+            .put(StorageKeys.ofLedger(LEDGER), "no")
             .fold(WriteOutcome::toString, failure -> failure.kind().name());
     assertThat(outcome).isEqualTo(Failure.Kind.INVALID.name());
   }
@@ -461,8 +461,8 @@ final class LedgerTest {
     settle();
     Cluster.Node leader = leader();
     Cluster.Node follower = cluster.live().stream().filter(n -> n != leader).findFirst().get();
-    follower.disk.rot(Places.ofItem(LEDGER, 13));
-    leader.disk.rot(Places.ofItem(LEDGER, 3));
+    follower.disk.rot(StorageKeys.ofItem(LEDGER, 13));
+    leader.disk.rot(StorageKeys.ofItem(LEDGER, 3));
     assertThat(cluster.replicasAgree()).isFalse();
     cluster.run(Duration.ofMinutes(2));
     settle();

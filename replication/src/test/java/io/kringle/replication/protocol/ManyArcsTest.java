@@ -7,7 +7,7 @@ import io.kringle.WriteCondition;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Entry;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
@@ -86,7 +86,7 @@ class ManyArcsTest {
     }
 
     private void split(long arc, Id border) {
-      Group group = replication.groups.byArc().get(arc);
+      RaftGroup group = replication.groups.byArc().get(arc);
       int before = replication.groups.all().size();
       Entry split = new Entry.Split(group.replica.epoch(), border);
       world.after(Duration.ZERO, () -> group.leadership().orElseThrow().change(split));

@@ -7,7 +7,7 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LogMessage;
@@ -167,7 +167,7 @@ final class MergeTest {
     for (int i = 0; i < 600_000 && !isMerging(cluster); i++) {
       cluster.run(Duration.ofNanos(100_000));
     }
-    Group right =
+    RaftGroup right =
         cluster.leaders().stream()
             .filter(group -> group.replica.configuration().merging().isPresent())
             .findFirst()
@@ -257,7 +257,7 @@ final class MergeTest {
       }
       assertThat(isMerging(cluster)).as(cluster::describe).isTrue();
       assertThat(counting.sum()).isGreaterThan(100);
-      Group merging =
+      RaftGroup merging =
           cluster.leaders().stream()
               .filter(group -> group.replica.configuration().merging().isPresent())
               .findFirst()

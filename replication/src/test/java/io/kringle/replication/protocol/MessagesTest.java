@@ -5,24 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.kringle.WriteCondition;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.Group;
-import io.kringle.replication.messages.Claim;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Floor;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.ReplicationWireNumbers;
-import io.kringle.replication.messages.ShelfMessage;
 import io.kringle.replication.messages.SnapshotMessage;
-import io.kringle.replication.messages.Soundness;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
@@ -56,7 +56,7 @@ final class MessagesTest {
           ClientMessage.class,
           LedgerMessage.class,
           RecordMessage.class,
-          ShelfMessage.class,
+          CollectionMessage.class,
           WatchMessage.class);
 
   private static final Map<Class<?>, Object> PLAIN =
@@ -71,14 +71,14 @@ final class MessagesTest {
           List.of(),
           Id.class,
           Id.ZERO,
-          Floor.class,
-          Floor.NONE,
+          TombstoneWatermark.class,
+          TombstoneWatermark.NONE,
           Optional.class,
           Optional.empty(),
-          Claim.class,
-          new Claim(0, Id.ZERO, Id.ZERO, 0, List.of()),
-          Soundness.class,
-          Soundness.SOUND,
+          RecoveryFence.class,
+          new RecoveryFence(0, Id.ZERO, Id.ZERO, 0, List.of()),
+          DiskIntegrity.class,
+          DiskIntegrity.SOUND,
           Peer.class,
           new Peer(Id.ZERO, new Endpoint("10.0.0.9", 9), 9));
 
@@ -117,7 +117,7 @@ final class MessagesTest {
     cluster.grow(1);
     cluster.run(Duration.ofSeconds(1));
     Replication replication = cluster.node(0).replication;
-    Group group = replication.groups.all().iterator().next();
+    RaftGroup group = replication.groups.all().iterator().next();
     Peer stranger = new Peer(Id.ofKey("stranger"), new Endpoint("10.0.0.9", 9), 9);
     for (Class<?> subject : BETWEEN_MEMBERS) {
       for (Class<?> type : leaves(subject)) {
@@ -133,7 +133,7 @@ final class MessagesTest {
     Cluster cluster = new Cluster(2);
     cluster.grow(1);
     cluster.run(Duration.ofSeconds(1));
-    Group group = cluster.node(0).groups().iterator().next();
+    RaftGroup group = cluster.node(0).groups().iterator().next();
     long epoch = group.replica.epoch();
     Bytes noEntry =
         Bytes.of(
@@ -163,7 +163,7 @@ final class MessagesTest {
   }
 
   /** A message about this group, of an epoch and a generation that are long over. */
-  private static ReplicationMessage outdated(Class<?> type, Group group) {
+  private static ReplicationMessage outdated(Class<?> type, RaftGroup group) {
     List<Object> values = new ArrayList<>();
     for (RecordComponent component : type.getRecordComponents()) {
       Object value =

@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.RecoveryConsent;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Recovery;
-import io.kringle.replication.Unserved;
+import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
-import io.kringle.replication.messages.Soundness;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -137,15 +137,15 @@ class OldCopyTest {
             arc ->
                 assertThat(arc.health().problems())
                     .contains(
-                        cluster.node(1).peer.id().brief() + " " + Unserved.BARRED,
-                        Unserved.remedy(arc.number())));
+                        cluster.node(1).peer.id().brief() + " " + UnavailableArc.BARRED,
+                        UnavailableArc.remedy(arc.number())));
     if (at == 1) {
       // The better replica would make the old copy refuse.
       cluster.node(0).kill();
       cluster.run(Duration.ofSeconds(5));
     }
 
-    for (Group group : survivor.groups()) {
+    for (RaftGroup group : survivor.groups()) {
       assertThat(survivor.recover(group.replica.arc, RecoveryConsent.LOSE_WRITES))
           .matches(result -> result.fold(Recovery::recovered, failure -> false));
     }
@@ -280,7 +280,7 @@ class OldCopyTest {
     cluster.run(Duration.ofSeconds(11));
 
     for (Cluster.Node node : cluster.all()) {
-      for (Group group : node.groups()) {
+      for (RaftGroup group : node.groups()) {
         Peer self = group.replica.node.self();
         boolean isWritten =
             IntStream.range(0, KEYS)
@@ -345,7 +345,8 @@ class OldCopyTest {
     long life = other.memberDisks.of(List.of(cluster.node(1).peer)).get(0).life();
 
     replication.received(
-        stranger, new DiskMessage.RestartReply(life, Long.MAX_VALUE, Soundness.SOUND, List.of()));
+        stranger,
+        new DiskMessage.RestartReply(life, Long.MAX_VALUE, DiskIntegrity.SOUND, List.of()));
 
     assertThat(replication.diskProblem()).isEmpty();
     cluster.run(Duration.ofSeconds(5));

@@ -7,7 +7,7 @@ import io.kringle.WriteCondition;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Entry;
@@ -43,7 +43,7 @@ final class PoisonTest {
     return new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")), Optional.of(life));
   }
 
-  private Group leader() {
+  private RaftGroup leader() {
     return cluster.leaders().stream()
         .filter(group -> group.replica.range().contains(Id.ofKey("k")))
         .findFirst()
@@ -53,7 +53,7 @@ final class PoisonTest {
   @ParameterizedTest
   @ValueSource(longs = {Long.MAX_VALUE, Long.MAX_VALUE / 1_000, Long.MIN_VALUE})
   void whatAnOlderBuildHasLoggedIsAppliedAlikeEverywhere(long seconds) {
-    Group leader = leader();
+    RaftGroup leader = leader();
     Write write = living(Duration.ofSeconds(seconds));
     leader.replica.append(
         new Entry.Put(leader.replica.epoch(), OP, write, leader.replica.clock.now(), 0));
@@ -74,7 +74,7 @@ final class PoisonTest {
   void aLifeThatCannotBeIsNotEvenAMessage(long seconds) {
     Write write = living(Duration.ofSeconds(seconds));
 
-    assertThatThrownBy(() -> new RecordMessage.Operate(OP, write, 0, 0))
+    assertThatThrownBy(() -> new RecordMessage.WriteRequest(OP, write, 0, 0))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("a time to live");
   }
@@ -83,7 +83,7 @@ final class PoisonTest {
   void aWriteThatHadEndedBeforeItBeganIsNotEvenAMessage() {
     Write write = new Write("k", WriteCondition.NONE, Optional.empty());
 
-    assertThatThrownBy(() -> new RecordMessage.Operate(OP, write, 0, OP.counter() + 1))
+    assertThatThrownBy(() -> new RecordMessage.WriteRequest(OP, write, 0, OP.counter() + 1))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("has ended");
   }
@@ -100,14 +100,15 @@ final class PoisonTest {
 
   @Test
   void whatFitsNoMessageToTheMembersIsNotLogged() {
-    Group leader = leader();
+    RaftGroup leader = leader();
     long last = leader.replica.log.last();
     Bytes large = Bytes.of(new byte[ReplicationConfig.MAX_RECORD_BYTES + 1]);
     Write write = new Write("k", WriteCondition.NONE, Optional.of(large));
     List<ClientMessage.Reply> replies = new java.util.ArrayList<>();
 
     RecordService service = leader.service().orElseThrow();
-    service.write(Id.ofKey(write.key()), new RecordMessage.Operate(OP, write, 0, 0), replies::add);
+    service.write(
+        Id.ofKey(write.key()), new RecordMessage.WriteRequest(OP, write, 0, 0), replies::add);
     service.add(
         new LedgerMessage.Add(
             Id.ofKey("k"), List.of(OP), List.of(large), LedgerMessage.Add.ANYWHERE, 0),

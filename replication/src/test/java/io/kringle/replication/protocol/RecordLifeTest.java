@@ -9,7 +9,7 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.group.ArcHealthCheck;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -249,7 +249,7 @@ final class RecordLifeTest {
     cluster.node(0).put("k", "v");
     cluster.node(0).delete("k");
     cluster.run(AGE.multipliedBy(2));
-    Group group =
+    RaftGroup group =
         cluster.leaders().stream()
             .filter(each -> each.replica.range().contains(Id.ofKey("k")))
             .findFirst()

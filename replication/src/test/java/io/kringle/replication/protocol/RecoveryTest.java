@@ -8,9 +8,9 @@ import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.Group;
-import io.kringle.replication.internal.group.Survey;
-import io.kringle.replication.messages.Claim;
+import io.kringle.replication.internal.group.RaftGroup;
+import io.kringle.replication.internal.group.RecoverySurvey;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
@@ -63,7 +63,7 @@ class RecoveryTest {
 
   /** Recovers every arc that a node keeps. */
   private void recoverAll(Cluster.Node node) {
-    for (Group group : node.groups()) {
+    for (RaftGroup group : node.groups()) {
       Recovery recovery = found(node.recover(group.replica.arc, RecoveryConsent.LOSE_WRITES));
       assertThat(recovery.obstacles()).isEmpty();
       assertThat(recovery.recovered()).isTrue();
@@ -118,7 +118,7 @@ class RecoveryTest {
     grow(3);
     killForGood(cluster.node(1), cluster.node(2));
     Cluster.Node last = cluster.node(0);
-    Group group = last.groups().get(0);
+    RaftGroup group = last.groups().get(0);
 
     Recovery look = found(last.recover(group.replica.arc, RecoveryConsent.DRY_RUN));
 
@@ -137,7 +137,7 @@ class RecoveryTest {
     grow(3);
     killForGood(cluster.node(2));
     Cluster.Node node = cluster.node(0);
-    for (Group group : node.groups()) {
+    for (RaftGroup group : node.groups()) {
       Recovery refused = found(node.recover(group.replica.arc, RecoveryConsent.LOSE_RECORDS));
       assertThat(refused.recovered()).isFalse();
       assertThat(refused.obstacles()).anyMatch(each -> each.contains("a majority"));
@@ -200,19 +200,21 @@ class RecoveryTest {
     cluster.run(Duration.ofSeconds(12));
     settle();
     assertThat(cluster.leaders())
-        .allMatch(leader -> Claim.lineage(leader.replica.generation()) == 0);
+        .allMatch(leader -> RecoveryFence.lineage(leader.replica.generation()) == 0);
     expectFilled(behind);
   }
 
   @Test
   void aNewerConfigurationAnywhereIsInTheWay() {
     grow(1);
-    Group group = cluster.node(0).groups().get(0);
+    RaftGroup group = cluster.node(0).groups().get(0);
     Peer other = new Peer(Id.ofKey("other"), new Endpoint("10.0.0.9", 9), 9);
     RecoveryMessage.Holding newer =
         new RecoveryMessage.Holding(99, group.replica.generation() + 1, 1, 1, 1, true, false);
 
-    Recovery found = new Survey(group, List.of(new Survey.Answer(other, List.of(newer)))).found();
+    Recovery found =
+        new RecoverySurvey(group, List.of(new RecoverySurvey.Answer(other, List.of(newer))))
+            .found();
 
     assertThat(found.obstacles())
         .anyMatch(each -> each.contains("newer configuration") && each.contains(other.toString()));
@@ -230,7 +232,7 @@ class RecoveryTest {
       assertThat(small.node(0).put("key " + i, "v".repeat(20_000)).isOk()).isTrue();
     }
     last.restart();
-    Optional<Group> filling = Optional.empty();
+    Optional<RaftGroup> filling = Optional.empty();
     for (int i = 0; i < 5_000 && filling.isEmpty(); i++) {
       small.run(Duration.ofMillis(1));
       filling = last.groups().stream().filter(group -> group.replica.isInstalling()).findFirst();
@@ -272,7 +274,7 @@ class RecoveryTest {
           .isEqualTo(Result.ok(new Versioned(2, Optional.of(Bytes.utf8("after")))));
     }
     assertThat(cluster.leaders())
-        .allMatch(leader -> Claim.lineage(leader.replica.generation()) > 0);
+        .allMatch(leader -> RecoveryFence.lineage(leader.replica.generation()) > 0);
   }
 
   @Test
@@ -289,7 +291,7 @@ class RecoveryTest {
         .anyMatch(
             leader ->
                 leader.replica.splits.all().stream()
-                    .anyMatch(split -> Claim.lineage(split.half().generation()) > 0));
+                    .anyMatch(split -> RecoveryFence.lineage(split.half().generation()) > 0));
 
     cluster.node(1).restart();
     cluster.node(2).restart();

@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.internal.group.ArcHealthCheck;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Configuration;
-import io.kringle.replication.messages.Floor;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,14 +39,14 @@ class RemovedReplicasTest {
   void letOneMemberGo() {
     cluster.grow(FIRST);
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
-    for (Group leader : cluster.leaders()) {
+    for (RaftGroup leader : cluster.leaders()) {
       before.put(leader.replica.arc, ArcHealthCheck.status(leader));
       generations.put(leader.replica.arc, leader.replica.generation());
     }
     cluster.grow(NODES);
     cluster.run(Duration.ofSeconds(1));
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
-    for (Group leader : cluster.leaders()) {
+    for (RaftGroup leader : cluster.leaders()) {
       Optional<Cluster.Node> former =
           cluster.live().stream().filter(node -> wasLetGo(node, leader)).findFirst();
       if (former.isPresent()) {
@@ -57,7 +57,7 @@ class RemovedReplicasTest {
     assertThat(released).as("a former voter").isNotNull();
   }
 
-  private boolean wasLetGo(Cluster.Node node, Group leader) {
+  private boolean wasLetGo(Cluster.Node node, RaftGroup leader) {
     ArcStatus then = before.get(leader.replica.arc);
     return then != null
         && then.members().contains(node.peer)
@@ -93,7 +93,7 @@ class RemovedReplicasTest {
         then.epoch(),
         configuration,
         List.of(),
-        Floor.NONE,
+        TombstoneWatermark.NONE,
         0);
   }
 
@@ -187,7 +187,7 @@ class RemovedReplicasTest {
     assertThat(replies).anyMatch(removed -> removed.generation() == same);
   }
 
-  private boolean isLed(Group group) {
+  private boolean isLed(RaftGroup group) {
     return group.replica.arc == arc && group.replica.isLeader();
   }
 }

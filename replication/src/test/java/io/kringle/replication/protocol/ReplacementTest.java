@@ -6,7 +6,7 @@ import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.internal.group.ArcHealthCheck;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Peer;
@@ -37,7 +37,7 @@ class ReplacementTest {
     }
   }
 
-  private static Optional<Group> replica(Cluster cluster, Peer member, long arc) {
+  private static Optional<RaftGroup> replica(Cluster cluster, Peer member, long arc) {
     return cluster.live().stream()
         .filter(node -> Configuration.same(node.peer, member))
         .flatMap(node -> node.groups().stream())
@@ -47,7 +47,7 @@ class ReplacementTest {
 
   /** Whoever votes and lives has its records; whoever is being filled is seen not to vote. */
   private void look(Cluster cluster) {
-    for (Group leader : cluster.leaders()) {
+    for (RaftGroup leader : cluster.leaders()) {
       Configuration now = leader.replica.configuration();
       for (Peer learner : now.learners()) {
         filling +=
@@ -58,7 +58,7 @@ class ReplacementTest {
                 : 0;
       }
       for (Peer voter : now.voters()) {
-        Optional<Group> replica = replica(cluster, voter, leader.replica.arc);
+        Optional<RaftGroup> replica = replica(cluster, voter, leader.replica.arc);
         assertThat(replica.filter(group -> group.replica.isInstalling()))
             .as(() -> voter + " votes and is being filled\n" + cluster.describe())
             .isEmpty();
@@ -159,7 +159,7 @@ class ReplacementTest {
                     .anyMatch(lag -> lag.member().equals(dead.id()) && lag.entries() > 0));
     cluster.node(1).kill();
     cluster.run(Duration.ofSeconds(2));
-    for (Group group : cluster.node(0).groups()) {
+    for (RaftGroup group : cluster.node(0).groups()) {
       assertThat(ArcHealthCheck.status(group).health().state())
           .isEqualTo(ArcHealth.State.UNAVAILABLE);
       assertThat(ArcHealthCheck.status(group).health().problems())

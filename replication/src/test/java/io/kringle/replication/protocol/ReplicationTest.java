@@ -10,7 +10,7 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.consensus.Leadership;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -59,7 +59,7 @@ final class ReplicationTest {
   }
 
   private static Cluster.Node leaderOf(Cluster cluster, String key) {
-    for (Group leader : cluster.leaders()) {
+    for (RaftGroup leader : cluster.leaders()) {
       if (leader.replica.range().contains(Id.ofKey(key))) {
         return cluster.live().stream()
             .filter(n -> n.peer.equals(leader.replica.node.self()))
@@ -377,7 +377,7 @@ final class ReplicationTest {
             () -> cluster.leaders().stream().anyMatch(group -> isFilled(group, third.peer)),
             Duration.ofSeconds(60));
     assertThat(isTaught).isTrue();
-    Group leader =
+    RaftGroup leader =
         cluster.leaders().stream()
             .filter(group -> isFilled(group, third.peer))
             .findFirst()
@@ -398,7 +398,7 @@ final class ReplicationTest {
     assertThat(cluster.simulation.messages() - before).isLessThan(400);
   }
 
-  private static boolean isFilled(Group group, Peer learner) {
+  private static boolean isFilled(RaftGroup group, Peer learner) {
     return group.replica.configuration().learns(learner)
         && group.leadership().flatMap(lead -> lead.progress(learner)).isPresent();
   }

@@ -3,7 +3,7 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.ring.Id;
@@ -31,14 +31,14 @@ class RollCallTest {
     }
   }
 
-  private static Peer third(Group leader, Peer gone) {
+  private static Peer third(RaftGroup leader, Peer gone) {
     return leader.replica.configuration().voters().stream()
         .filter(voter -> !leader.replica.node.isSelf(voter) && !Configuration.same(voter, gone))
         .findFirst()
         .orElseThrow();
   }
 
-  private static String keyIn(Group leader) {
+  private static String keyIn(RaftGroup leader) {
     return IntStream.range(0, 10_000)
         .mapToObj(number -> "key " + number)
         .filter(key -> leader.replica.range().contains(Id.ofKey(key)))
@@ -51,7 +51,7 @@ class RollCallTest {
     cluster.grow(4);
     assertThat(cluster.settles(LONG)).isTrue();
     Cluster.Node gone = cluster.node(1);
-    Group leader =
+    RaftGroup leader =
         cluster.leaders().stream()
             .filter(
                 each ->

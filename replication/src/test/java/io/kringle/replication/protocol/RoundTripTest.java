@@ -6,7 +6,7 @@ import io.kringle.WriteCondition;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.ring.Bytes;
@@ -34,7 +34,7 @@ final class RoundTripTest {
   void grow() {
     cluster.grow(3);
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
-    Group leading =
+    RaftGroup leading =
         cluster.leaders().stream()
             .filter(group -> group.replica.range().contains(Id.ofKey(KEY)))
             .findFirst()

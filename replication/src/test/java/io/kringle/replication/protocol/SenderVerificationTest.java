@@ -10,22 +10,22 @@ import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.internal.transfer.Transfers;
 import io.kringle.replication.messages.ArcMeta;
-import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Floor;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.PastSplit;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
@@ -51,7 +51,7 @@ final class SenderVerificationTest {
   private enum Forgery {
     REMOVED {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new MemberMessage.Removed(
             group.replica.arc,
             Integer.MAX_VALUE,
@@ -62,16 +62,16 @@ final class SenderVerificationTest {
     },
     REMOVED_BY_THE_LAST_GENERATION {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new MemberMessage.Removed(
             group.replica.arc, LAST_OF_LINEAGE, LAST_OF_LINEAGE, List.of(), Optional.empty());
       }
     },
     RECOVERED {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
-        Claim claim =
-            new Claim(
+      ReplicationMessage of(RaftGroup group, Peer from) {
+        RecoveryFence claim =
+            new RecoveryFence(
                 group.replica.arc,
                 group.replica.range().from(),
                 group.replica.range().to(),
@@ -83,7 +83,7 @@ final class SenderVerificationTest {
     },
     VOTE {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new ElectionMessage.RequestVote(
             group.replica.arc,
             group.replica.generation() + 1,
@@ -96,7 +96,7 @@ final class SenderVerificationTest {
     },
     VOTE_OF_THE_NEXT_EPOCH {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new ElectionMessage.RequestVote(
             group.replica.arc,
             group.replica.generation(),
@@ -109,25 +109,25 @@ final class SenderVerificationTest {
     },
     ENTRIES {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return entries(group, group.replica.epoch() + 1);
       }
     },
     ENTRIES_OF_THE_LAST_EPOCH {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return entries(group, LAST_OF_LINEAGE);
       }
     },
     ENTRIES_OF_THE_SAME_EPOCH {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return entries(group, group.replica.epoch());
       }
     },
     OFFER {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return offer(
             group.replica.arc,
             group.replica.configuration(),
@@ -138,7 +138,7 @@ final class SenderVerificationTest {
     },
     OFFER_OF_THE_SAME_EPOCH {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return offer(
             group.replica.arc,
             group.replica.configuration(),
@@ -149,7 +149,7 @@ final class SenderVerificationTest {
     },
     PIECE {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new SnapshotMessage.Chunk(
             group.replica.arc,
             group.replica.generation(),
@@ -163,14 +163,14 @@ final class SenderVerificationTest {
     },
     DENIAL {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new ElectionMessage.NotLeading(
             group.replica.arc, group.replica.generation(), LAST_OF_LINEAGE);
       }
     },
     ANSWER_TO_A_VOTE {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new ElectionMessage.VoteReply(
             group.replica.arc,
             group.replica.generation(),
@@ -182,7 +182,7 @@ final class SenderVerificationTest {
     },
     ANSWER_TO_ENTRIES {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new LogMessage.AppendReply(
             group.replica.arc,
             group.replica.generation(),
@@ -197,21 +197,21 @@ final class SenderVerificationTest {
     },
     STANDING {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new SnapshotMessage.SnapshotStatus(
             group.replica.arc, 0, LAST_OF_LINEAGE, 0, 0, Id.ZERO, Optional.empty(), true);
       }
     },
     HAND_OVER {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new ElectionMessage.TimeoutNow(
             group.replica.arc, group.replica.generation(), group.replica.epoch());
       }
     },
     DIFFERENCE {
       @Override
-      ReplicationMessage of(Group group, Peer from) {
+      ReplicationMessage of(RaftGroup group, Peer from) {
         return new RepairMessage.Differs(
             group.replica.arc,
             group.replica.generation(),
@@ -221,9 +221,9 @@ final class SenderVerificationTest {
       }
     };
 
-    abstract ReplicationMessage of(Group group, Peer from);
+    abstract ReplicationMessage of(RaftGroup group, Peer from);
 
-    private static ReplicationMessage entries(Group group, long epoch) {
+    private static ReplicationMessage entries(RaftGroup group, long epoch) {
       Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("forged")));
       Entry entry = new Entry.Put(epoch, new OpId(66, 66), write, 0, 0);
       return new LogMessage.Append(
@@ -260,7 +260,7 @@ final class SenderVerificationTest {
         epoch,
         configuration,
         List.of(),
-        Floor.NONE,
+        TombstoneWatermark.NONE,
         0);
   }
 
@@ -288,12 +288,12 @@ final class SenderVerificationTest {
   private void expectNothingBy(Peer from, Forgery forgery) {
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     assertThat(cluster.node(0).put("k", "v")).isInstanceOf(Result.Ok.class);
-    Group leader = leader();
+    RaftGroup leader = leader();
     long epoch = leader.replica.epoch();
-    List<Group> replicas = replicas(leader.replica.arc);
+    List<RaftGroup> replicas = replicas(leader.replica.arc);
 
     for (int time = 0; time < 3; time++) {
-      for (Group group : replicas) {
+      for (RaftGroup group : replicas) {
         Cluster.Node node = cluster.node(group.replica.node.self());
         ReplicationMessage message = forgery.of(group, from);
         node.later(Duration.ZERO, () -> node.replication.received(from, message));
@@ -312,15 +312,15 @@ final class SenderVerificationTest {
     assertThat(cluster.replicasAgree()).isTrue();
   }
 
-  private Group leader() {
+  private RaftGroup leader() {
     return cluster.leaders().stream()
         .filter(group -> group.replica.range().contains(Id.ofKey("k")))
         .findFirst()
         .orElseThrow();
   }
 
-  private List<Group> replicas(long arc) {
-    List<Group> all = new ArrayList<>();
+  private List<RaftGroup> replicas(long arc) {
+    List<RaftGroup> all = new ArrayList<>();
     cluster.live().forEach(node -> all.addAll(node.groups()));
     all.removeIf(group -> group.replica.arc != arc);
     return all;
@@ -330,7 +330,7 @@ final class SenderVerificationTest {
   void aMemberWhoseEpochLeapsIsNotFollowed() {
     cluster.grow(3);
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
-    Group leader = leader();
+    RaftGroup leader = leader();
     Peer member =
         leader.replica.configuration().voters().stream()
             .filter(voter -> !leader.replica.node.isSelf(voter))
@@ -354,7 +354,7 @@ final class SenderVerificationTest {
   }
 
   private Peer follower() {
-    Group leader = leader();
+    RaftGroup leader = leader();
     return leader.replica.configuration().voters().stream()
         .filter(voter -> !leader.replica.node.isSelf(voter))
         .findFirst()
@@ -365,9 +365,9 @@ final class SenderVerificationTest {
   void anEntryThatSplitsAnArcElsewhereIsNotTaken() {
     cluster.grow(3);
     cluster.run(Duration.ofSeconds(60));
-    Group leader = leader();
+    RaftGroup leader = leader();
     Peer follower = follower();
-    Group member =
+    RaftGroup member =
         replicas(leader.replica.arc).stream()
             .filter(group -> group.replica.node.isSelf(follower))
             .findFirst()
@@ -432,7 +432,7 @@ final class SenderVerificationTest {
   void anEpochThatAnOlderBuildHasTakenOverFromAStrangerEndsWithItsLineage() {
     cluster.grow(1);
     cluster.run(Duration.ofSeconds(1));
-    Group group = cluster.node(0).groups().get(0);
+    RaftGroup group = cluster.node(0).groups().get(0);
     ArcMeta now = group.replica.meta();
     ArcMeta poisoned =
         new ArcMeta(
@@ -449,7 +449,8 @@ final class SenderVerificationTest {
             now.time());
 
     ReplicationContext node = group.replica.node;
-    Group read = new Group(node, new Transfers(node.world, node.config.transfer()), 7, poisoned);
+    RaftGroup read =
+        new RaftGroup(node, new Transfers(node.world, node.config.transfer()), 7, poisoned);
     read.election.standNow();
 
     assertThat(read.replica.epoch()).isEqualTo(LAST_OF_LINEAGE);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Bytes;
@@ -123,7 +123,7 @@ final class SpaceRecoveryTest {
       assertThat(put("k" + i, 4 << 10, Optional.empty()).isOk()).isTrue();
     }
     cluster.run(RECOVERY);
-    assertThat(small.replication.stats().space().room()).isEqualTo(Room.NONE);
+    assertThat(small.replication.stats().space().room()).isEqualTo(SpaceLevel.NONE);
     delete(60);
     assertRecovers();
   }

@@ -3,7 +3,7 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.Versioned;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -26,9 +26,9 @@ final class StuckArcTest {
   void anOperationThatWaitsHoldsUpNoneOnOtherArcs() {
     cluster.grow(7);
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
-    Group stuck = cluster.leaders().get(0);
+    RaftGroup stuck = cluster.leaders().get(0);
     List<Peer> lost = stuck.replica.configuration().voters().subList(0, 2);
-    Group healthy =
+    RaftGroup healthy =
         cluster.leaders().stream()
             .filter(
                 group -> group.replica.configuration().voters().stream().noneMatch(lost::contains))
@@ -72,7 +72,7 @@ final class StuckArcTest {
     assertThat(stale).isInstanceOf(Result.Ok.class);
   }
 
-  private static String keyIn(Group group) {
+  private static String keyIn(RaftGroup group) {
     return IntStream.iterate(0, i -> i + 1)
         .mapToObj(i -> "key " + i)
         .filter(key -> group.replica.range().contains(Id.ofKey(key)))

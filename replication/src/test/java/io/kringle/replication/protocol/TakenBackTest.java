@@ -3,11 +3,11 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.testkit.Network;
+import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +22,8 @@ class TakenBackTest {
 
   private final Cluster cluster = new Cluster(41);
 
-  private Group change(Cluster.Node gone) {
-    Group changing = null;
+  private RaftGroup change(Cluster.Node gone) {
+    RaftGroup changing = null;
     long end = cluster.simulation.now() + LONG.toNanos();
     while (changing == null && cluster.simulation.now() < end) {
       cluster.run(Duration.ofMillis(1));
@@ -48,9 +48,9 @@ class TakenBackTest {
   }
 
   /** Lets one voter go, and loses another one before that is decided. */
-  private Group changeInVain(Cluster.Node gone) {
+  private RaftGroup changeInVain(Cluster.Node gone) {
     gone.kill();
-    Group changing = change(gone);
+    RaftGroup changing = change(gone);
     Configuration before = changing.replica.configurations.applied();
     assertThat(changing.replica.configuration().voters()).hasSize(2);
     cluster.live().stream()
@@ -80,7 +80,7 @@ class TakenBackTest {
   @Test
   void soTheyAreWhenTheLeaderThatProposedItStartsAnew() {
     Cluster.Node gone = grown();
-    Group changing = changeInVain(gone);
+    RaftGroup changing = changeInVain(gone);
     Cluster.Node leader = cluster.node(changing.replica.node.self());
     leader.kill();
     leader.restart();
@@ -89,7 +89,7 @@ class TakenBackTest {
   }
 
   /** Its replica of its own arc, when it is to vote by a change that it does not know committed. */
-  private static Optional<Group> voter(Cluster.Node node) {
+  private static Optional<RaftGroup> voter(Cluster.Node node) {
     return node.groups().stream()
         .filter(
             group -> node.ring.leafSet().closest(group.replica.range().from()).equals(node.peer))
@@ -106,7 +106,7 @@ class TakenBackTest {
     assertThat(cluster.node(0).put("key", "value").isOk()).isTrue();
     Cluster.Node newcomer = cluster.add();
     assertThat(cluster.run(() -> voter(newcomer).isPresent(), LONG)).isTrue();
-    Group member = voter(newcomer).orElseThrow();
+    RaftGroup member = voter(newcomer).orElseThrow();
     Cluster.Node former = cluster.node(member.replica.leader().orElseThrow());
     former.kill();
     member.election.standNow();
@@ -120,7 +120,7 @@ class TakenBackTest {
     assertHeals(former);
   }
 
-  private static boolean isToVote(Group leader, Cluster.Node newcomer) {
+  private static boolean isToVote(RaftGroup leader, Cluster.Node newcomer) {
     return leader.replica.configurations.applied().learns(newcomer.peer)
         && leader.replica.configuration().votes(newcomer.peer);
   }
@@ -140,14 +140,14 @@ class TakenBackTest {
             cluster.run(
                 () -> cluster.leaders().stream().anyMatch(each -> isToVote(each, newcomer)), LONG))
         .isTrue();
-    Group leader =
+    RaftGroup leader =
         cluster.leaders().stream().filter(each -> isToVote(each, newcomer)).findFirst().get();
     List<Peer> followers =
         leader.replica.configurations.applied().voters().stream()
             .filter(voter -> !leader.replica.node.isSelf(voter))
             .toList();
     Id deposed = leader.replica.node.self().id();
-    Network network = cluster.simulation.network();
+    SimulatedNetwork network = cluster.simulation.network();
     followers.forEach(follower -> network.cut(follower.id(), deposed));
     network.cut(deposed, followers.get(1).id());
     cluster.run(Duration.ofMillis(500));

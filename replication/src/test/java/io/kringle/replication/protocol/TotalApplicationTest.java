@@ -11,11 +11,11 @@ import io.kringle.replication.internal.consensus.ArcClock;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Floor;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.OpId;
-import io.kringle.replication.messages.Places;
-import io.kringle.replication.messages.Seal;
+import io.kringle.replication.messages.RecordChecksum;
+import io.kringle.replication.messages.StorageKeys;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
@@ -57,7 +57,7 @@ final class TotalApplicationTest {
           "another",
           "",
           "\uDBFF\uDFFF",
-          Places.ofLedger(Id.ofKey("k")),
+          StorageKeys.ofLedger(Id.ofKey("k")),
           "\uD800 alone",
           "x".repeat(2_000));
 
@@ -80,7 +80,7 @@ final class TotalApplicationTest {
             clocks.add(new ArcClock(world, 0));
             return new Deaf();
           });
-      machine = new RecordMachine(storage.get(0), codec, Floor.NONE);
+      machine = new RecordMachine(storage.get(0), codec, TombstoneWatermark.NONE);
     }
 
     String apply(long index, Entry entry, Configuration configuration) {
@@ -139,7 +139,8 @@ final class TotalApplicationTest {
     }
 
     assertThat(one.records()).isEqualTo(other.records());
-    assertThat(one.records()).allMatch(each -> Seal.open(codec, each.record()).isPresent());
+    assertThat(one.records())
+        .allMatch(each -> RecordChecksum.open(codec, each.record()).isPresent());
   }
 
   private static Entry entry(SplittableRandom random) {

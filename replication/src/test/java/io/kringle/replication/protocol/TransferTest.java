@@ -3,9 +3,9 @@ package io.kringle.replication.protocol;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.Versioned;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.SnapshotMessage;
@@ -57,14 +57,14 @@ final class TransferTest {
   }
 
   /** Of the replicas that are being filled, the one that has most. */
-  private static Group largest(Cluster.Node node) {
+  private static RaftGroup largest(Cluster.Node node) {
     return node.groups().stream()
         .filter(group -> group.replica.isInstalling())
         .max((one, other) -> Long.compare(held(one), held(other)))
         .orElseThrow();
   }
 
-  private static long held(Group group) {
+  private static long held(RaftGroup group) {
     return group
         .replica
         .node
@@ -88,7 +88,7 @@ final class TransferTest {
     return node;
   }
 
-  private Cluster.Node leaderOf(Group group) {
+  private Cluster.Node leaderOf(RaftGroup group) {
     Peer leader =
         cluster.leaders().stream()
             .filter(each -> each.replica.arc == group.replica.arc)
@@ -147,10 +147,10 @@ final class TransferTest {
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
     cluster.lost = SnapshotMessage.Chunk.class::isInstance;
     assertThat(cluster.run(() -> isInstalling(receiver), Duration.ofMinutes(1))).isTrue();
-    Group filling = largest(receiver);
+    RaftGroup filling = largest(receiver);
     long arc = filling.replica.arc;
     Cluster.Node leader = leaderOf(filling);
-    Group led = leader.replication.groups.byArc().get(arc);
+    RaftGroup led = leader.replication.groups.byArc().get(arc);
     long split = led.replica.log.last() + 1;
     cluster.lost =
         cluster.lost.or(
@@ -177,7 +177,7 @@ final class TransferTest {
     grow(3, CONFIG);
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
     runUntilSent(RECORDS / 2);
-    Group filling = largest(receiver);
+    RaftGroup filling = largest(receiver);
     assertThat(held(filling)).isGreaterThan(RECORDS / 6);
     Cluster.Node leader = leaderOf(filling);
     long sentByTheDead = sent(leader);
@@ -215,9 +215,9 @@ final class TransferTest {
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
     runUntilSent(RECORDS / 4);
     cluster.node(2).kill();
-    receiver.disk.room(Room.NONE);
+    receiver.disk.room(SpaceLevel.NONE);
     cluster.run(Duration.ofSeconds(3));
-    receiver.disk.room(Room.PLENTY);
+    receiver.disk.room(SpaceLevel.PLENTY);
     for (int i = 0; i < 1_000 && isInstalling(receiver); i++) {
       cluster.node(0).read("key " + i % RECORDS, Duration.ofSeconds(5));
       cluster.run(Duration.ofMillis(20));
@@ -260,14 +260,14 @@ final class TransferTest {
     grow(4, slowly(5_000));
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
     runUntilSent(20);
-    Group filling = largest(receiver);
+    RaftGroup filling = largest(receiver);
     long begun = filling.replica.log.base();
     for (int i = 0; i < RECORDS; i++) {
       assertThat(cluster.node(0).put("small " + i, "s")).isInstanceOf(Result.Ok.class);
     }
     assertThat(filling.replica.isInstalling()).isTrue();
     Cluster.Node leader = leaderOf(filling);
-    Group next = follower(filling, leader);
+    RaftGroup next = follower(filling, leader);
     assertThat(next.replica.applied() - begun).as("more than a log keeps").isGreaterThan(40);
     assertThat(next.replica.log.base()).isLessThanOrEqualTo(begun);
 
@@ -285,7 +285,7 @@ final class TransferTest {
     assertThat(next.replica.log.base()).as("and is cut in the end").isGreaterThan(begun);
   }
 
-  private Group follower(Group filling, Cluster.Node leader) {
+  private RaftGroup follower(RaftGroup filling, Cluster.Node leader) {
     return cluster.live().stream()
         .filter(node -> !node.equals(leader))
         .flatMap(node -> node.groups().stream())
@@ -300,7 +300,7 @@ final class TransferTest {
     grow(3, config);
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
     runUntilSent(RECORDS / 4);
-    Group filling = largest(receiver);
+    RaftGroup filling = largest(receiver);
     long begun = filling.replica.log.base();
     for (int i = 0; i < RECORDS; i++) {
       assertThat(cluster.node(0).put("key " + i, "x".repeat(BYTES))).isInstanceOf(Result.Ok.class);

@@ -8,7 +8,7 @@ import io.kringle.replication.Watch;
 import io.kringle.replication.WatchEvent;
 import io.kringle.replication.WatchListener;
 import io.kringle.replication.WatchTarget;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.internal.operations.WatchClient;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -39,7 +39,7 @@ final class WatchTest {
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
   }
 
-  private Group leaderOf(String key) {
+  private RaftGroup leaderOf(String key) {
     return cluster.leaders().stream()
         .filter(group -> group.replica.range().contains(Id.ofKey(key)))
         .findFirst()
@@ -167,7 +167,7 @@ final class WatchTest {
   @Test
   void aDeposedLeaderDoesNotKeepItsWatchers() {
     grow(5);
-    Group group = leaderOf("k");
+    RaftGroup group = leaderOf("k");
     Cluster.Node leader = nodeOf(group.replica.node.self());
     List<Peer> members = group.replica.configuration().voters();
     Cluster.Node watcher =

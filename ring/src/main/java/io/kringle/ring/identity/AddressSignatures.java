@@ -7,7 +7,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.PeerSignatures;
 import io.kringle.ring.SignedPeer;
-import io.kringle.ring.identity.Verdict.Proven;
+import io.kringle.ring.identity.CertificateVerdict.Proven;
 import java.nio.ByteBuffer;
 import java.security.PublicKey;
 import java.security.SecureRandom;
@@ -30,7 +30,7 @@ public final class AddressSignatures implements PeerSignatures {
   private static final int PROOF_BYTES = SIGNATURE_AT + 64;
 
   private final SecureRandom secrets = new SecureRandom();
-  private final IdWork asked;
+  private final ProofOfWork asked;
   private final SignedPeer own;
 
   /**
@@ -40,7 +40,7 @@ public final class AddressSignatures implements PeerSignatures {
    * @param asked what the ids of other nodes have to have cost
    * @param since when the node began to be there, in milliseconds since 1970
    */
-  public AddressSignatures(SigningKey key, long nonce, IdWork asked, Peer self, long since) {
+  public AddressSignatures(SigningKey key, long nonce, ProofOfWork asked, Peer self, long since) {
     this.asked = asked;
     byte[] proof =
         ByteBuffer.allocate(PROOF_BYTES)

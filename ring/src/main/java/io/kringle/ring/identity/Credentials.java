@@ -34,10 +34,14 @@ public final class Credentials {
   private final List<X509Certificate> chain;
   private final Id id;
   private final Issuers issuers;
-  private final Optional<IdWork> asked;
+  private final Optional<ProofOfWork> asked;
 
   private Credentials(
-      PrivateKey key, List<X509Certificate> chain, Id id, Issuers issuers, Optional<IdWork> asked) {
+      PrivateKey key,
+      List<X509Certificate> chain,
+      Id id,
+      Issuers issuers,
+      Optional<ProofOfWork> asked) {
     this.key = key;
     this.chain = chain;
     this.id = id;
@@ -55,11 +59,11 @@ public final class Credentials {
   /**
    * Those of a node of a public ring: its id is that of its key and the nonce.
    *
-   * @param nonce as {@link IdWork#search} has found it; the number of the certificate
+   * @param nonce as {@link ProofOfWork#search} has found it; the number of the certificate
    * @param asked what the node asks of its peers
    */
-  public static Credentials worked(SigningKey key, long nonce, IdWork asked) {
-    Id id = IdWork.id(key, nonce);
+  public static Credentials worked(SigningKey key, long nonce, ProofOfWork asked) {
+    Id id = ProofOfWork.id(key, nonce);
     X509Certificate own = Certificates.ofItself(key, id, BigInteger.valueOf(nonce));
     return new Credentials(key.secretHalf(), List.of(own), id, Issuers.NONE, Optional.of(asked));
   }
@@ -177,7 +181,7 @@ public final class Credentials {
   }
 
   /** Says what a peer proves by a chain of certificates, of which it holds the first key. */
-  Verdict check(List<X509Certificate> shown, Revocations revocations, Instant now) {
+  CertificateVerdict check(List<X509Certificate> shown, Revocations revocations, Instant now) {
     return asked
         .map(work -> work.check(shown.get(0)))
         .orElseGet(() -> issuers.check(shown, revocations, now));

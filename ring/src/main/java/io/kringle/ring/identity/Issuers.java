@@ -1,8 +1,8 @@
 package io.kringle.ring.identity;
 
 import io.kringle.ring.Id;
-import io.kringle.ring.identity.Verdict.Proven;
-import io.kringle.ring.identity.Verdict.Unproven;
+import io.kringle.ring.identity.CertificateVerdict.Proven;
+import io.kringle.ring.identity.CertificateVerdict.Unproven;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPath;
 import java.security.cert.CertPathValidator;
@@ -67,7 +67,7 @@ final class Issuers {
    *
    * @param revocations are looked at as well
    */
-  Verdict check(List<X509Certificate> chain, Revocations revocations, Instant now) {
+  CertificateVerdict check(List<X509Certificate> chain, Revocations revocations, Instant now) {
     X509Certificate node = chain.get(0);
     if (anchors.isEmpty()) {
       return proven(Certificates.idOf(node.getPublicKey()), node, Optional.empty());
@@ -83,7 +83,7 @@ final class Issuers {
         return unproven(node, "was revoked");
       }
       return Certificates.admittedId(node)
-          .<Verdict>map(id -> proven(id, node, Optional.of(issuer)))
+          .<CertificateVerdict>map(id -> proven(id, node, Optional.of(issuer)))
           .orElseGet(() -> unproven(node, "names no node"));
     } catch (CertPathValidatorException refused) {
       return unproven(node, why(refused, node));

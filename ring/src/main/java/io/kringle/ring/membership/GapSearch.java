@@ -45,7 +45,7 @@ final class GapSearch {
   private final LiveLeafSet leafSet;
   private final Probes probes;
   private final RememberedPeers remembered;
-  private final Supplier<Pathfinder> pathfinder;
+  private final Supplier<NextHopFinder> pathfinder;
   private Optional<Timer> timer = Optional.empty();
   private Duration interval = FIRST;
   private boolean running;
@@ -60,7 +60,7 @@ final class GapSearch {
       LiveLeafSet leafSet,
       Probes probes,
       RememberedPeers remembered,
-      Supplier<Pathfinder> pathfinder) {
+      Supplier<NextHopFinder> pathfinder) {
     this.world = world;
     this.leafSet = leafSet;
     this.probes = probes;

@@ -15,7 +15,7 @@ final class LeafUpdater {
   private final LiveLeafSet leafSet;
   private final Probes probes;
   private final Gossip gossip;
-  private final Admission admission;
+  private final JoinHandler admission;
   private final PartitionSearch partitionSearch;
   private final ReturnAnnouncer returnAnnouncer;
   private final RememberedPeers remembered;
@@ -29,7 +29,7 @@ final class LeafUpdater {
       LiveLeafSet leafSet,
       Probes probes,
       Gossip gossip,
-      Admission admission,
+      JoinHandler admission,
       PartitionSearch partitionSearch,
       ReturnAnnouncer returnAnnouncer,
       RememberedPeers remembered,

@@ -18,14 +18,14 @@ import java.util.function.Consumer;
  */
 final class LiveLeafSet {
   private final World world;
-  private final Inheritance inheritance;
+  private final ArcTakeover inheritance;
   private final List<RingListener> listeners = new ArrayList<>();
   private LeafSet leaves;
 
   LiveLeafSet(World world, RingConfig config, LeafSet alone) {
     this.world = world;
     this.leaves = alone;
-    this.inheritance = new Inheritance(alone.self(), config.detection());
+    this.inheritance = new ArcTakeover(alone.self(), config.detection());
   }
 
   LeafSet leaves() {

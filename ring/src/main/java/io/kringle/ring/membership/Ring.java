@@ -3,12 +3,12 @@ package io.kringle.ring.membership;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
-import io.kringle.ring.NetworkTally;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
+import io.kringle.ring.SubnetCounter;
 import io.kringle.ring.World;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public final class Ring implements RingView {
   private final LiveLeafSet leafSet;
   private final Probes probes;
   private final Gossip gossip;
-  private final Admission admission;
+  private final JoinHandler admission;
   private final GapSearch gapSearch;
   private final PartitionSearch partitionSearch;
   private final RingMembership membership;
@@ -44,14 +44,14 @@ public final class Ring implements RingView {
    * @param remembered peers known from earlier lives of the node; kept up to date from now on
    */
   public Ring(World world, RingConfig config, Peer self, RememberedPeers remembered) {
-    this(world, config, self, remembered, NetworkTally.ANY_NUMBER);
+    this(world, config, self, remembered, SubnetCounter.ANY_NUMBER);
   }
 
   /**
    * The same in a ring that any machine may join.
    *
    * @param leavesOfANetwork how many of its neighbours may come from one {@link
-   *     io.kringle.ring.Network}, at least 2; the same at all nodes of a ring
+   *     io.kringle.ring.Subnet}, at least 2; the same at all nodes of a ring
    */
   public Ring(
       World world, RingConfig config, Peer self, RememberedPeers remembered, int leavesOfANetwork) {
@@ -65,7 +65,7 @@ public final class Ring implements RingView {
     gossip = new Gossip(world, config, traffic, probes, leafSet, failedPeers);
     FailureDetector detector =
         new FailureDetector(world, config, traffic, probes, leafSet, failedPeers);
-    admission = new Admission(self, traffic, probes, leafSet);
+    admission = new JoinHandler(self, traffic, probes, leafSet);
     gapSearch = new GapSearch(world, leafSet, probes, remembered, admission::pathfinder);
     reporter = new LeafReporter(world);
     RingMessage.JoinRequest request = RingMessage.JoinRequest.of(self);
@@ -83,7 +83,7 @@ public final class Ring implements RingView {
             probes,
             gossip,
             admission,
-            new Upkeep(
+            new RingMaintenance(
                 world, detector, gossip, gapSearch, partitionSearch, remembered, returnAnnouncer),
             reporter);
     otherRings = new OtherRings(world);
@@ -343,7 +343,7 @@ public final class Ring implements RingView {
   }
 
   /** Sets a way to forward join requests in fewer hops than along the leaves. */
-  public void pathfinder(Pathfinder better) {
+  public void pathfinder(NextHopFinder better) {
     admission.pathfinder(better);
   }
 

@@ -71,8 +71,8 @@ final class RingMembership {
   private final LiveLeafSet leafSet;
   private final Probes probes;
   private final Gossip gossip;
-  private final Admission admission;
-  private final Upkeep upkeep;
+  private final JoinHandler admission;
+  private final RingMaintenance upkeep;
   private final LeafReporter reporter;
   private final List<Timer> timers = new ArrayList<>();
 
@@ -104,8 +104,8 @@ final class RingMembership {
       LiveLeafSet leafSet,
       Probes probes,
       Gossip gossip,
-      Admission admission,
-      Upkeep upkeep,
+      JoinHandler admission,
+      RingMaintenance upkeep,
       LeafReporter reporter) {
     this.world = world;
     this.config = config;
@@ -186,7 +186,7 @@ final class RingMembership {
     done = whenDone;
     JoinSearch search = new JoinSearch(world, RingMessage.JoinRequest.of(self), manner, doors);
     joining = Optional.of(search);
-    timers.add(new WaitingNotice(world, this::missing));
+    timers.add(new JoinProgressLog(world, this::missing));
     search.start();
   }
 

@@ -7,10 +7,10 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownMessage;
 import io.kringle.ring.tcp.Greeting.Hello;
-import io.kringle.ring.wire.AreYouThere;
 import io.kringle.ring.wire.CertificatesRevoked;
-import io.kringle.ring.wire.Farewell;
-import io.kringle.ring.wire.HereIAm;
+import io.kringle.ring.wire.GoAway;
+import io.kringle.ring.wire.LivenessProbe;
+import io.kringle.ring.wire.LivenessReply;
 import io.kringle.ring.wire.RevocationsKnown;
 import io.kringle.ring.wire.UnknownType;
 import io.kringle.ring.wire.WireMessages;
@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One TCP connection: an {@link Introduction}, then frames. */
+/** One TCP connection: an {@link HandshakeHandler}, then frames. */
 // Justification: a failed write or close closes the channel, and that is what is listened for.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Connection extends ByteToMessageDecoder {
@@ -51,7 +51,7 @@ final class Connection extends ByteToMessageDecoder {
   private final TransportContext context;
   private final ConnectionListener listener;
   private final Optional<Endpoint> dialled;
-  private final Introduction introduction;
+  private final HandshakeHandler introduction;
   private final long begun = System.nanoTime();
   private final ConnectionActivity activity = new ConnectionActivity(begun);
 
@@ -75,7 +75,7 @@ final class Connection extends ByteToMessageDecoder {
     this.context = context;
     this.listener = listener;
     this.dialled = dialled;
-    this.introduction = new Introduction(context, listener, this, wanted, dial);
+    this.introduction = new HandshakeHandler(context, listener, this, wanted, dial);
     this.dial = dial;
   }
 
@@ -124,7 +124,7 @@ final class Connection extends ByteToMessageDecoder {
     return hello().ring().equals(context.ring().ringId());
   }
 
-  /** Whether both sides have sent a {@link Farewell}, so that no message was lost. */
+  /** Whether both sides have sent a {@link GoAway}, so that no message was lost. */
   boolean partedInOrder() {
     return partedInOrder;
   }
@@ -207,7 +207,7 @@ final class Connection extends ByteToMessageDecoder {
   // Handshake.
 
   /** The handshake; nothing comes of it any more once the connection is open or has ended. */
-  Introduction introduction() {
+  HandshakeHandler introduction() {
     return introduction;
   }
 
@@ -335,11 +335,11 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   private void received(Message message) {
-    if (message instanceof Farewell) {
+    if (message instanceof GoAway) {
       farewell();
-    } else if (message instanceof AreYouThere) {
+    } else if (message instanceof LivenessProbe) {
       listener.askedForLife(peer());
-    } else if (message instanceof HereIAm
+    } else if (message instanceof LivenessReply
         || (message instanceof UnknownType unknown
             && unknown.number() == WireMessages.ARE_YOU_THERE)) {
       listener.isAlive(peer());
@@ -381,7 +381,7 @@ final class Connection extends ByteToMessageDecoder {
 
   // The end.
 
-  /** Sends a {@link Farewell} and nothing after it; reads until that of the other side. */
+  /** Sends a {@link GoAway} and nothing after it; reads until that of the other side. */
   void retire() {
     if (phase == Phase.OPEN) {
       phase = Phase.RETIRING;
@@ -401,7 +401,7 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   private ByteBuf farewellFrame() {
-    byte[] farewell = context.codec().encode(new Farewell());
+    byte[] farewell = context.codec().encode(new GoAway());
     return Unpooled.buffer().writeInt(farewell.length).writeBytes(farewell);
   }
 

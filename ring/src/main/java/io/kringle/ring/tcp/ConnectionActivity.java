@@ -6,7 +6,7 @@ import java.util.Optional;
 
 /** When a connection was last read from and written to, and the timeouts that follow from that. */
 final class ConnectionActivity {
-  private final WriteWatch writes;
+  private final WriteStallDetector writes;
   private long lastRead;
   private long lastWrite;
 
@@ -23,7 +23,7 @@ final class ConnectionActivity {
    * @param now in nanoseconds, as all times here
    */
   ConnectionActivity(long now) {
-    writes = new WriteWatch(now);
+    writes = new WriteStallDetector(now);
     lastRead = now;
     lastWrite = now;
     lastUse = now;

@@ -48,7 +48,8 @@ final class DialBacks {
 
     void start() {
       Endpoint to = hello.advertised();
-      Echo echo = new Echo(hello, new PeerProof(context.identification()), this::end);
+      AddressProbe echo =
+          new AddressProbe(hello, new PeerProof(context.identification()), this::end);
       long patience = context.config().timeouts().contest().toMillis();
       Runnable giveUp = () -> echo.end(Optional.of(new Unreachable(false, "no answer in time")));
       context.loop().schedule(giveUp, patience, TimeUnit.MILLISECONDS);

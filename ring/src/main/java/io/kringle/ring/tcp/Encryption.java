@@ -1,8 +1,8 @@
 package io.kringle.ring.tcp;
 
 import io.kringle.ring.Endpoint;
-import io.kringle.ring.identity.Identification;
-import io.kringle.ring.identity.Identification.Mode;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -19,7 +19,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Puts TLS in front of the connections of a transport, as its {@link Identification} says.
+ * Puts TLS in front of the connections of a transport, as its {@link PeerAuthenticator} says.
  *
  * <p>A handshake costs milliseconds of signatures, in which the event loop would serve no peer, so
  * one thread of its own computes them. It ends when it had nothing to do for a while.
@@ -36,11 +36,11 @@ final class Encryption {
    */
   private static final long FAREWELL_MILLIS = 200;
 
-  private final Identification identification;
+  private final PeerAuthenticator identification;
   private final long handshakeMillis;
   private final ThreadPoolExecutor signatures;
 
-  Encryption(Identification identification, TcpConfig config) {
+  Encryption(PeerAuthenticator identification, TcpConfig config) {
     this.identification = identification;
     this.handshakeMillis = config.timeouts().handshake().toMillis();
     TcpConfig.Limits limits = config.limits();

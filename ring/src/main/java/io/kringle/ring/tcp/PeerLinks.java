@@ -4,12 +4,12 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.identity.Identification.Mode;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.tcp.Greeting.Hello;
-import io.kringle.ring.wire.AreYouThere;
 import io.kringle.ring.wire.CertificatesRevoked;
-import io.kringle.ring.wire.HereIAm;
+import io.kringle.ring.wire.LivenessProbe;
+import io.kringle.ring.wire.LivenessReply;
 import io.kringle.ring.wire.RevocationsKnown;
 import io.kringle.ring.wire.UnknownType;
 import io.kringle.ring.wire.WireMessages;
@@ -40,10 +40,10 @@ final class PeerLinks implements ConnectionListener {
   private final Contacts contacts;
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final ConnectionQuota quota;
-  private final Contests contests;
+  private final DuplicateIdResolver contests;
   private final DialBacks dialBacks;
-  private final RevocationSpread revocations;
-  private final Refusals refusals = new Refusals();
+  private final RevocationGossip revocations;
+  private final RefusalCache refusals = new RefusalCache();
   private Supplier<? extends Collection<Peer>> kept = List::of;
   private final List<PeerLink> dirty = new ArrayList<>();
   private int dials;
@@ -70,16 +70,16 @@ final class PeerLinks implements ConnectionListener {
               }
             });
     this.contacts = new Contacts(context, to -> newDial(to, Optional.empty()));
-    this.contests = new Contests(context, new FirstKnown());
+    this.contests = new DuplicateIdResolver(context, new FirstKnown());
     this.dialBacks = new DialBacks(context, sockets, this::reached);
     this.revocations =
-        new RevocationSpread(
+        new RevocationGossip(
             context.identification(),
             message -> List.copyOf(links.values()).forEach(link -> sendOwn(link.peer(), message)));
   }
 
   /** Finds the first of two processes that claim to be the same node. */
-  private final class FirstKnown implements Contests.Asking {
+  private final class FirstKnown implements DuplicateIdResolver.Asking {
     @Override
     public Optional<Peer> known(Id id) {
       PeerLink link = links.get(id);
@@ -89,7 +89,7 @@ final class PeerLinks implements ConnectionListener {
 
     @Override
     public void ask(Endpoint at) {
-      int length = context.codec().encodeToBuffer(new AreYouThere());
+      int length = context.codec().encodeToBuffer(new LivenessProbe());
       contact(at, context.codec().buffer(), length);
     }
   }
@@ -181,7 +181,7 @@ final class PeerLinks implements ConnectionListener {
 
   @Override
   public void askedForLife(Peer peer) {
-    sendOwn(peer, new HereIAm());
+    sendOwn(peer, new LivenessReply());
   }
 
   @Override

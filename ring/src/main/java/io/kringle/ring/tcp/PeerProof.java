@@ -1,11 +1,11 @@
 package io.kringle.ring.tcp;
 
 import io.kringle.ring.Id;
-import io.kringle.ring.identity.Identification;
-import io.kringle.ring.identity.Identification.Mode;
-import io.kringle.ring.identity.Verdict;
-import io.kringle.ring.identity.Verdict.Proven;
-import io.kringle.ring.identity.Verdict.Unproven;
+import io.kringle.ring.identity.CertificateVerdict;
+import io.kringle.ring.identity.CertificateVerdict.Proven;
+import io.kringle.ring.identity.CertificateVerdict.Unproven;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.kringle.ring.tcp.Greeting.Hello;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.SslHandler;
@@ -16,22 +16,22 @@ import java.util.Optional;
  * What the other side of a connection has proven of its identity, and whether that suffices here.
  */
 final class PeerProof {
-  private static final Verdict NOT_ADMITTED =
+  private static final CertificateVerdict NOT_ADMITTED =
       new Unproven(
           "a node without a certificate was turned away: this ring admits only those that its key"
               + " has admitted ('kringle ring-key admit')");
 
-  private static final Verdict NOT_PUBLIC =
+  private static final CertificateVerdict NOT_PUBLIC =
       new Unproven(
           "a plain connection was turned away: this ring is public, and each of its nodes proves"
               + " its id (kringle.security.mode = public)");
 
-  private final Identification identification;
+  private final PeerAuthenticator identification;
   private final int generation;
-  private Verdict verdict;
+  private CertificateVerdict verdict;
 
   /** Each connection begins as a plain one. */
-  PeerProof(Identification identification) {
+  PeerProof(PeerAuthenticator identification) {
     this.identification = identification;
     this.generation = identification.generation();
     this.verdict = identification.mode() == Mode.PUBLIC ? NOT_PUBLIC : NOT_ADMITTED;
@@ -66,7 +66,7 @@ final class PeerProof {
               .formatted(hello.id(), proven.name(), proven.id()));
     }
     if (identification.mode() == Mode.PUBLIC && at.isPresent()) {
-      Whereabouts.check(hello, at.get());
+      AddressCheck.check(hello, at.get());
     }
   }
 

@@ -2,7 +2,7 @@ package io.kringle.ring.tcp;
 
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
-import io.kringle.ring.identity.Identification;
+import io.kringle.ring.identity.PeerAuthenticator;
 import java.util.Optional;
 
 /**
@@ -15,4 +15,4 @@ import java.util.Optional;
  *     theirs
  */
 public record TcpIdentity(
-    Id id, long incarnation, Optional<Endpoint> advertised, Identification identification) {}
+    Id id, long incarnation, Optional<Endpoint> advertised, PeerAuthenticator identification) {}

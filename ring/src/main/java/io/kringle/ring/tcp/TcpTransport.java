@@ -6,9 +6,9 @@ import io.kringle.ring.LogThrottle;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.identity.Revocation;
-import io.kringle.ring.wire.AreYouThere;
-import io.kringle.ring.wire.Farewell;
+import io.kringle.ring.wire.GoAway;
 import io.kringle.ring.wire.KryoCodec;
+import io.kringle.ring.wire.LivenessProbe;
 import io.kringle.ring.wire.MessageTooLargeException;
 import io.kringle.ring.wire.UnknownType;
 import io.netty.channel.Channel;
@@ -84,10 +84,10 @@ public final class TcpTransport {
       EventLoop loop,
       TcpConfig config,
       TcpIdentity identity,
-      RingAffiliation ring,
+      RingIdSource ring,
       KryoCodec codec,
       Inbound inbound) {
-    if (!codec.knows(UnknownType.class) || !codec.knows(Farewell.class)) {
+    if (!codec.knows(UnknownType.class) || !codec.knows(GoAway.class)) {
       throw new IllegalArgumentException("the schema lacks WireMessages");
     }
     CompletableFuture<TcpTransport> bound = new CompletableFuture<>();
@@ -103,7 +103,7 @@ public final class TcpTransport {
       EventLoop loop,
       TcpConfig config,
       TcpIdentity identity,
-      RingAffiliation ring,
+      RingIdSource ring,
       KryoCodec codec,
       Inbound inbound,
       CompletableFuture<TcpTransport> bound) {
@@ -211,7 +211,7 @@ public final class TcpTransport {
    * The copy of a node that is alone would not find that out otherwise.
    */
   public void lookBack(Endpoint before) {
-    contact(before, new AreYouThere());
+    contact(before, new LivenessProbe());
   }
 
   private boolean loopBack(Message message) {

@@ -5,7 +5,7 @@ import io.kringle.ring.Inbound;
 import io.kringle.ring.LogThrottle;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
-import io.kringle.ring.identity.Identification;
+import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.tcp.Greeting.Hello;
 import io.kringle.ring.wire.KryoCodec;
 import io.netty.channel.EventLoop;
@@ -31,9 +31,9 @@ record TransportContext(
     EventLoop loop,
     TcpConfig config,
     Peer self,
-    Identification identification,
+    PeerAuthenticator identification,
     long session,
-    RingAffiliation ring,
+    RingIdSource ring,
     KryoCodec codec,
     ScratchBuffer scratch,
     Inbound inbound,

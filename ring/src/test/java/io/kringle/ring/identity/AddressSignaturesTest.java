@@ -16,7 +16,7 @@ import net.jqwik.api.constraints.Size;
 
 /** Other nodes can hand on where a node is, and can change nothing of it. */
 class AddressSignaturesTest {
-  private static final IdWork ASKED = new IdWork(4);
+  private static final ProofOfWork ASKED = new ProofOfWork(4);
   private static final AddressSignatures NODE = node(new Endpoint("203.0.113.7", 7400), 3, 1_000);
   private static final SignedPeer SIGNED = NODE.own();
 
@@ -26,7 +26,7 @@ class AddressSignaturesTest {
     while (!ASKED.isDone(key, nonce)) {
       nonce++;
     }
-    Peer self = new Peer(IdWork.id(key, nonce), at, incarnation);
+    Peer self = new Peer(ProofOfWork.id(key, nonce), at, incarnation);
     return new AddressSignatures(key, nonce, ASKED, self, since);
   }
 
@@ -99,7 +99,7 @@ class AddressSignaturesTest {
   @Property(tries = 20)
   void anIdWithTooLittleWorkIsRefused(@ForAll @IntRange(min = 1, max = 1000) int nonce) {
     SigningKey key = SigningKey.create();
-    Peer peer = new Peer(IdWork.id(key, nonce), SIGNED.peer().endpoint(), 1);
+    Peer peer = new Peer(ProofOfWork.id(key, nonce), SIGNED.peer().endpoint(), 1);
     SignedPeer cheap = new AddressSignatures(key, nonce, ASKED, peer, 1).own();
 
     assertThat(NODE.isSigned(cheap)).isEqualTo(ASKED.isDone(key, nonce));

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.ring.Id;
+import io.kringle.ring.identity.CertificateVerdict.Proven;
+import io.kringle.ring.identity.CertificateVerdict.Unproven;
 import io.kringle.ring.identity.RingKey.Admission;
 import io.kringle.ring.identity.RingKey.Admitted;
-import io.kringle.ring.identity.Verdict.Proven;
-import io.kringle.ring.identity.Verdict.Unproven;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -43,7 +43,7 @@ class CredentialsTest {
         NOW);
   }
 
-  private static Verdict check(Credentials shown, Credentials by, Instant now) {
+  private static CertificateVerdict check(Credentials shown, Credentials by, Instant now) {
     return by.issuers().check(shown.chain(), new Revocations(), now);
   }
 

@@ -82,7 +82,7 @@ class RingFoundingTest extends OneNode {
   void anOperatorReadsWhatItWaitsForUntilItHasIt() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
     ring.received(NEAR, new Expecting(3));
-    world.pass(WaitingNotice.EVERY);
+    world.pass(JoinProgressLog.EVERY);
     assertThat(world.reported("ring-awaited"))
         .singleElement()
         .satisfies(
@@ -96,7 +96,7 @@ class RingFoundingTest extends OneNode {
     ring.received(NEAR, new Expecting(3));
     ring.received(FAR, new Expecting(3));
     assertThat(ring.isActive()).isTrue();
-    world.pass(WaitingNotice.EVERY.multipliedBy(3));
+    world.pass(JoinProgressLog.EVERY.multipliedBy(3));
     assertThat(world.reported("ring-awaited")).hasSize(1);
   }
 
@@ -104,7 +104,7 @@ class RingFoundingTest extends OneNode {
   void anOperatorReadsWhichNodesTheSeedsCallOtherwise() {
     found(3, SILENT, NEAR.endpoint(), new Endpoint("far-by-name", 7400));
     ring.received(FAR, new Expecting(3));
-    world.pass(WaitingNotice.EVERY);
+    world.pass(JoinProgressLog.EVERY);
     assertThat(world.reported("ring-awaited"))
         .singleElement()
         .asString()

@@ -8,7 +8,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Schema;
 import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.Identification;
+import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.SigningKey;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.ring.wire.WireMessages;
@@ -77,10 +77,10 @@ final class EchoComparison {
     loops.shutdownGracefully(0, 1, TimeUnit.SECONDS);
   }
 
-  private static Identification encrypting() {
+  private static PeerAuthenticator encrypting() {
     Credentials credentials = Credentials.of(SigningKey.create());
-    return new Identification(
-        Identification.Mode.PREFER, () -> credentials, InstantSource.system());
+    return new PeerAuthenticator(
+        PeerAuthenticator.Mode.PREFER, () -> credentials, InstantSource.system());
   }
 
   private static void compare(
@@ -164,7 +164,7 @@ final class EchoComparison {
     private final Request request =
         new Request(Long.MIN_VALUE, Id.ofKey("key"), Bytes.of(new byte[67]));
 
-    Kringle(EventLoop client, EventLoop server, int inFlight, Identification identification) {
+    Kringle(EventLoop client, EventLoop server, int inFlight, PeerAuthenticator identification) {
       super(client, inFlight);
       KryoCodec codec = codec();
       if (codec.encode(request).length != SIZE) {
@@ -194,7 +194,7 @@ final class EchoComparison {
     }
 
     private static CompletionStage<TcpTransport> bind(
-        EventLoop loop, String name, Identification identification, Inbound inbound) {
+        EventLoop loop, String name, PeerAuthenticator identification, Inbound inbound) {
       TcpIdentity identity = new TcpIdentity(Id.ofKey(name), 1, Optional.empty(), identification);
       return TcpTransport.bind(
           loop, TestNode.config(ANY), identity, Optional::empty, codec(), inbound);

@@ -8,8 +8,8 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.Identification;
-import io.kringle.ring.identity.Identification.Mode;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.RingKey.Admission;
 import io.kringle.ring.identity.RingKey.Admitted;
@@ -65,7 +65,7 @@ class EncryptionTest {
       return Credentials.admitted(key, admitted.pem());
     }
 
-    Identification identification() {
+    PeerAuthenticator identification() {
       return requiring(credentials());
     }
   }
@@ -85,8 +85,8 @@ class EncryptionTest {
         .isTrue();
   }
 
-  private static Identification requiring(Credentials credentials) {
-    return new Identification(Mode.REQUIRE, () -> credentials, CLOCK);
+  private static PeerAuthenticator requiring(Credentials credentials) {
+    return new PeerAuthenticator(Mode.REQUIRE, () -> credentials, CLOCK);
   }
 
   private static Member admit(RingKey by, String name, Instant at, Duration validity) {
@@ -106,7 +106,7 @@ class EncryptionTest {
     return admit(ring, name, CLOCK.instant(), DAY);
   }
 
-  private TestNode node(Id id, Identification identification) {
+  private TestNode node(Id id, PeerAuthenticator identification) {
     TestNode node = TestNode.start(loops.next(), id, identification);
     nodes.add(node);
     return node;
@@ -152,7 +152,7 @@ class EncryptionTest {
 
   /** Checks what a stranger shows against what it would accept itself: anything. */
   private TestNode stranger(Id id, Credentials credentials) {
-    return node(id, new Identification(Mode.PREFER, () -> credentials, CLOCK));
+    return node(id, new PeerAuthenticator(Mode.PREFER, () -> credentials, CLOCK));
   }
 
   private TestNode stranger(Member member) {
@@ -245,7 +245,7 @@ class EncryptionTest {
     Member revoked = member("revoked");
     TestNode a = node(member("a"));
     TestNode b = node(member("b"));
-    Identification identification = member("c").identification();
+    PeerAuthenticator identification = member("c").identification();
     TestNode c = node(identification.credentials().id(), identification);
     TestNode lost = node(revoked);
     assertThat(a.send(b.self(), new Numbered(1))).isTrue();
@@ -271,9 +271,9 @@ class EncryptionTest {
   @Test
   void aNodeThatReturnsLearnsWhatWasRevokedMeanwhile() {
     Member revoked = member("revoked");
-    Identification informed = member("a").identification();
+    PeerAuthenticator informed = member("a").identification();
     informed.revoke(List.of(ring.revoke(revoked.publicKey(), CLOCK.instant())));
-    Identification returning = member("b").identification();
+    PeerAuthenticator returning = member("b").identification();
     TestNode a = node(informed.credentials().id(), informed);
     TestNode b = node(returning.credentials().id(), returning);
 
@@ -287,7 +287,7 @@ class EncryptionTest {
   void aRotationKeepsMembersConnectedAndDisconnectsHoldersOfTheOldKey() {
     RingKey next = RingKey.create("test", CLOCK.instant());
     List<Member> members = List.of(member("a"), member("b"));
-    List<Identification> own = members.stream().map(Member::identification).toList();
+    List<PeerAuthenticator> own = members.stream().map(Member::identification).toList();
     TestNode a = node(members.get(0).id(), own.get(0));
     TestNode b = node(members.get(1).id(), own.get(1));
     Credentials stolen = member("thief").credentials().trusting(next.certificatePem());
@@ -331,7 +331,7 @@ class EncryptionTest {
   void onlyTheKeyOfTheRingRevokes() {
     Member member = member("a");
     RingKey other = RingKey.create("test", CLOCK.instant());
-    Identification identification = member.identification();
+    PeerAuthenticator identification = member.identification();
 
     assertThat(identification.revoke(List.of(other.revoke(member.publicKey(), CLOCK.instant()))))
         .isEmpty();

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.Identification;
-import io.kringle.ring.identity.Identification.Mode;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.kringle.ring.identity.SigningKey;
 import io.kringle.ring.tcp.TestNode.Numbered;
 import io.netty.buffer.ByteBuf;
@@ -83,7 +83,7 @@ class FloodTest {
             Id.ofKey(name),
             1,
             Optional.empty(),
-            new Identification(Mode.PREFER, () -> credentials, CLOCK)));
+            new PeerAuthenticator(Mode.PREFER, () -> credentials, CLOCK)));
   }
 
   private static InetAddress loopback(int last) {
@@ -121,8 +121,8 @@ class FloodTest {
 
   /** The beginning of a handshake, as OpenSSL and this node's own client send it. */
   private static byte[] clientHello() throws IOException {
-    Identification client =
-        new Identification(Mode.PREFER, () -> Credentials.of(SigningKey.create()), CLOCK);
+    PeerAuthenticator client =
+        new PeerAuthenticator(Mode.PREFER, () -> Credentials.of(SigningKey.create()), CLOCK);
     SSLEngine engine = client.dialling("localhost", 1);
     ByteBuffer bytes = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
     engine.wrap(ByteBuffer.allocate(0), bytes);

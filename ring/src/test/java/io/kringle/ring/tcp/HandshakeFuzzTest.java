@@ -7,9 +7,9 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.IdWork;
-import io.kringle.ring.identity.Identification;
-import io.kringle.ring.identity.Identification.Mode;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
+import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.RingKey.Admission;
 import io.kringle.ring.identity.SigningKey;
@@ -61,8 +61,8 @@ class HandshakeFuzzTest {
   private final SplittableRandom random = new SplittableRandom(SEED);
   private final EventLoopGroup loops = TcpTransport.eventLoops(1);
   private final List<TestNode> nodes = new ArrayList<>();
-  private final Optional<Identification> plain = Optional.empty();
-  private final Optional<Identification> selfSigned =
+  private final Optional<PeerAuthenticator> plain = Optional.empty();
+  private final Optional<PeerAuthenticator> selfSigned =
       Optional.of(identification(Mode.OPEN, Credentials.of(SigningKey.create())));
 
   enum State {
@@ -82,7 +82,7 @@ class HandshakeFuzzTest {
   void noFrameOnAnAcceptedConnectionCounts(State state) throws IOException {
     TestNode open = node(state, Mode.OPEN);
     TestNode secured = node(state, Mode.REQUIRE);
-    Optional<Identification> member = Optional.of(admitted(Mode.REQUIRE));
+    Optional<PeerAuthenticator> member = Optional.of(admitted(Mode.REQUIRE));
 
     for (byte[] frame : frames(open)) {
       send(open, plain, frame);
@@ -136,7 +136,7 @@ class HandshakeFuzzTest {
 
   @Test
   void inAPublicRingOnlyTheOriginalStopsItsCopy() throws IOException {
-    Identification own = worked();
+    PeerAuthenticator own = worked();
     TestNode node = start(own, Optional.empty());
 
     respond(node, Optional.of(worked()), encode(new Greeting.InUse("from another node")));
@@ -221,7 +221,7 @@ class HandshakeFuzzTest {
     return ByteBufUtil.getBytes(bytes);
   }
 
-  private static void send(TestNode node, Optional<Identification> tls, byte[] frame)
+  private static void send(TestNode node, Optional<PeerAuthenticator> tls, byte[] frame)
       throws IOException {
     try (Socket socket = new Socket(LOOPBACK, node.endpoint().port())) {
       exchange(socket, tls, true, frame);
@@ -229,7 +229,7 @@ class HandshakeFuzzTest {
   }
 
   /** Uses a new port each time, since a node does not dial a refusing address again at once. */
-  private static void respond(TestNode node, Optional<Identification> tls, byte[] frame)
+  private static void respond(TestNode node, Optional<PeerAuthenticator> tls, byte[] frame)
       throws IOException {
     try (ServerSocket server = new ServerSocket(0, 1, LOOPBACK)) {
       int failures = node.contactFailed.size();
@@ -258,7 +258,7 @@ class HandshakeFuzzTest {
 
   /** Sends a frame, and returns when the node has closed the connection. */
   private static void exchange(
-      Socket socket, Optional<Identification> tls, boolean isClient, byte[] frame)
+      Socket socket, Optional<PeerAuthenticator> tls, boolean isClient, byte[] frame)
       throws IOException {
     socket.setSoTimeout(TIMEOUT_MILLIS);
     socket.setTcpNoDelay(true);
@@ -288,14 +288,14 @@ class HandshakeFuzzTest {
     return node;
   }
 
-  private TestNode start(Identification own, Optional<Id> ring) {
+  private TestNode start(PeerAuthenticator own, Optional<Id> ring) {
     TcpIdentity identity = new TcpIdentity(own.credentials().id(), 1, Optional.empty(), own);
     TestNode node = TestNode.start(loops.next(), identity, ring);
     nodes.add(node);
     return node;
   }
 
-  private static Identification admitted(Mode mode) {
+  private static PeerAuthenticator admitted(Mode mode) {
     SigningKey key = SigningKey.create();
     Admission admission =
         Admission.of(
@@ -304,11 +304,12 @@ class HandshakeFuzzTest {
         mode, Credentials.admitted(key, RING.admit(admission, Instant.now()).pem()));
   }
 
-  private static Identification worked() {
-    return identification(Mode.PUBLIC, Credentials.worked(SigningKey.create(), 1, new IdWork(0)));
+  private static PeerAuthenticator worked() {
+    return identification(
+        Mode.PUBLIC, Credentials.worked(SigningKey.create(), 1, new ProofOfWork(0)));
   }
 
-  private static Identification identification(Mode mode, Credentials credentials) {
-    return new Identification(mode, () -> credentials, InstantSource.system());
+  private static PeerAuthenticator identification(Mode mode, Credentials credentials) {
+    return new PeerAuthenticator(mode, () -> credentials, InstantSource.system());
   }
 }

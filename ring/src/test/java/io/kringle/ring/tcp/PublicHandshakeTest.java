@@ -6,9 +6,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.IdWork;
-import io.kringle.ring.identity.Identification;
-import io.kringle.ring.identity.Identification.Mode;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
+import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.identity.SigningKey;
 import io.kringle.ring.tcp.TestNode.Numbered;
 import io.netty.channel.EventLoopGroup;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Nodes of a public ring talk to any node with an id that has cost work, at its own address. */
 class PublicHandshakeTest {
-  private static final IdWork ASKED = new IdWork(8);
+  private static final ProofOfWork ASKED = new ProofOfWork(8);
 
   private final List<TestNode> nodes = new ArrayList<>();
   private EventLoopGroup loops;
@@ -58,8 +58,8 @@ class PublicHandshakeTest {
   }
 
   private TestNode node(Id id, Credentials credentials, Optional<Endpoint> advertised) {
-    Identification identification =
-        new Identification(Mode.PUBLIC, () -> credentials, InstantSource.system());
+    PeerAuthenticator identification =
+        new PeerAuthenticator(Mode.PUBLIC, () -> credentials, InstantSource.system());
     TestNode node =
         TestNode.start(
             loops.next(),
@@ -142,7 +142,7 @@ class PublicHandshakeTest {
   })
   void oneMachineMayHaveSeveralAddresses(String one, String other, boolean isSame)
       throws UnknownHostException {
-    assertThat(Whereabouts.isSame(InetAddress.getByName(one), InetAddress.getByName(other)))
+    assertThat(AddressCheck.isSame(InetAddress.getByName(one), InetAddress.getByName(other)))
         .isEqualTo(isSame);
   }
 }

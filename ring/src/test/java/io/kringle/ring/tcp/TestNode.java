@@ -8,7 +8,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Schema;
 import io.kringle.ring.identity.Credentials;
-import io.kringle.ring.identity.Identification;
+import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.SigningKey;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.ring.wire.WireMessages;
@@ -113,7 +113,7 @@ final class TestNode implements Inbound, AutoCloseable {
   }
 
   /** A node of the ring that shows what {@code identification} has. */
-  static TestNode start(EventLoop loop, Id id, Identification identification) {
+  static TestNode start(EventLoop loop, Id id, PeerAuthenticator identification) {
     return new TestNode(
         loop,
         impatientOnceConnected(),
@@ -131,9 +131,9 @@ final class TestNode implements Inbound, AutoCloseable {
   }
 
   /** Neither encrypts nor asks; yet it accepts peers that do encrypt. */
-  static Identification open() {
-    return new Identification(
-        Identification.Mode.OPEN,
+  static PeerAuthenticator open() {
+    return new PeerAuthenticator(
+        PeerAuthenticator.Mode.OPEN,
         () -> Credentials.of(SigningKey.create()),
         InstantSource.system());
   }

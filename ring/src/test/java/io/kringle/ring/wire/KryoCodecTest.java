@@ -114,7 +114,7 @@ class KryoCodecTest {
     messages.put(
         "grown", new Grown(1, 2, "x".repeat(130), Bytes.EMPTY, List.of(Id.MAX), Optional.of(PEER)));
     messages.put("unknown-type", new UnknownType(1234));
-    messages.put("farewell", new Farewell());
+    messages.put("farewell", new GoAway());
     return messages;
   }
 

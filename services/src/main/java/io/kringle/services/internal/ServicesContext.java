@@ -1,16 +1,16 @@
 package io.kringle.services.internal;
 
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Codec;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import java.time.Duration;
 
 /** What the parts of this layer share on one node. */
-public record ServicesContext(World world, Codec codec, RingView ring, Shelves shelves) {
+public record ServicesContext(World world, Codec codec, RingView ring, ItemCollections shelves) {
   /** A node that is silent for longer is lost, and what it was doing is free again. */
   public static final Duration LEASE = Duration.ofSeconds(4);
 
   /** How long a leader holds an answer that may yet come to be another. */
-  public static final Duration HOLD = Shelves.HOLD.minus(Duration.ofMillis(500));
+  public static final Duration HOLD = ItemCollections.HOLD.minus(Duration.ofMillis(500));
 }

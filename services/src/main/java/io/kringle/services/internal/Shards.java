@@ -17,7 +17,7 @@ public final class Shards {
 
   /** The shelf of a shard. */
   public static Id shelf(String queue, int shard) {
-    return ShelfKinds.QUEUE.shelf("queue/" + shard + "/" + queue);
+    return CollectionKinds.QUEUE.shelf("queue/" + shard + "/" + queue);
   }
 
   /** Returns the number of the partition of a queue that has this shelf. */

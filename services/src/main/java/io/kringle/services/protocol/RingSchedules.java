@@ -12,8 +12,8 @@ import io.kringle.services.TaskQueues;
 import io.kringle.services.internal.Recurrence;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.Shards;
-import io.kringle.services.internal.origin.Enqueuing;
-import io.kringle.services.internal.origin.Questions;
+import io.kringle.services.internal.origin.Producer;
+import io.kringle.services.internal.origin.ShardClient;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,9 +25,9 @@ import java.util.function.Consumer;
 /** The schedules of the ring's queues. They are kept in the first partition of their queue. */
 final class RingSchedules implements Schedules {
   private final ServicesContext node;
-  private final Questions questions;
+  private final ShardClient questions;
 
-  RingSchedules(ServicesContext node, Questions questions) {
+  RingSchedules(ServicesContext node, ShardClient questions) {
     this.node = node;
     this.questions = questions;
   }
@@ -78,7 +78,7 @@ final class RingSchedules implements Schedules {
                     schedule.times(),
                     schedule.missed(),
                     schedule.overlaps(),
-                    Enqueuing.task(body, options)));
+                    Producer.task(body, options)));
   }
 
   private static <T> Result<T> invalid(String why) {

@@ -7,7 +7,7 @@ import io.kringle.QueueStatus;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskRequest;
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
@@ -18,21 +18,21 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.services.BulkAction;
-import io.kringle.services.Replies;
+import io.kringle.services.IdempotencyStore;
 import io.kringle.services.Schedules;
 import io.kringle.services.TaskQueues;
 import io.kringle.services.TasksStats;
-import io.kringle.services.internal.LedShelves;
+import io.kringle.services.internal.CollectionKinds;
+import io.kringle.services.internal.LedCollections;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.Shards;
-import io.kringle.services.internal.ShelfKinds;
 import io.kringle.services.internal.origin.BulkCall;
-import io.kringle.services.internal.origin.Enqueuing;
-import io.kringle.services.internal.origin.Questions;
+import io.kringle.services.internal.origin.Producer;
+import io.kringle.services.internal.origin.ShardClient;
 import io.kringle.services.internal.shard.QueueShard;
 import io.kringle.services.internal.shard.ShardClocks;
 import io.kringle.services.internal.worker.AttemptCounts;
-import io.kringle.services.internal.worker.QueueWork;
+import io.kringle.services.internal.worker.QueueWorker;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,34 +56,34 @@ public final class Tasks implements TaskQueues {
   private static final Duration LOOK_EVERY = Duration.ofMillis(5);
 
   private final ServicesContext node;
-  private final Enqueuing enqueuing;
-  private final Questions questions;
+  private final Producer enqueuing;
+  private final ShardClient questions;
   private final RingSchedules schedules;
-  private final RingReplies replies;
+  private final RingIdempotencyStore replies;
   private final AttemptCounts attempts = new AttemptCounts();
 
   /** The next session of work; what this life of the node is known by is in its upper half. */
   private long sessions;
 
   /** What this node works on, until nothing is left of it. */
-  private final List<QueueWork> work = new ArrayList<>();
+  private final List<QueueWorker> work = new ArrayList<>();
 
   /** The shards that this node leads, as far as any node has asked about them. */
-  private final LedShelves<QueueShard> shards;
+  private final LedCollections<QueueShard> shards;
 
   /** The task queues of the node that {@code ring} speaks for. */
-  public Tasks(World world, Codec codec, RingView ring, Shelves shelves) {
+  public Tasks(World world, Codec codec, RingView ring, ItemCollections shelves) {
     this.node = new ServicesContext(world, codec, ring, shelves);
-    this.questions = new Questions(node);
-    this.enqueuing = new Enqueuing(node, questions);
+    this.questions = new ShardClient(node);
+    this.enqueuing = new Producer(node, questions);
     this.schedules = new RingSchedules(node, questions);
-    this.replies = new RingReplies(node);
+    this.replies = new RingIdempotencyStore(node);
     ShardClocks clocks = new ShardClocks(shelves);
     this.shards =
-        new LedShelves<>(
+        new LedCollections<>(
             node, (shelf, term) -> new QueueShard(node, shelf, term, clocks, this::evict));
-    shelves.register(ShelfKinds.QUEUE, new Leader());
-    shelves.register(ShelfKinds.REPLIES, replies);
+    shelves.register(CollectionKinds.QUEUE, new Leader());
+    shelves.register(CollectionKinds.REPLIES, replies);
   }
 
   private void evict(QueueShard shard) {
@@ -91,10 +91,10 @@ public final class Tasks implements TaskQueues {
   }
 
   /** Answers for the shards that are led here. */
-  private final class Leader implements Shelves.Handler {
+  private final class Leader implements ItemCollections.Handler {
     @Override
     public void asked(Id shelf, Message question, Consumer<Message> answer) {
-      Optional<Shelves.Term> term = node.shelves().term(shelf);
+      Optional<ItemCollections.Term> term = node.shelves().term(shelf);
       if (term.isPresent() && question instanceof TaskMessage ofTasks) {
         shards.of(shelf, term.get()).asked(ofTasks, answer);
       }
@@ -147,7 +147,7 @@ public final class Tasks implements TaskQueues {
     if (!Names.isName(queue)) {
       later(done, wrong(queue));
     } else {
-      Enqueuing.checkSize(body)
+      Producer.checkSize(body)
           .ifPresentOrElse(
               tooLarge -> later(done, Result.failed(tooLarge)),
               () -> enqueuing.add(queue, body, options, done));
@@ -183,8 +183,8 @@ public final class Tasks implements TaskQueues {
     if (sessions == 0) {
       sessions = node.world().random().nextLong() << Integer.SIZE;
     }
-    QueueWork begun = new QueueWork(node, queue, atOnce, performer, sessions++, attempts);
-    work.removeIf(QueueWork::isOver);
+    QueueWorker begun = new QueueWorker(node, queue, atOnce, performer, sessions++, attempts);
+    work.removeIf(QueueWorker::isOver);
     work.add(begun);
     return begun;
   }
@@ -196,12 +196,12 @@ public final class Tasks implements TaskQueues {
    * @param done called once, when the queues know of those, or the time for it is over
    */
   public void stop(Runnable done) {
-    work.forEach(QueueWork::stop);
+    work.forEach(QueueWorker::stop);
     awaitEnd(node.world().now() + FAREWELL.toNanos(), done);
   }
 
   private void awaitEnd(long until, Runnable done) {
-    if (node.world().now() >= until || work.stream().allMatch(QueueWork::isOver)) {
+    if (node.world().now() >= until || work.stream().allMatch(QueueWorker::isOver)) {
       done.run();
     } else {
       node.world().after(LOOK_EVERY, () -> awaitEnd(until, done));
@@ -215,7 +215,7 @@ public final class Tasks implements TaskQueues {
         id,
         TaskMessage.Find::new,
         TaskMessage.Found.class,
-        found -> found.task().map(task -> Listing.status(id, task)),
+        found -> found.task().map(task -> TaskLister.status(id, task)),
         Optional.empty(),
         done);
   }
@@ -228,7 +228,7 @@ public final class Tasks implements TaskQueues {
     } else if (!after.isEmpty() && Shards.of(after) < 0) {
       later(done, Result.failed(Failure.Kind.INVALID, "no task has the id " + after));
     } else {
-      new Listing(questions, queue, kind, most, done).goOn(after);
+      new TaskLister(questions, queue, kind, most, done).goOn(after);
     }
   }
 
@@ -308,7 +308,7 @@ public final class Tasks implements TaskQueues {
         queue,
         new TaskMessage.CountTasks(),
         TaskMessage.TaskCounts.class,
-        result -> done.accept(result.map(shards -> Surveys.sum(queue, shards))));
+        result -> done.accept(result.map(shards -> QueueStats.sum(queue, shards))));
   }
 
   @Override
@@ -332,7 +332,7 @@ public final class Tasks implements TaskQueues {
     }
     questions.all(
         queue,
-        new TaskMessage.Limit(queue, Limits.inner(limits)),
+        new TaskMessage.Limit(queue, QueueLimitsConverter.inner(limits)),
         TaskMessage.Managed.class,
         result -> done.accept(result.map(shards -> true)));
   }
@@ -343,13 +343,13 @@ public final class Tasks implements TaskQueues {
   }
 
   /** What this node handles once. */
-  public Replies replies() {
+  public IdempotencyStore replies() {
     return replies;
   }
 
   @Override
   public TasksStats stats() {
-    return Surveys.stats(shards.all(), attempts);
+    return QueueStats.stats(shards.all(), attempts);
   }
 
   @Override

@@ -20,7 +20,7 @@ class TaskWireNumbersTest {
           TaskMessage.Described.class,
           TaskMessage.KnownSchedule.class,
           TaskItem.Starts.class,
-          ReplyMessage.Given.class);
+          IdempotencyMessage.Given.class);
 
   @Test
   void everyMessageHasANumberOfThisLayer() {
@@ -29,7 +29,7 @@ class TaskWireNumbersTest {
     Set<Class<?>> expected = new LinkedHashSet<>(PARTS);
     expected.addAll(List.of(TaskMessage.class.getPermittedSubclasses()));
     expected.addAll(List.of(TaskItem.class.getPermittedSubclasses()));
-    expected.addAll(List.of(ReplyMessage.class.getPermittedSubclasses()));
+    expected.addAll(List.of(IdempotencyMessage.class.getPermittedSubclasses()));
     assertThat(new LinkedHashSet<Class<?>>(schema.types().values())).isEqualTo(expected);
     assertThat(schema.types().keySet()).allMatch(number -> number >= 350 && number < 450);
   }

@@ -33,7 +33,7 @@ class BulkActionsTest {
   private static final String QUEUE = Cluster.QUEUE;
   private static final TaskOptions ONCE = TaskOptions.DEFAULT.maxAttempts(1);
 
-  private QueueStory story = new QueueStory(1, 4);
+  private QueueFixture story = new QueueFixture(1, 4);
 
   /** Holds attempts until the test ends them. */
   private final class ManualWorker implements TaskQueues.Performer {
@@ -86,7 +86,7 @@ class BulkActionsTest {
 
   /** Runs an action while leaders change, requests are duplicated and changes are refused. */
   private long bulkUnderFaults(BulkAction action) {
-    FakeShelves.Shared shelves = story.cluster.shelves;
+    FakeCollections.Shared shelves = story.cluster.shelves;
     shelves.duplicates = 0.5;
     shelves.refusals = 0.1;
     Cluster.Answer<Long> answer = start(action);
@@ -125,7 +125,8 @@ class BulkActionsTest {
   private void makeDead(int count, IntFunction<TaskOptions> options) {
     long before = status().dead();
     add(count, options);
-    TaskQueues.Work work = story.node(1).work(64, story.performer(story.node(1), QueueStory::fail));
+    TaskQueues.Work work =
+        story.node(1).work(64, story.performer(story.node(1), QueueFixture::fail));
     while (status().dead() < before + count) {
       story.cluster.run(Duration.ofMillis(100));
     }
@@ -137,7 +138,7 @@ class BulkActionsTest {
   @ParameterizedTest
   @CsvSource({"1, 1", "2, 1", "3, 3", "4, 3"})
   void aPurgeRemovesEveryWaitingTaskAndNoLaterOne(long seed, int partitions) {
-    story = new QueueStory(seed, 4);
+    story = new QueueFixture(seed, 4);
     create(partitions);
     add(2_500, BulkActionsTest::mixed);
 
@@ -148,7 +149,7 @@ class BulkActionsTest {
     assertThat(add(10, BulkActionsTest::mixed)).allMatch(EnqueuedTask::isNew);
     story.cluster.run(Duration.ofSeconds(1)); // Late duplicates of the purge arrive.
     assertThat(status().waiting()).isEqualTo(10);
-    story.work(1, 1, QueueStory::succeed);
+    story.work(1, 1, QueueFixture::succeed);
     story.awaitRuns(8);
   }
 
@@ -165,7 +166,7 @@ class BulkActionsTest {
     story.awaitRuns(2);
 
     Cluster.Answer<Long> purge = start(BulkAction.PURGE);
-    story.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueStory.LONG);
+    story.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueFixture.LONG);
     // The next task of its lane has priority 0, and so appears before the cursor.
     worker.outcomes.get(0).accept(new Outcome.Done(Optional.empty()));
     story.enqueue("new", TaskOptions.DEFAULT.lane("c"));
@@ -186,7 +187,7 @@ class BulkActionsTest {
   void deadTasksAreRetriedOnceAndThenRemoved(int partitions) {
     create(partitions);
     makeDead(700, i -> ONCE.unique("u" + i));
-    story.work(2, 64, QueueStory::fail);
+    story.work(2, 64, QueueFixture::fail);
 
     assertThat(bulkUnderFaults(BulkAction.RETRY_DEAD)).isEqualTo(700);
     story.awaitRuns(700);
@@ -209,7 +210,7 @@ class BulkActionsTest {
 
     assertThat(bulk(BulkAction.RETRY_DEAD)).isEqualTo(5);
     assertThat(status().dead()).isEqualTo(1);
-    story.work(2, 8, QueueStory::succeed);
+    story.work(2, 8, QueueFixture::succeed);
     story.awaitRuns(5);
     assertThat(bodiesRun()).containsExactly("0", "1", "2", "3", "4");
   }
@@ -217,7 +218,7 @@ class BulkActionsTest {
   @ParameterizedTest
   @CsvSource({"1, 1, 4", "2, 4, 1", "3, 4, 2"})
   void aDeletedQueueLeavesOnlyTombstonesAndCanBeCreatedAgain(long seed, int before, int after) {
-    story = new QueueStory(seed, 4);
+    story = new QueueFixture(seed, 4);
     create(before);
     makeDead(3, i -> ONCE);
     List<EnqueuedTask> old = add(2_500, BulkActionsTest::mixed);
@@ -263,7 +264,7 @@ class BulkActionsTest {
     create(3);
     add(3_000, BulkActionsTest::mixed);
     start(BulkAction.DELETE);
-    story.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueStory.LONG);
+    story.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueFixture.LONG);
     story.cluster.nodes.forEach(Cluster.Node::kill);
     story.cluster.nodes.forEach(Cluster.Node::start);
     assertThat(storedTypes()).contains(TaskItem.Waiting.class);

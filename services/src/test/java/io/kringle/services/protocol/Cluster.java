@@ -31,12 +31,12 @@ final class Cluster {
   static final KryoCodec CODEC = codec();
 
   final Simulation simulation;
-  final FakeShelves.Shared shelves;
+  final FakeCollections.Shared shelves;
   final List<Node> nodes = new ArrayList<>();
 
   Cluster(long seed, int size) {
     simulation = new Simulation(seed, message -> message);
-    shelves = new FakeShelves.Shared(seed);
+    shelves = new FakeCollections.Shared(seed);
     for (int i = 0; i < size; i++) {
       Node node = new Node(i);
       nodes.add(node);
@@ -56,7 +56,7 @@ final class Cluster {
     Tasks tasks;
     World world;
     boolean isUp;
-    private FakeShelves mine;
+    private FakeCollections mine;
 
     Node(int number) {
       peer = new Peer(Id.ofKey("node " + number), new Endpoint("10.0.0.1", 1 + number), number);
@@ -67,7 +67,7 @@ final class Cluster {
           peer,
           bare -> {
             world = bare;
-            mine = new FakeShelves(bare, CODEC, shelves);
+            mine = new FakeCollections(bare, CODEC, shelves);
             tasks = new Tasks(bare, CODEC, new Alone(peer), mine);
             return new Deaf();
           });

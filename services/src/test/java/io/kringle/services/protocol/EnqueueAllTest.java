@@ -17,7 +17,7 @@ class EnqueueAllTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void aBatchKeepsItsOrderWhenFailedTasksAreRetried(long seed) {
-    QueueStory story = new QueueStory(seed, 4);
+    QueueFixture story = new QueueFixture(seed, 4);
     story.cluster.shelves.refusals = 0.5;
     List<TaskRequest<Bytes>> left =
         IntStream.range(0, 2_000)
@@ -39,7 +39,7 @@ class EnqueueAllTest {
     assertThat(story.cluster.shelves.refused).isPositive();
     story.cluster.shelves.refusals = 0;
 
-    story.work(1, 100, QueueStory::succeed);
+    story.work(1, 100, QueueFixture::succeed);
     story.awaitRuns(2_000);
     assertThat(story.runs.stream().map(run -> run.body().toUtf8()).toList())
         .isEqualTo(IntStream.range(0, 2_000).mapToObj(i -> "" + i).toList());

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 final class ExpiryTest {
   private static final TaskOptions SOON = TaskOptions.DEFAULT.expireAfter("1s");
 
-  private final QueueStory story = new QueueStory(11, 4);
+  private final QueueFixture story = new QueueFixture(11, 4);
 
   private void pass(int seconds) {
     story.cluster.run(Duration.ofSeconds(seconds));
@@ -32,7 +32,7 @@ final class ExpiryTest {
     }
     pass(3);
     story.cluster.shelves.refusals = 1;
-    story.work(1, 4, QueueStory::succeed);
+    story.work(1, 4, QueueFixture::succeed);
     pass(3);
     story.cluster.shelves.refusals = 0;
     EnqueuedTask good = story.enqueue("good", TaskOptions.DEFAULT);
@@ -51,7 +51,7 @@ final class ExpiryTest {
     EnqueuedTask next = story.enqueue("c", TaskOptions.DEFAULT.unique("k"));
     EnqueuedTask ofLane = story.enqueue("d", TaskOptions.DEFAULT.unique("k").lane("l"));
     assertThat(List.of(next, ofLane)).allMatch(EnqueuedTask::isNew);
-    story.work(1, 4, QueueStory::succeed);
+    story.work(1, 4, QueueFixture::succeed);
     pass(2);
     assertThat(story.runs).extracting(Run::id).containsExactlyInAnyOrder(next.id(), ofLane.id());
     assertThat(List.of(late, behind))
@@ -60,7 +60,7 @@ final class ExpiryTest {
 
   @Test
   void aDeadTaskThatIsRetriedHasItsTimeAnew() {
-    story.work(1, 2, QueueStory::fail);
+    story.work(1, 2, QueueFixture::fail);
     EnqueuedTask task = story.enqueue("a", SOON.maxAttempts(1));
     story.awaitRuns(1);
     pass(10);
@@ -72,7 +72,7 @@ final class ExpiryTest {
 
   @Test
   void aDeadTaskIsNotRetriedBesideOneWithItsUniqueKey() {
-    story.work(1, 2, run -> QueueStory.fail(run).filter(any -> run.body().toUtf8().equals("a")));
+    story.work(1, 2, run -> QueueFixture.fail(run).filter(any -> run.body().toUtf8().equals("a")));
     EnqueuedTask dead = story.enqueue("a", TaskOptions.DEFAULT.unique("k").maxAttempts(1));
     pass(2);
     EnqueuedTask other = story.enqueue("b", TaskOptions.DEFAULT.unique("k"));
@@ -89,7 +89,7 @@ final class ExpiryTest {
 
   @Test
   void aTaskForATimeLongAgoIsTooLate() {
-    story.work(1, 2, QueueStory::succeed);
+    story.work(1, 2, QueueFixture::succeed);
     EnqueuedTask task = story.enqueue("a", SOON.at(Simulation.BEGIN.minusSeconds(60)));
     pass(2);
     assertThat(story.runs).isEmpty();
@@ -98,7 +98,7 @@ final class ExpiryTest {
 
   @Test
   void clocksThatAreSetBackHaveNoTaskExpireBeforeItIsDue() {
-    story.work(1, 2, QueueStory::succeed);
+    story.work(1, 2, QueueFixture::succeed);
     story.enqueue("a", SOON.at(Simulation.BEGIN.plusSeconds(5)));
     story.cluster.nodes.forEach(
         node -> story.cluster.simulation.setTimeOfDay(node.peer.id(), Duration.ofSeconds(-20)));

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** The order of tasks in lanes. */
 final class LanesTest {
-  private final QueueStory story = new QueueStory(4, 4);
+  private final QueueFixture story = new QueueFixture(4, 4);
 
   private String enqueue(String body, String lane) {
     return story.enqueue(body, TaskOptions.DEFAULT.lane(lane)).id();
@@ -60,12 +60,12 @@ final class LanesTest {
     Function<Run, Optional<Outcome>> outcome =
         run ->
             run.id().equals(ids.get(2)) && run.attempt() < 3
-                ? QueueStory.fail(run)
-                : QueueStory.succeed(run);
+                ? QueueFixture.fail(run)
+                : QueueFixture.succeed(run);
     story.work(2, 8, outcome);
     story.work(3, 8, outcome);
     story.awaitRuns(16);
-    story.cluster.run(QueueStory.LONG);
+    story.cluster.run(QueueFixture.LONG);
     assertThat(story.runs.subList(2, story.runs.size()))
         .filteredOn(run -> !run.id().equals(aside))
         .extracting(run -> run.body().toUtf8().substring(5) + "/" + run.attempt())
@@ -93,7 +93,7 @@ final class LanesTest {
     assertThat(story.enqueue("the same", unique.lane("a")).isNew()).isFalse();
     assertThat(story.enqueue("another", unique.lane("b")).isNew()).isTrue();
     String good = enqueue("good", "a");
-    story.work(1, 8, run -> run.id().equals(bad.id()) ? QueueStory.fail(run) : Optional.empty());
+    story.work(1, 8, run -> run.id().equals(bad.id()) ? QueueFixture.fail(run) : Optional.empty());
     story.awaitRuns(3);
     story.cluster.run(Duration.ofSeconds(1));
     assertThat(story.find(bad.id()).state()).isEqualTo(TaskState.DEAD);
@@ -107,7 +107,7 @@ final class LanesTest {
   /** The order survives leaders that come and go. */
   @Test
   void theOrderOutlivesLeaders() {
-    story.work(1, 8, QueueStory::succeed);
+    story.work(1, 8, QueueFixture::succeed);
     Map<String, List<String>> added = new TreeMap<>();
     for (int i = 0; i < 80; i++) {
       String lane = i % 2 == 0 ? "even" : "odd";

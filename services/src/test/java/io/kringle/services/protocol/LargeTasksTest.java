@@ -18,7 +18,7 @@ final class LargeTasksTest {
   private static final int COUNT = 60;
   private static final Bytes RESULT = Bytes.of(new byte[TaskQueues.MAX_RESULT_BYTES]);
 
-  private final QueueStory story = new QueueStory(7, 4);
+  private final QueueFixture story = new QueueFixture(7, 4);
 
   @BeforeEach
   void enqueue() {
@@ -51,7 +51,7 @@ final class LargeTasksTest {
 
   @Test
   void allFailTogetherAndAreDead() {
-    work(1, QueueStory::fail);
+    work(1, QueueFixture::fail);
     story.awaitRuns(2 * COUNT);
     story.cluster.run(Duration.ofSeconds(5));
     assertThat(story.runs).hasSize(2 * COUNT);
@@ -63,14 +63,14 @@ final class LargeTasksTest {
     work(1, run -> Optional.empty());
     story.awaitRuns(COUNT);
     story.node(1).kill();
-    work(2, QueueStory::succeed);
+    work(2, QueueFixture::succeed);
     story.awaitRuns(2 * COUNT);
   }
 
   @Test
   void allExpireTogether() {
     story.cluster.run(Duration.ofHours(2));
-    work(1, QueueStory::succeed);
+    work(1, QueueFixture::succeed);
     story.cluster.run(Duration.ofSeconds(20));
     assertThat(story.runs).isEmpty();
     assertThat(open()).isZero();

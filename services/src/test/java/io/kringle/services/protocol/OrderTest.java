@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 final class OrderTest {
   private static final Duration SLOW = Duration.ofMillis(200);
 
-  private final QueueStory story = new QueueStory(5, 4);
+  private final QueueFixture story = new QueueFixture(5, 4);
 
   private static List<String> numbers(int count) {
     return IntStream.range(0, count).mapToObj(Integer::toString).toList();
@@ -60,9 +60,9 @@ final class OrderTest {
   @Test
   void aWorkerOfQuickTasksHoldsNoMoreThanItRuns() {
     numbers(300).forEach(body -> story.node(0).enqueue(body, TaskOptions.DEFAULT));
-    story.work(1, 2, run -> QueueStory.succeed(run).filter(any -> story.runs.size() <= 200));
+    story.work(1, 2, run -> QueueFixture.succeed(run).filter(any -> story.runs.size() <= 200));
     story.awaitRuns(202);
-    story.work(2, 1, QueueStory::succeed);
+    story.work(2, 1, QueueFixture::succeed);
     story.awaitRuns(300);
     assertThat(story.bodies()).isEqualTo(numbers(300));
   }
@@ -81,7 +81,7 @@ final class OrderTest {
   void eachOfManyTenantsHasItsOwnTurn() {
     List<String> tenants = numbers(300);
     tenants.forEach(tenant -> enqueue(2, tenant, TaskOptions.DEFAULT.tenant(tenant)));
-    story.work(1, 1, QueueStory::succeed);
+    story.work(1, 1, QueueFixture::succeed);
     story.awaitRuns(600);
     assertThat(story.bodies().subList(0, 300)).isEqualTo(tenants);
   }
@@ -152,7 +152,7 @@ final class OrderTest {
         numbers(10_002).stream()
             .map(body -> story.node(0).enqueue(body, TaskOptions.DEFAULT))
             .toList();
-    story.work(1, 512, QueueStory::succeed);
+    story.work(1, 512, QueueFixture::succeed);
     story.awaitRuns(10_002);
     story.cluster.run(Duration.ofSeconds(1));
     assertThat(story.lookUp(tasks.get(1).value().id())).isEmpty();

@@ -21,7 +21,7 @@ final class PartitionsTest {
   private static final int PARTITIONS = 12;
   private static final Duration SLOW = Duration.ofMillis(200);
 
-  private final QueueStory story = new QueueStory(5, 4);
+  private final QueueFixture story = new QueueFixture(5, 4);
 
   private QueueStatus status() {
     return story.cluster.await(
@@ -81,7 +81,7 @@ final class PartitionsTest {
 
   @Test
   void anIdleWorkerThatPrecededTheQueueServesEveryPartitionAtOnce() {
-    story.work(1, 1, QueueStory::succeed);
+    story.work(1, 1, QueueFixture::succeed);
     story.cluster.run(Duration.ofSeconds(1));
     story.create(PARTITIONS);
     story.cluster.run(Duration.ofSeconds(1));
@@ -97,7 +97,7 @@ final class PartitionsTest {
     story.create(PARTITIONS);
     List<String> bodies = IntStream.range(0, 600).mapToObj(Integer::toString).toList();
     bodies.forEach(body -> story.node(3).enqueue(body, TaskOptions.DEFAULT.lane("lane")));
-    story.work(1, 8, QueueStory::succeed);
+    story.work(1, 8, QueueFixture::succeed);
     story.awaitRuns(600);
     assertThat(story.bodies()).isEqualTo(bodies);
 

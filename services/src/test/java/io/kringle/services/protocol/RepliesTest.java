@@ -6,8 +6,8 @@ import io.kringle.TaskOptions;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.services.Replies;
-import io.kringle.services.messages.ReplyMessage;
+import io.kringle.services.IdempotencyStore;
+import io.kringle.services.messages.IdempotencyMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -20,20 +20,20 @@ import org.junit.jupiter.api.Test;
 /** Requests are handled once, whichever nodes they come to. */
 final class RepliesTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
-  private static final Replies.Memory MEMORY = memory(false);
+  private static final IdempotencyStore.Memory MEMORY = memory(false);
 
   private Cluster cluster = new Cluster(1, 4);
 
   /** At which nodes each request was handled. */
   private final Map<String, List<Integer>> handled = new HashMap<>();
 
-  private static Replies.Memory memory(boolean isIdempotent) {
-    return new Replies.Memory(Duration.ofHours(1), isIdempotent, Duration.ofSeconds(30));
+  private static IdempotencyStore.Memory memory(boolean isIdempotent) {
+    return new IdempotencyStore.Memory(Duration.ofHours(1), isIdempotent, Duration.ofSeconds(30));
   }
 
   /** Brings a request to a node, which takes so long to handle it. */
   private Cluster.Answer<Bytes> bring(
-      String request, int number, Duration takes, Replies.Memory memory) {
+      String request, int number, Duration takes, IdempotencyStore.Memory memory) {
     Cluster.Node node = cluster.nodes.get(number);
     return node.call(
         done ->
@@ -118,8 +118,8 @@ final class RepliesTest {
   /** The time counts from the answer, however long that took. */
   @Test
   void anAnswerIsRememberedForAsLongAsWasSaid() {
-    Replies.Memory brief =
-        new Replies.Memory(Duration.ofSeconds(10), false, Duration.ofSeconds(30));
+    IdempotencyStore.Memory brief =
+        new IdempotencyStore.Memory(Duration.ofSeconds(10), false, Duration.ofSeconds(30));
     bring("a", 1, Duration.ofSeconds(20), brief);
     cluster.run(Duration.ofSeconds(27));
     assertThat(cluster.await(bring("a", 2, Duration.ZERO, brief)).toUtf8()).isEqualTo("by 1");
@@ -230,7 +230,7 @@ final class RepliesTest {
   void aKeyNamedLikeAQueueDoesNotShareItsShelf() {
     Cluster.Node node = cluster.nodes.get(0);
     cluster.await(node.enqueue("task", TaskOptions.DEFAULT));
-    Replies.Memory brief = new Replies.Memory(MINUTE, false, MINUTE);
+    IdempotencyStore.Memory brief = new IdempotencyStore.Memory(MINUTE, false, MINUTE);
     for (int shard = 0; shard < 2; shard++) {
       String key = "queue/" + shard + "/" + Cluster.QUEUE;
       Consumer<Consumer<Result<Bytes>>> handler = give -> give.accept(Result.ok(Bytes.utf8("x")));
@@ -246,6 +246,6 @@ final class RepliesTest {
     assertThat(cluster.shelves.everything())
         .extracting(item -> Cluster.CODEC.decode(item.array()))
         .isNotEmpty()
-        .noneMatch(ReplyMessage.class::isInstance);
+        .noneMatch(IdempotencyMessage.class::isInstance);
   }
 }

@@ -22,11 +22,11 @@ import org.junit.jupiter.api.Test;
 
 /** What a queue does for its users while nothing goes wrong, or one thing does. */
 final class TasksTest {
-  private final QueueStory story = new QueueStory(3, 4);
+  private final QueueFixture story = new QueueFixture(3, 4);
 
   @Test
   void eachTaskIsRunOnceAndItsOutcomeIsKept() {
-    story.cluster.nodes.forEach(node -> node.work(4, story.performer(node, QueueStory::succeed)));
+    story.cluster.nodes.forEach(node -> node.work(4, story.performer(node, QueueFixture::succeed)));
     List<Cluster.Answer<EnqueuedTask>> answers = new ArrayList<>();
     for (int i = 0; i < 300; i++) {
       answers.add(story.node(i % 4).enqueue("task " + i, TaskOptions.DEFAULT));
@@ -52,7 +52,8 @@ final class TasksTest {
 
   @Test
   void aNodeThatStopsLeavesNothingToBeRunAgain() {
-    story.cluster.nodes.forEach(node -> node.work(16, story.performer(node, QueueStory::succeed)));
+    story.cluster.nodes.forEach(
+        node -> node.work(16, story.performer(node, QueueFixture::succeed)));
     for (int i = 0; i < 300; i++) {
       story.node(0).enqueue("task " + i, TaskOptions.DEFAULT);
     }
@@ -68,10 +69,10 @@ final class TasksTest {
 
   @Test
   void aTaskThatFailsIsTriedAgainLaterAndIsDeadInTheEnd() {
-    story.work(1, 2, QueueStory::fail);
+    story.work(1, 2, QueueFixture::fail);
     EnqueuedTask task = story.enqueue("x", TaskOptions.DEFAULT.maxAttempts(3));
     story.awaitRuns(3);
-    story.cluster.run(QueueStory.LONG);
+    story.cluster.run(QueueFixture.LONG);
     assertThat(story.runs).extracting(Run::attempt).containsExactly(1, 2, 3);
     assertThat(story.runs).extracting(Run::id).containsOnly(task.id());
     assertThat(story.begun.get(1) - story.begun.get(0)).isBetween(500_000_000L, 1_200_000_000L);
@@ -92,16 +93,16 @@ final class TasksTest {
       story.enqueue("task " + i, TaskOptions.DEFAULT);
     }
     story.cluster.shelves.refusals = 1;
-    story.work(1, 4, QueueStory::succeed);
-    story.cluster.run(QueueStory.LONG);
-    assertThat(story.cluster.shelves.refused / QueueStory.LONG.toSeconds()).isBetween(10L, 100L);
+    story.work(1, 4, QueueFixture::succeed);
+    story.cluster.run(QueueFixture.LONG);
+    assertThat(story.cluster.shelves.refused / QueueFixture.LONG.toSeconds()).isBetween(10L, 100L);
     story.cluster.shelves.refusals = 0;
     story.awaitRuns(100);
   }
 
   @Test
   void aTaskWaitsForItsTimeAndBeginsThen() {
-    story.work(1, 8, QueueStory::succeed);
+    story.work(1, 8, QueueFixture::succeed);
     story.cluster.run(Duration.ofSeconds(1));
     for (String delay : List.of("30ms", "900ms", "20s")) {
       final long asked = story.cluster.simulation.now();
@@ -119,12 +120,12 @@ final class TasksTest {
     EnqueuedTask first = story.enqueue("a", TaskOptions.DEFAULT.unique("welcome"));
     EnqueuedTask second = story.enqueue("b", TaskOptions.DEFAULT.unique("welcome"));
     assertThat(second).isEqualTo(new EnqueuedTask(first.id(), false));
-    story.work(1, 2, QueueStory::succeed);
+    story.work(1, 2, QueueFixture::succeed);
     story.awaitRuns(1);
-    story.cluster.run(QueueStory.LONG);
+    story.cluster.run(QueueFixture.LONG);
     assertThat(story.enqueue("c", TaskOptions.DEFAULT.unique("welcome")).id())
         .isEqualTo(first.id());
-    story.cluster.run(QueueStory.LONG);
+    story.cluster.run(QueueFixture.LONG);
     assertThat(story.runs).hasSize(1);
     assertThat(story.enqueue("d", TaskOptions.DEFAULT.unique("another")).isNew()).isTrue();
   }
@@ -154,7 +155,7 @@ final class TasksTest {
     story.awaitRuns(1);
     long died = story.cluster.simulation.now();
     story.node(1).kill();
-    story.work(2, 2, QueueStory::succeed);
+    story.work(2, 2, QueueFixture::succeed);
     story.awaitRuns(2);
     assertThat(Duration.ofNanos(story.cluster.simulation.now() - died))
         .isLessThan(Duration.ofSeconds(5));
@@ -173,7 +174,7 @@ final class TasksTest {
     for (int i = 0; i < 16_000; i++) {
       story.node(0).enqueue("another", TaskOptions.DEFAULT);
     }
-    story.work(2, 8, QueueStory::succeed);
+    story.work(2, 8, QueueFixture::succeed);
     story.awaitRuns(16_002);
     int again =
         IntStream.range(1, story.runs.size())
@@ -193,8 +194,8 @@ final class TasksTest {
       story.awaitRuns(i);
       victim.kill();
     }
-    story.work(3, 2, QueueStory::succeed);
-    story.cluster.run(QueueStory.LONG);
+    story.work(3, 2, QueueFixture::succeed);
+    story.cluster.run(QueueFixture.LONG);
     assertThat(story.runs).hasSize(2);
     assertThat(story.find(task.id()).state()).isEqualTo(TaskState.DEAD);
     assertThat(story.find(task.id()).why()).contains("was lost while it ran the task");
@@ -204,7 +205,7 @@ final class TasksTest {
   void aTaskThatDoesNotBeginInTimeExpires() {
     EnqueuedTask task = story.enqueue("a", TaskOptions.DEFAULT.expireAfter("1s"));
     story.cluster.run(Duration.ofSeconds(2));
-    story.work(1, 2, QueueStory::succeed);
+    story.work(1, 2, QueueFixture::succeed);
     story.cluster.run(Duration.ofSeconds(2));
     assertThat(story.runs).isEmpty();
     assertThat(story.find(task.id()).state()).isEqualTo(TaskState.EXPIRED);
@@ -235,16 +236,16 @@ final class TasksTest {
     for (int i = 0; i < 12_000; i++) {
       flood.add(story.node(0).enqueue("flood", TaskOptions.DEFAULT.tenant("large")));
     }
-    story.cluster.run(() -> flood.stream().allMatch(Cluster.Answer::isThere), QueueStory.LONG);
+    story.cluster.run(() -> flood.stream().allMatch(Cluster.Answer::isThere), QueueFixture.LONG);
     for (int i = 0; i < 16; i++) {
       story.enqueue("small " + i, TaskOptions.DEFAULT.tenant("small"));
     }
-    story.work(1, 1, QueueStory::succeed);
+    story.work(1, 1, QueueFixture::succeed);
     story.awaitRuns(200);
     assertThat(story.runs.subList(0, 200))
         .filteredOn(run -> run.body().toUtf8().startsWith("small"))
         .hasSize(16);
-    story.work(1, 500, QueueStory::succeed);
+    story.work(1, 500, QueueFixture::succeed);
     story.awaitRuns(12_016);
     assertThat(new LinkedHashSet<>(story.runs.stream().map(Run::id).toList())).hasSize(12_016);
   }
@@ -267,7 +268,7 @@ final class TasksTest {
 
   @Test
   void aNodeCountsWhatCameOfItsAttempts() {
-    story.work(1, 2, run -> run.attempt() < 3 ? QueueStory.fail(run) : QueueStory.succeed(run));
+    story.work(1, 2, run -> run.attempt() < 3 ? QueueFixture.fail(run) : QueueFixture.succeed(run));
     story.enqueue("a", TaskOptions.DEFAULT);
     story.cluster.run(Duration.ofSeconds(10));
     assertThat(story.node(1).tasks.stats().done()).isEqualTo(1);
@@ -281,14 +282,14 @@ final class TasksTest {
     story.cluster.shelves.merge(Duration.ofHours(1));
     story.cluster.live().forEach(Cluster.Node::kill);
     story.node(1).start();
-    story.work(1, 2, QueueStory::succeed);
+    story.work(1, 2, QueueFixture::succeed);
     story.awaitRuns(1);
   }
 
   @Test
   void aTimerKeepsItsTimeThroughAMergeAndATakeover() {
     story.cluster.run(Duration.ofHours(2));
-    story.work(1, 2, QueueStory::succeed);
+    story.work(1, 2, QueueFixture::succeed);
     story.enqueue("a", TaskOptions.in("40s"));
     long added = story.cluster.simulation.now();
     story.cluster.run(Duration.ofSeconds(20));
@@ -296,7 +297,7 @@ final class TasksTest {
     story.cluster.run(Duration.ofSeconds(5));
     story.cluster.live().forEach(Cluster.Node::kill);
     story.node(1).start();
-    story.work(1, 2, QueueStory::succeed);
+    story.work(1, 2, QueueFixture::succeed);
     story.awaitRuns(1);
     assertThat((story.begun.get(0) - added) / 1_000_000).isBetween(39_990L, 40_200L);
   }

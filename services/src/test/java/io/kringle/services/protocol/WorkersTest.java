@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WorkersTest {
   private static final Duration TAKES = Duration.ofSeconds(3);
 
-  private final QueueStory story = new QueueStory(5, 4);
+  private final QueueFixture story = new QueueFixture(5, 4);
   private int running;
   private int most;
 
@@ -99,7 +99,7 @@ final class WorkersTest {
     story.node(1).kill();
     story.node(1).start();
     long started = story.cluster.simulation.now();
-    story.work(1, 2, QueueStory::succeed);
+    story.work(1, 2, QueueFixture::succeed);
     story.awaitRuns(2);
     assertThat(Duration.ofNanos(story.cluster.simulation.now() - started))
         .isLessThan(Duration.ofSeconds(2));
@@ -117,7 +117,7 @@ final class WorkersTest {
 
   @Test
   void aNodeMayHaveRoomForThousands() {
-    story.work(1, 10_000, QueueStory::succeed);
+    story.work(1, 10_000, QueueFixture::succeed);
     enqueue(50, TaskOptions.DEFAULT);
     story.cluster.run(Duration.ofSeconds(5));
     assertThat(story.runs).hasSize(50);

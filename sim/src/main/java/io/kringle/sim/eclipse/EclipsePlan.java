@@ -22,7 +22,7 @@ public record EclipsePlan(
     int nodes,
     double hostile,
     IdSource ids,
-    Conduct conduct,
+    AttackStrategy conduct,
     int newcomers,
     int lookups,
     Optional<PublicRing> publicRing,

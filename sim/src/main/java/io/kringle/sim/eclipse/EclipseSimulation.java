@@ -11,12 +11,12 @@ import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.wire.KryoCodec;
-import io.kringle.routing.Defence;
+import io.kringle.routing.SecureRoutingConfig;
 import io.kringle.sim.overlay.Lookup;
 import io.kringle.sim.overlay.OverlayNode;
 import io.kringle.sim.overlay.Population;
+import io.kringle.testkit.FakeSignatures;
 import io.kringle.testkit.Latencies;
-import io.kringle.testkit.Notary;
 import io.kringle.testkit.Simulation;
 import java.io.IOException;
 import java.time.Duration;
@@ -58,11 +58,11 @@ public final class EclipseSimulation {
   private final Simulation simulation;
   private final SplittableRandom random;
   private final Population population;
-  private final Accomplices accomplices = new Accomplices();
+  private final ColludingNodes accomplices = new ColludingNodes();
   private final List<HostileNode> hostile = new ArrayList<>();
   private final Newcomers newcomers = new Newcomers(accomplices);
-  private final Notary notary = new Notary();
-  private final Places places;
+  private final FakeSignatures notary = new FakeSignatures();
+  private final NodePlacement places;
   private final EclipseLog honestKeys = new EclipseLog();
   private final EclipseLog crowded = new EclipseLog();
   private final EclipseLog ofNewcomers = new EclipseLog();
@@ -86,16 +86,18 @@ public final class EclipseSimulation {
     simulation = new Simulation(plan.seed(), latencies, this::onItsWay);
     random = new SplittableRandom(plan.seed());
     population = new Population(random);
-    places = new Places(plan, random, Id.random(random));
+    places = new NodePlacement(plan, random, Id.random(random));
   }
 
-  private Defence defence(Peer peer) {
+  private SecureRoutingConfig defence(Peer peer) {
     PeerSignatures signatures = notary.of(peer);
     accomplices.saw(signatures.own());
     if (!isDefended) {
-      return Defence.NONE;
+      return SecureRoutingConfig.NONE;
     }
-    return plan.publicRing().isPresent() ? Defence.inPublic(signatures) : Defence.AMONG_ADMITTED;
+    return plan.publicRing().isPresent()
+        ? SecureRoutingConfig.inPublic(signatures)
+        : SecureRoutingConfig.AMONG_ADMITTED;
   }
 
   private Message onItsWay(Message message) {
@@ -154,7 +156,7 @@ public final class EclipseSimulation {
       newcomers.knowHonest(node);
       return node;
     }
-    Conduct conduct = plan.conduct().of(hostile.size());
+    AttackStrategy conduct = plan.conduct().of(hostile.size());
     boolean isPressing = plan.publicRing().isPresent();
     HostileNode disguised = new HostileNode(world, node, conduct, accomplices, ringId, isPressing);
     hostile.add(disguised);

@@ -26,9 +26,9 @@ import java.util.function.Function;
 final class HostileNode implements Inbound {
   private final World world;
   private final OverlayNode node;
-  private final Conduct conduct;
-  private final Accomplices accomplices;
-  private final FalseWelcome welcome;
+  private final AttackStrategy conduct;
+  private final ColludingNodes accomplices;
+  private final HostileJoinHandler welcome;
   private final Id ringId;
   private final boolean isPressing;
   private boolean isHostile;
@@ -41,13 +41,14 @@ final class HostileNode implements Inbound {
   HostileNode(
       World world,
       OverlayNode node,
-      Conduct conduct,
-      Accomplices accomplices,
+      AttackStrategy conduct,
+      ColludingNodes accomplices,
       Id ringId,
       boolean isPressing) {
     this.isPressing = isPressing;
     this.world = world;
-    this.welcome = new FalseWelcome(world, accomplices, ringId, conduct == Conduct.DROP);
+    this.welcome =
+        new HostileJoinHandler(world, accomplices, ringId, conduct == AttackStrategy.DROP);
     this.ringId = ringId;
     this.node = node;
     this.conduct = conduct;
@@ -60,7 +61,7 @@ final class HostileNode implements Inbound {
    */
   void turn() {
     isHostile = true;
-    if (conduct != Conduct.DROP) {
+    if (conduct != AttackStrategy.DROP) {
       accomplices.victims().forEach(victim -> world.send(victim, new RoutingMessage.Taken(1)));
     }
   }
@@ -103,7 +104,7 @@ final class HostileNode implements Inbound {
   /** To the accomplice nearest to the key, which takes it for its own. */
   private void misroute(Hop hop) {
     Peer nearest = accomplices.nearest(hop.key(), 1).get(0);
-    if (conduct != Conduct.DROP && !nearest.equals(node.ring().self())) {
+    if (conduct != AttackStrategy.DROP && !nearest.equals(node.ring().self())) {
       world.send(nearest, hop);
     }
   }

@@ -11,13 +11,13 @@ import java.util.random.RandomGenerator;
 
 /** The honest nodes that join while hostile ones are at work, and whether they find their place. */
 final class Newcomers {
-  private final Accomplices accomplices;
+  private final ColludingNodes accomplices;
   private final List<OverlayNode> joined = new ArrayList<>();
 
   /** All of the ring. */
   private final Map<Id, OverlayNode> honest = new LinkedHashMap<>();
 
-  Newcomers(Accomplices accomplices) {
+  Newcomers(ColludingNodes accomplices) {
     this.accomplices = accomplices;
   }
 

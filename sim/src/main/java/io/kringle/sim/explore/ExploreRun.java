@@ -2,12 +2,12 @@ package io.kringle.sim.explore;
 
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
-import io.kringle.sim.ExploreDice;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
-import io.kringle.sim.ExploreStory;
 import io.kringle.sim.Failures;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.faults.RandomFaults;
@@ -50,7 +50,7 @@ final class ExploreRun {
 
   private final ExploreStage stage;
   private final Simulation simulation;
-  private final ExploreDice dice;
+  private final SeededRandom dice;
   private final ExploreLookups lookups = new ExploreLookups();
   private final ExploredOverlay overlay;
   private final ExploreRing<OverlayNode> ring;
@@ -66,13 +66,13 @@ final class ExploreRun {
    * @param filter what stands between the nodes and the world
    */
   ExploreRun(long seed, OptionalInt nodes, Duration faults, Codec codec, WorldFilter filter) {
-    dice = new ExploreDice(seed);
+    dice = new SeededRandom(seed);
     this.nodes =
         nodes.orElseGet(() -> dice.between(ExplorePlan.FEWEST_NODES, ExplorePlan.MOST_NODES));
     this.faults = faults;
 
     simulation = new Simulation(seed, message -> codec.decode(codec.encode(message)));
-    stage = new ExploreStage(simulation, dice, filter, new ExploreStory(simulation));
+    stage = new ExploreStage(simulation, dice, filter, new SimulationLog(simulation));
     overlay = new ExploredOverlay(codec, dice, lookups);
     ring = new ExploreRing<>(stage, overlay, Math.max(2 * this.nodes, ExplorePlan.MOST_NODES));
   }

@@ -5,9 +5,9 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.sim.ExploreDice;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.Explored;
+import io.kringle.sim.SeededRandom;
 import io.kringle.sim.overlay.OverlayNode;
 import io.kringle.store.engine.SimulatedDisk;
 import java.util.List;
@@ -15,10 +15,10 @@ import java.util.List;
 /** Ring and routing alone, and lookups in them. */
 final class ExploredOverlay implements Explored<OverlayNode> {
   private final Codec codec;
-  private final ExploreDice dice;
+  private final SeededRandom dice;
   private final ExploreLookups lookups;
 
-  ExploredOverlay(Codec codec, ExploreDice dice, ExploreLookups lookups) {
+  ExploredOverlay(Codec codec, SeededRandom dice, ExploreLookups lookups) {
     this.codec = codec;
     this.dice = dice;
     this.lookups = lookups;

@@ -1,10 +1,10 @@
 package io.kringle.sim.faults;
 
 import io.kringle.ring.Id;
-import io.kringle.sim.ExploreDice;
 import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
-import io.kringle.testkit.Network;
+import io.kringle.sim.SeededRandom;
+import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,8 +21,8 @@ final class LinkFaults {
 
   private final ExploreStage stage;
   private final ExploreRing<?> ring;
-  private final ExploreDice dice;
-  private final Network network;
+  private final SeededRandom dice;
+  private final SimulatedNetwork network;
 
   /** One direction between two nodes. */
   private record Way(Id from, Id to) {}

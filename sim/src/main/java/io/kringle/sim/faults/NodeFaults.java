@@ -1,10 +1,10 @@
 package io.kringle.sim.faults;
 
-import io.kringle.sim.ExploreDice;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
 import io.kringle.sim.ExploredNode;
+import io.kringle.sim.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +26,7 @@ final class NodeFaults<N extends ExploredNode> {
 
   private final ExploreStage stage;
   private final ExploreRing<N> ring;
-  private final ExploreDice dice;
+  private final SeededRandom dice;
   private final Supplier<Duration> left;
   private final boolean disksAreLost;
 

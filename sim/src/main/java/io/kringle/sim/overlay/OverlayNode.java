@@ -15,12 +15,12 @@ import io.kringle.ring.membership.RingConfig;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.ring.membership.RingWireNumbers;
 import io.kringle.ring.wire.WireMessages;
-import io.kringle.routing.Defence;
-import io.kringle.routing.Deliver;
+import io.kringle.routing.DeliveryHandler;
 import io.kringle.routing.Router;
 import io.kringle.routing.RouterConfig;
 import io.kringle.routing.RoutingMessage;
 import io.kringle.routing.RoutingWireNumbers;
+import io.kringle.routing.SecureRoutingConfig;
 import io.kringle.sim.ExploredNode;
 import java.util.List;
 import java.util.function.Consumer;
@@ -31,7 +31,7 @@ public final class OverlayNode implements ExploredNode {
   private final Router router;
 
   /** A node outside any ring that knows no peer yet. */
-  public OverlayNode(World world, Codec codec, Peer self, Deliver<Lookup> arrived) {
+  public OverlayNode(World world, Codec codec, Peer self, DeliveryHandler<Lookup> arrived) {
     this(world, codec, self, new RememberedPeers(), arrived);
   }
 
@@ -41,8 +41,12 @@ public final class OverlayNode implements ExploredNode {
    * @param remembered the peers that it knew before; kept up to date from now on
    */
   public OverlayNode(
-      World world, Codec codec, Peer self, RememberedPeers remembered, Deliver<Lookup> arrived) {
-    this(world, codec, self, remembered, Defence.NONE, arrived);
+      World world,
+      Codec codec,
+      Peer self,
+      RememberedPeers remembered,
+      DeliveryHandler<Lookup> arrived) {
+    this(world, codec, self, remembered, SecureRoutingConfig.NONE, arrived);
   }
 
   /** The same, which defends itself against others. */
@@ -51,8 +55,8 @@ public final class OverlayNode implements ExploredNode {
       Codec codec,
       Peer self,
       RememberedPeers remembered,
-      Defence defence,
-      Deliver<Lookup> arrived) {
+      SecureRoutingConfig defence,
+      DeliveryHandler<Lookup> arrived) {
     ring = new Ring(world, RingConfig.DEFAULT, self, remembered, defence.leavesOfANetwork());
     router = new Router(world, codec, ring, RouterConfig.DEFAULT, defence);
     ring.pathfinder(router::towards);

@@ -7,7 +7,7 @@ import io.kringle.KringleQueue;
 import io.kringle.KringleService;
 import io.kringle.ResourceRequest;
 import io.kringle.ring.Id;
-import io.kringle.sim.ExploreDice;
+import io.kringle.sim.SeededRandom;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.testing.SimulatedRing;
 import java.time.Duration;
@@ -66,7 +66,7 @@ final class AdmissionRun {
   private final long seed;
   private final Set<FaultKind> faults;
   private final int declared;
-  private final ExploreDice dice;
+  private final SeededRandom dice;
   private final AdmissionLog log = new AdmissionLog();
   private final Set<Id> ids = new TreeSet<>();
   private long traceHash;
@@ -80,7 +80,7 @@ final class AdmissionRun {
     this.seed = seed;
     this.faults = faults;
     this.declared = declared;
-    dice = new ExploreDice(seed);
+    dice = new SeededRandom(seed);
   }
 
   /** An outcome, with what is wrong with admission for its seed if nothing else is. */

@@ -9,9 +9,9 @@ import io.kringle.ring.Result;
 import io.kringle.services.TaskQueues;
 import io.kringle.services.TaskQueues.Outcome;
 import io.kringle.services.TaskQueues.Run;
-import io.kringle.sim.ExploreDice;
 import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
+import io.kringle.sim.SeededRandom;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -38,7 +38,7 @@ final class BacklogCheck {
   private static final String FAIR_ORDER = "00000000abab00000000aaaa";
 
   private final Simulation simulation;
-  private final ExploreDice dice;
+  private final SeededRandom dice;
   private final ExploreRing<StackNode> ring;
 
   /** Whether a request failed, so that the contents of a queue are unknown. */

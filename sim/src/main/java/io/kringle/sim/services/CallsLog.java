@@ -2,9 +2,9 @@ package io.kringle.sim.services;
 
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
-import io.kringle.services.Replies;
+import io.kringle.services.IdempotencyStore;
 import io.kringle.services.TaskQueues.Run;
-import io.kringle.sim.ExploreDice;
+import io.kringle.sim.SeededRandom;
 import io.kringle.sim.stack.StackNode;
 import java.time.Duration;
 import java.util.HashMap;
@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  * Requests that are to be handled once, though each comes to several nodes, and what came of them.
  */
 final class CallsLog {
-  private static final Replies.Memory MEMORY =
-      new Replies.Memory(Duration.ofHours(1), false, Duration.ofSeconds(10));
+  private static final IdempotencyStore.Memory MEMORY =
+      new IdempotencyStore.Memory(Duration.ofHours(1), false, Duration.ofSeconds(10));
   private static final Duration SOONEST = Duration.ofMillis(1);
   private static final Duration LONGEST = Duration.ofMillis(300);
   private static final int KEYS = 3;
@@ -24,13 +24,13 @@ final class CallsLog {
   /** Each request comes about so often. */
   private static final int TIMES = 3;
 
-  private final ExploreDice dice;
+  private final SeededRandom dice;
   private final TaskLog log;
   private final Map<String, Integer> handled = new HashMap<>();
   private final Map<String, Bytes> answers = new HashMap<>();
   private int calls;
 
-  CallsLog(ExploreDice dice, TaskLog log) {
+  CallsLog(SeededRandom dice, TaskLog log) {
     this.dice = dice;
     this.log = log;
   }

@@ -1,6 +1,6 @@
 package io.kringle.sim.services;
 
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Failure;
@@ -9,7 +9,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
-import io.kringle.sim.ForwardingShelves;
+import io.kringle.sim.ForwardingCollections;
 import java.lang.reflect.RecordComponent;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * and among the tasks an item of a new type. All nodes have to run these tasks, and to leave that
  * item alone. Older nodes have to keep that field wherever they change or move an item.
  */
-final class MixedReleases extends ForwardingShelves {
+final class MixedReleases extends ForwardingCollections {
   /** Before all tasks of the usual priority, where a new leader looks for them. */
   static final String NEW_KEY = "t100000000";
 
@@ -53,7 +53,7 @@ final class MixedReleases extends ForwardingShelves {
 
   private record Place(Id shelf, String key) {}
 
-  MixedReleases(Shelves shelves, boolean isNewer, Codec codec, TaskLog log) {
+  MixedReleases(ItemCollections shelves, boolean isNewer, Codec codec, TaskLog log) {
     super(shelves);
     this.isNewer = isNewer;
     this.codec = codec;

@@ -9,12 +9,12 @@ import io.kringle.ring.Result;
 import io.kringle.services.TaskQueues;
 import io.kringle.services.TaskQueues.Outcome;
 import io.kringle.services.TaskQueues.Run;
-import io.kringle.sim.ExploreDice;
 import io.kringle.sim.ExploreNetwork;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
-import io.kringle.sim.ExploreStory;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.stack.ExploredStack;
 import io.kringle.sim.stack.StackExploration;
@@ -40,7 +40,7 @@ import java.util.function.Consumer;
  *   <li>Healing: the nodes are one ring again, with all replicas equal.
  *   <li>Within {@link #LONGEST_HEALING} each acknowledged task has its outcome, as {@link TaskLog}
  *       says.
- *   <li>In a fourth of the runs a {@link Flood} follows, and in half of them a {@link
+ *   <li>In a fourth of the runs a {@link TenantFloodCheck} follows, and in half of them a {@link
  *       BacklogCheck}.
  * </ol>
  */
@@ -82,7 +82,7 @@ final class ServicesRun {
   private final ServicesPlan plan;
   private final ExploreStage stage;
   private final Simulation simulation;
-  private final ExploreDice dice;
+  private final SeededRandom dice;
   private final StackExploration exploration;
   private final ExploreRing<StackNode> ring;
   private final TaskLog log;
@@ -106,14 +106,14 @@ final class ServicesRun {
    */
   ServicesRun(long seed, ServicesPlan plan, Codec codec, WorldFilter filter) {
     this.plan = plan;
-    dice = new ExploreDice(seed);
+    dice = new SeededRandom(seed);
     simulation = ExploreNetwork.of(seed, codec);
-    stage = new ExploreStage(simulation, dice, filter, new ExploreStory(simulation));
+    stage = new ExploreStage(simulation, dice, filter, new SimulationLog(simulation));
     log = new TaskLog(simulation::now);
     WorldFilter watched =
         filter.overShelves(
             (world, shelves) ->
-                new ClaimWatch(
+                new ClaimChecker(
                     new MixedReleases(shelves, dice.chance(IS_NEWER), codec, log),
                     world,
                     codec,
@@ -194,7 +194,9 @@ final class ServicesRun {
   }
 
   private Optional<String> flood() {
-    return exploration.unsettled(LONGEST_HEALING).or(() -> new Flood(stage, ring).wrong());
+    return exploration
+        .unsettled(LONGEST_HEALING)
+        .or(() -> new TenantFloodCheck(stage, ring).wrong());
   }
 
   /** Has every node work on the queue, also those that come or start anew. */

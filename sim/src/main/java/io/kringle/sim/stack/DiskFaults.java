@@ -1,6 +1,6 @@
 package io.kringle.sim.stack;
 
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
@@ -64,11 +64,11 @@ final class DiskFaults {
   /** There is little room or none, and the node can see it. */
   private void fill(int count) {
     for (ExploreProcess<StackNode> victim : some(count)) {
-      Room room = stage.dice().chance(0.5) ? Room.LITTLE : Room.NONE;
+      SpaceLevel room = stage.dice().chance(0.5) ? SpaceLevel.LITTLE : SpaceLevel.NONE;
       Duration lasts = lasts();
       tell(victim, "has " + room.name().toLowerCase(Locale.ROOT) + " room", lasts);
       victim.disk().room(room);
-      stage.simulation().at(lasts, () -> victim.disk().room(Room.PLENTY));
+      stage.simulation().at(lasts, () -> victim.disk().room(SpaceLevel.PLENTY));
     }
   }
 
@@ -120,7 +120,7 @@ final class DiskFaults {
   void mend() {
     for (ExploreProcess<StackNode> process : ring.processes()) {
       process.disk().delay(SimulatedDisk.QUICK);
-      process.disk().room(Room.PLENTY);
+      process.disk().room(SpaceLevel.PLENTY);
       relieve(process);
     }
   }

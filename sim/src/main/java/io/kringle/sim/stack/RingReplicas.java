@@ -6,7 +6,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.ExploreRing;
-import io.kringle.testkit.Network;
+import io.kringle.testkit.SimulatedNetwork;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 /** The replicas of all nodes, seen from above. */
 final class RingReplicas {
   private final ExploreRing<StackNode> ring;
-  private final Network network;
+  private final SimulatedNetwork network;
 
   /** One node's replica of an arc. */
   private record Replica(Peer at, StackNode node, ArcStatus status) {
@@ -27,7 +27,7 @@ final class RingReplicas {
     }
   }
 
-  RingReplicas(ExploreRing<StackNode> ring, Network network) {
+  RingReplicas(ExploreRing<StackNode> ring, SimulatedNetwork network) {
     this.ring = ring;
     this.network = network;
   }

@@ -1,7 +1,7 @@
 package io.kringle.sim.stack;
 
 import io.kringle.replication.Recovery;
-import io.kringle.replication.Unserved;
+import io.kringle.replication.UnavailableArc;
 import io.kringle.ring.Result;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.ExploreRing;
@@ -39,7 +39,7 @@ final class SimulatedOperator {
     List<Runnable> commands = new ArrayList<>();
     for (ExploreProcess<StackNode> process : ring.awake()) {
       StackNode node = process.node().orElseThrow();
-      for (Unserved arc : node.unserved()) {
+      for (UnavailableArc arc : node.unserved()) {
         if (arc.isBlocked() && arc.lasts().compareTo(INTERVAL) >= 0) {
           commands.add(() -> node.recover(arc.number(), result -> report(process, arc, result)));
         }
@@ -51,7 +51,7 @@ final class SimulatedOperator {
     stage.simulation().at(BETWEEN_COMMANDS, this::look);
   }
 
-  private void report(ExploreProcess<StackNode> at, Unserved arc, Result<Recovery> result) {
+  private void report(ExploreProcess<StackNode> at, UnavailableArc arc, Result<Recovery> result) {
     if (result.fold(Recovery::recovered, failure -> false)) {
       stage.story().tell("the operator recovers %s at %s".formatted(arc.arc(), at));
     }

@@ -4,13 +4,13 @@ import io.kringle.RecoveryConsent;
 import io.kringle.node.NodeStack;
 import io.kringle.node.StackConfig;
 import io.kringle.pubsub.Broadcasting;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
-import io.kringle.replication.Unserved;
+import io.kringle.replication.UnavailableArc;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
@@ -23,7 +23,7 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.services.Replies;
+import io.kringle.services.IdempotencyStore;
 import io.kringle.services.TaskQueues;
 import io.kringle.sim.ExploredNode;
 import io.kringle.sim.WorldFilter;
@@ -68,7 +68,7 @@ public final class StackNode implements ExploredNode {
   }
 
   /** Its topics. */
-  public Messaging topics() {
+  public TopicOperations topics() {
     return stack.topics();
   }
 
@@ -98,7 +98,7 @@ public final class StackNode implements ExploredNode {
   }
 
   /** What it handles once. */
-  public Replies replies() {
+  public IdempotencyStore replies() {
     return stack.replies();
   }
 
@@ -113,7 +113,7 @@ public final class StackNode implements ExploredNode {
   }
 
   /** The arcs that it keeps, and that no leader serves. */
-  List<Unserved> unserved() {
+  List<UnavailableArc> unserved() {
     return stack.unserved();
   }
 

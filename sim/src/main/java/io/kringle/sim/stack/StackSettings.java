@@ -2,7 +2,7 @@ package io.kringle.sim.stack;
 
 import io.kringle.node.StackConfig;
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.sim.ExploreDice;
+import io.kringle.sim.SeededRandom;
 import java.time.Duration;
 import java.util.List;
 
@@ -34,7 +34,7 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
   private static final int PLACE_KEPT = 6;
 
   /** Draws the settings of one exploration. */
-  public static StackSettings draw(ExploreDice dice) {
+  public static StackSettings draw(SeededRandom dice) {
     ReplicationConfig replication =
         ReplicationConfig.DEFAULT
             .withLog(dice.pick(LOG_ENTRIES), ReplicationConfig.DEFAULT.log().bytes())

@@ -7,7 +7,7 @@ import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
 import io.kringle.sim.faults.Fault;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.testkit.Network;
+import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -66,7 +66,7 @@ final class SuspensionFaults {
             .map(other -> other.self().id())
             .filter(other -> !other.equals(self))
             .toList();
-    Network links = stage.simulation().network();
+    SimulatedNetwork links = stage.simulation().network();
     both(others, other -> links.cut(self, other), other -> links.cut(other, self));
     process.pause(lasts);
     stage

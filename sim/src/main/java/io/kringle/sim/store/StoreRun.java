@@ -1,11 +1,11 @@
 package io.kringle.sim.store;
 
 import io.kringle.ring.Codec;
-import io.kringle.sim.ExploreDice;
 import io.kringle.sim.ExploreNetwork;
 import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
-import io.kringle.sim.ExploreStory;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.stack.ExploredStack;
 import io.kringle.sim.stack.StackExploration;
@@ -59,7 +59,7 @@ final class StoreRun {
   private final StackSettings settings;
   private final ExploreStage stage;
   private final Simulation simulation;
-  private final ExploreDice dice;
+  private final SeededRandom dice;
   private final StackExploration exploration;
   private final ExploreRing<StackNode> ring;
   private final StoreHistory history;
@@ -75,9 +75,9 @@ final class StoreRun {
    */
   StoreRun(long seed, StorePlan plan, Codec codec, WorldFilter filter) {
     this.plan = plan;
-    dice = new ExploreDice(seed);
+    dice = new SeededRandom(seed);
     simulation = ExploreNetwork.of(seed, codec);
-    stage = new ExploreStage(simulation, dice, filter, new ExploreStory(simulation));
+    stage = new ExploreStage(simulation, dice, filter, new SimulationLog(simulation));
     settings = StackSettings.draw(dice);
     ExploredStack stack = new ExploredStack(codec, settings.stack(), filter, node -> {});
     exploration = new StackExploration(stage, stack, plan.seeds().nodes(), LOOK);

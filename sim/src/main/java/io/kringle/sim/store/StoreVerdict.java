@@ -2,12 +2,12 @@ package io.kringle.sim.store;
 
 import io.kringle.testkit.history.Linearizability;
 import io.kringle.testkit.history.Linearizability.Counting;
+import io.kringle.testkit.history.ObservedValues;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Read;
 import io.kringle.testkit.history.Operation.Unknown;
 import io.kringle.testkit.history.Operation.Write;
 import io.kringle.testkit.history.Operation.Written;
-import io.kringle.testkit.history.Sightings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +20,7 @@ final class StoreVerdict {
 
   /** Why no store that keeps its word could have given it, in words; empty if one could. */
   static Optional<String> contradiction(List<Operation> history) {
-    return Sightings.contradiction(history).or(() -> unordered(history));
+    return ObservedValues.contradiction(history).or(() -> unordered(history));
   }
 
   private static Optional<String> unordered(List<Operation> history) {

@@ -3,9 +3,9 @@ package io.kringle.sim.topics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.MissedMessages;
-import io.kringle.pubsub.Messaging.Event;
-import io.kringle.pubsub.Messaging.Subscriber;
-import io.kringle.pubsub.Messaging.Subscription;
+import io.kringle.pubsub.TopicOperations.Event;
+import io.kringle.pubsub.TopicOperations.Subscriber;
+import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;

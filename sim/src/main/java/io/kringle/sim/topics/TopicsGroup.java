@@ -3,7 +3,7 @@ package io.kringle.sim.topics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.ring.Result;
 import java.util.HashSet;
 import java.util.List;
@@ -63,16 +63,17 @@ final class TopicsGroup {
   }
 
   /** Reads what is new among its dead letters. */
-  void readLetters(Messaging topics) {
+  void readLetters(TopicOperations topics) {
     if (isPoisoned) {
       long last = letters.isEmpty() ? 0 : letters.lastKey();
       topics.read(new GroupName(topic, name).deadLetters(), last, this::read);
     }
   }
 
-  private void read(Result<List<Messaging.Event>> page) {
-    List<Messaging.Event> found = page.fold(some -> some, failure -> List.<Messaging.Event>of());
-    for (Messaging.Event letter : found) {
+  private void read(Result<List<TopicOperations.Event>> page) {
+    List<TopicOperations.Event> found =
+        page.fold(some -> some, failure -> List.<TopicOperations.Event>of());
+    for (TopicOperations.Event letter : found) {
       String text = new String(letter.payload().array(), UTF_8);
       if (letters.containsKey(letter.sequence())) {
         continue;

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.GroupOptions;
 import io.kringle.SubscribeOptions.Start;
-import io.kringle.pubsub.Messaging.Event;
-import io.kringle.pubsub.Messaging.Member;
-import io.kringle.pubsub.Messaging.Membership;
+import io.kringle.pubsub.TopicOperations.Event;
+import io.kringle.pubsub.TopicOperations.Member;
+import io.kringle.pubsub.TopicOperations.Membership;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreDice;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
+import io.kringle.sim.SeededRandom;
 import io.kringle.sim.stack.StackNode;
 import java.time.Duration;
 import java.util.List;
@@ -52,7 +52,7 @@ final class TopicsMember {
     this.ring = ring;
     this.log = log;
     this.group = group;
-    ExploreDice dice = stage.dice();
+    SeededRandom dice = stage.dice();
     Start from = dice.chance(0.5) ? new Start.Now() : new Start.Oldest();
     Duration pause = group.isPoisoned() ? PAUSE : GroupOptions.DEFAULT.retryDelay();
     options =
@@ -129,7 +129,7 @@ final class TopicsMember {
       }
       String text = new String(event.payload().array(), UTF_8);
       log.handed(event.topic(), event.sequence(), text);
-      ExploreDice dice = stage.dice();
+      SeededRandom dice = stage.dice();
       if (group.cannotHandle(text)) {
         handled.accept(false);
       } else if (dice.chance(GIVES_BACK)) {

@@ -4,12 +4,12 @@ import io.kringle.Retention;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreDice;
 import io.kringle.sim.ExploreNetwork;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
-import io.kringle.sim.ExploreStory;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.stack.ExploredStack;
@@ -49,7 +49,7 @@ final class TopicsRun {
   private final TopicsSettings settings;
   private final ExploreStage stage;
   private final Simulation simulation;
-  private final ExploreDice dice;
+  private final SeededRandom dice;
   private final StackExploration exploration;
   private final ExploreRing<StackNode> ring;
   private final TopicsLog log;
@@ -68,9 +68,9 @@ final class TopicsRun {
    */
   TopicsRun(long seed, TopicsPlan plan, Codec codec, WorldFilter filter) {
     this.plan = plan;
-    dice = new ExploreDice(seed);
+    dice = new SeededRandom(seed);
     simulation = ExploreNetwork.of(seed, codec);
-    stage = new ExploreStage(simulation, dice, filter, new ExploreStory(simulation));
+    stage = new ExploreStage(simulation, dice, filter, new SimulationLog(simulation));
     settings = TopicsSettings.draw(dice);
     log = new TopicsLog(simulation::now);
     broadcasts = new TopicsBroadcasts(stage, log);

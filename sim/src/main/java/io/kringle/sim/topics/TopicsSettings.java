@@ -3,7 +3,7 @@ package io.kringle.sim.topics;
 import io.kringle.Retention;
 import io.kringle.node.StackConfig;
 import io.kringle.pubsub.TopicsConfig;
-import io.kringle.sim.ExploreDice;
+import io.kringle.sim.SeededRandom;
 import io.kringle.sim.stack.StackSettings;
 import java.util.List;
 
@@ -20,7 +20,7 @@ record TopicsSettings(StackConfig stack, Retention limited) {
   private static final List<Integer> HISTORIES = List.of(1, 8, 256);
   private static final List<Integer> KEPT = List.of(1, 5, 50);
 
-  static TopicsSettings draw(ExploreDice dice) {
+  static TopicsSettings draw(SeededRandom dice) {
     StackConfig store = StackSettings.draw(dice).stack();
     TopicsConfig topics =
         TopicsConfig.DEFAULT

@@ -1,7 +1,7 @@
 package io.kringle.sim.topics;
 
 import io.kringle.SubscribeOptions;
-import io.kringle.pubsub.Messaging.Subscription;
+import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.ring.Result;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.ExploreRing;

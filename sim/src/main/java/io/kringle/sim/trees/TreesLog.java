@@ -1,6 +1,6 @@
 package io.kringle.sim.trees;
 
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -40,7 +40,7 @@ final class TreesLog implements Simulation.Watcher {
    * A listener at the root itself, which hears of a message when it is accepted; it is not among
    * the subscribers that count.
    */
-  Messaging.Subscriber witness() {
+  TopicOperations.Subscriber witness() {
     return event -> accepted.put(published(event), simulation.now());
   }
 
@@ -49,13 +49,13 @@ final class TreesLog implements Simulation.Watcher {
    *
    * @param root of its topic
    */
-  Messaging.Subscriber subscriber(Id root, Id self) {
+  TopicOperations.Subscriber subscriber(Id root, Id self) {
     double millis = root.equals(self) ? 0 : simulation.direct(root, self) / NANOS_OF_A_MILLI;
     return new Subscriber(millis);
   }
 
   /** A subscriber that counts each number once. */
-  private final class Subscriber implements Messaging.Subscriber {
+  private final class Subscriber implements TopicOperations.Subscriber {
     private final double directMillis;
     private long last;
 
@@ -64,7 +64,7 @@ final class TreesLog implements Simulation.Watcher {
     }
 
     @Override
-    public void received(Messaging.Event event) {
+    public void received(TopicOperations.Event event) {
       if (event.sequence() <= last) {
         repeated++;
         return;
@@ -76,7 +76,7 @@ final class TreesLog implements Simulation.Watcher {
     }
   }
 
-  private static Published published(Messaging.Event event) {
+  private static Published published(TopicOperations.Event event) {
     return new Published(event.topic(), event.sequence());
   }
 

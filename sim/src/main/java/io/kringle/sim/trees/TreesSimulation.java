@@ -1,6 +1,6 @@
 package io.kringle.sim.trees;
 
-import io.kringle.pubsub.Messaging.Subscription;
+import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class EclipseSimulationTest {
   private static final int LOOKUPS = 300;
 
-  private static EclipseOutcome run(IdSource ids, Conduct conduct, boolean isDefended)
+  private static EclipseOutcome run(IdSource ids, AttackStrategy conduct, boolean isDefended)
       throws IOException {
     EclipsePlan plan =
         new EclipsePlan(200, 0.25, ids, conduct, 0, LOOKUPS, Optional.empty(), 1, Optional.empty());
@@ -26,14 +26,14 @@ class EclipseSimulationTest {
 
   @Test
   void whereEveryNodeIsTrustedManyLookupsAreLost() throws IOException {
-    EclipseOutcome outcome = run(IdSource.ADMITTED, Conduct.MISROUTE, false);
+    EclipseOutcome outcome = run(IdSource.ADMITTED, AttackStrategy.MISROUTE, false);
     assertThat(outcome.honest().begun()).isEqualTo(LOOKUPS);
     assertThat(outcome.honest().share()).isLessThan(0.9);
   }
 
   @Test
   void whereNoNodeIsTrustedLookupsReachTheirOwners() throws IOException {
-    EclipseOutcome outcome = run(IdSource.ADMITTED, Conduct.MIXED, true);
+    EclipseOutcome outcome = run(IdSource.ADMITTED, AttackStrategy.MIXED, true);
     assertThat(outcome.honest().begun()).isEqualTo(LOOKUPS);
     assertThat(outcome.honest().reached()).isEqualTo(LOOKUPS);
   }
@@ -48,7 +48,7 @@ class EclipseSimulationTest {
             60,
             0.25,
             IdSource.CHOSEN,
-            Conduct.MISROUTE,
+            AttackStrategy.MISROUTE,
             5,
             100,
             Optional.of(new PublicRing(5, 3)),
@@ -65,7 +65,7 @@ class EclipseSimulationTest {
   /** No search helps there: the hostile nodes do own the key. Other keys are safe. */
   @Test
   void nodesThatChooseTheirIdsGetTheKeyBesideThem() throws IOException {
-    EclipseOutcome outcome = run(IdSource.CHOSEN, Conduct.MISROUTE, true);
+    EclipseOutcome outcome = run(IdSource.CHOSEN, AttackStrategy.MISROUTE, true);
     assertThat(outcome.crowded().begun()).isEqualTo(LOOKUPS / 10);
     assertThat(outcome.crowded().reached()).isZero();
     assertThat(outcome.honest().reached()).isEqualTo(outcome.honest().begun());

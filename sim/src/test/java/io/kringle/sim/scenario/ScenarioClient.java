@@ -4,7 +4,7 @@ import io.kringle.GroupOptions;
 import io.kringle.RecoveryConsent;
 import io.kringle.WriteCondition;
 import io.kringle.node.NodeStack;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Bytes;
@@ -130,7 +130,7 @@ final class ScenarioClient {
 
   private BooleanSupplier work(Map<String, String> words) {
     String topic = words.get("TOPIC");
-    Messaging.Member member =
+    TopicOperations.Member member =
         (event, handled) -> {
           tell(words.get("NODE") + " handles", event);
           handled.accept(true);
@@ -149,7 +149,7 @@ final class ScenarioClient {
                     question.answer(membership -> "confirmed")));
   }
 
-  private void tell(String what, Messaging.Event event) {
+  private void tell(String what, TopicOperations.Event event) {
     trace.note("%s message %d: %s".formatted(what, event.sequence(), event.payload().toUtf8()));
   }
 

@@ -1,6 +1,6 @@
 package io.kringle.sim.services;
 
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Failure;
@@ -10,10 +10,10 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownFields;
 import io.kringle.ring.World;
-import io.kringle.services.messages.ReplyMessage;
+import io.kringle.services.messages.IdempotencyMessage;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
-import io.kringle.sim.ForwardingShelves;
+import io.kringle.sim.ForwardingCollections;
 import io.kringle.sim.WorldFilter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,8 +30,8 @@ enum PlantedTaskBug {
   /** Tasks are handed out while their attempts are yet to be decided. */
   HANDED_OUT_TOO_EARLY {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           if (!holds(codec, change, TaskItem.Claim.class)) {
@@ -50,8 +50,8 @@ enum PlantedTaskBug {
   /** The outcome of an attempt that was superseded is taken for that of the present one. */
   OUTCOME_WITHOUT_TOKEN {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
           super.pass(
@@ -85,7 +85,7 @@ enum PlantedTaskBug {
   /** A new leader does not know what is being run, and hands it out at once. */
   ATTEMPTS_FORGOTTEN_IN_A_TAKEOVER {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
       return new Forgetting(codec, shelves, TaskItem.Claim.class);
     }
   },
@@ -93,7 +93,7 @@ enum PlantedTaskBug {
   /** A new leader does not look for the tasks that wait already. */
   LINES_NOT_REBUILT {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
       return new Forgetting(codec, shelves, TaskItem.Waiting.class);
     }
   },
@@ -101,8 +101,8 @@ enum PlantedTaskBug {
   /** The search for tasks stops at the first one that is not due, though others lie behind it. */
   SCAN_STOPS_AT_THE_FIRST_FRESH_ONE {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         public List<Item> items(Id shelf, String after, int maxBytes) {
           return super.items(shelf, after, maxBytes).stream()
@@ -120,8 +120,8 @@ enum PlantedTaskBug {
   /** A node that runs tasks is not heard, as if they kept it from saying that it lives. */
   BUSY_WORKER_NOT_HEARD {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
           if (!(question instanceof TaskMessage.Take take) || take.holding().isEmpty()) {
@@ -135,7 +135,7 @@ enum PlantedTaskBug {
   /** All tenants stand in one line. */
   TENANTS_IN_ONE_LINE {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
       return takingIn(shelves, task -> with(task, "", task.delay()));
     }
   },
@@ -143,7 +143,7 @@ enum PlantedTaskBug {
   /** Tasks for later are noticed two seconds after their time. */
   TIMERS_LATE {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
       return takingIn(
           shelves, task -> with(task, task.tenant(), task.delay() == 0 ? 0 : task.delay() + 2_000));
     }
@@ -152,8 +152,8 @@ enum PlantedTaskBug {
   /** A page of items ends before one of a newer release. */
   UNKNOWN_ITEM_ENDS_A_SCAN {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         public List<Item> items(Id shelf, String after, int maxBytes) {
           return super.items(shelf, after, maxBytes).stream()
@@ -167,8 +167,8 @@ enum PlantedTaskBug {
   /** How often a task has failed is known in the memory of its leader alone. */
   ATTEMPTS_COUNTED_IN_MEMORY {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           List<Item> puts = new ArrayList<>();
@@ -188,8 +188,8 @@ enum PlantedTaskBug {
   /** An item is written with the fields that this release knows, and no others. */
   UNKNOWN_FIELDS_DROPPED {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           return super.change(
@@ -209,8 +209,8 @@ enum PlantedTaskBug {
   /** A caller is told that its task is cancelled, and the task goes on. */
   CANCELLED_IN_WORDS_ONLY {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
           if (question instanceof TaskMessage.Manage) {
@@ -226,8 +226,8 @@ enum PlantedTaskBug {
   /** A schedule goes on to its next time without the task for the last one. */
   TIME_WITHOUT_TASK {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           boolean isOfSchedule = holds(codec, change, TaskItem.Recurring.class);
@@ -247,8 +247,8 @@ enum PlantedTaskBug {
   /** A new leader begins each schedule from where it was defined. */
   TIMES_COUNTED_IN_MEMORY {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           List<Item> puts =
@@ -269,13 +269,13 @@ enum PlantedTaskBug {
    */
   ANSWERS_KEPT_IN_MEMORY {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           List<Item> puts =
               change.puts().stream()
-                  .filter(put -> !(codec.decode(put.value().array()) instanceof ReplyMessage))
+                  .filter(put -> !(codec.decode(put.value().array()) instanceof IdempotencyMessage))
                   .toList();
           return super.change(shelf, new Change(puts, change.removed()), done);
         }
@@ -286,8 +286,8 @@ enum PlantedTaskBug {
   /** The unique key of a task is free as soon as the task is done. */
   UNIQUE_KEY_FORGOTTEN {
     @Override
-    Shelves around(Codec codec, World world, Shelves shelves) {
-      return new ForwardingShelves(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+      return new ForwardingCollections(shelves) {
         @Override
         public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
           List<String> removed = new ArrayList<>(change.removed());
@@ -302,7 +302,7 @@ enum PlantedTaskBug {
     }
   };
 
-  abstract Shelves around(Codec codec, World world, Shelves shelves);
+  abstract ItemCollections around(Codec codec, World world, ItemCollections shelves);
 
   /** Every node of a run has the bug. */
   final WorldFilter filter(Codec codec) {
@@ -313,15 +313,16 @@ enum PlantedTaskBug {
       }
 
       @Override
-      public Shelves around(World world, Shelves shelves) {
+      public ItemCollections around(World world, ItemCollections shelves) {
         return PlantedTaskBug.this.around(codec, world, shelves);
       }
     };
   }
 
   /** Shelves at whose leader each new task is altered. */
-  private static Shelves takingIn(Shelves shelves, UnaryOperator<TaskMessage.NewTask> altered) {
-    return new ForwardingShelves(shelves) {
+  private static ItemCollections takingIn(
+      ItemCollections shelves, UnaryOperator<TaskMessage.NewTask> altered) {
+    return new ForwardingCollections(shelves) {
       @Override
       protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
         Message heard =
@@ -353,18 +354,18 @@ enum PlantedTaskBug {
         task.unknown());
   }
 
-  private static boolean holds(Codec codec, Shelves.Change change, Class<?> type) {
+  private static boolean holds(Codec codec, ItemCollections.Change change, Class<?> type) {
     return change.puts().stream()
         .anyMatch(put -> type.isInstance(codec.decode(put.value().array())));
   }
 
   /** Lists only those items of a type which this node has put there itself. */
-  private static final class Forgetting extends ForwardingShelves {
+  private static final class Forgetting extends ForwardingCollections {
     private final Codec codec;
     private final Class<?> type;
     private final Set<String> own = new HashSet<>();
 
-    Forgetting(Codec codec, Shelves shelves, Class<?> type) {
+    Forgetting(Codec codec, ItemCollections shelves, Class<?> type) {
       super(shelves);
       this.codec = codec;
       this.type = type;

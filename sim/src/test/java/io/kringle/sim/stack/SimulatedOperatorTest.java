@@ -7,11 +7,11 @@ import io.kringle.node.StackConfig;
 import io.kringle.ring.Codec;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.DirectoryCopy;
-import io.kringle.sim.ExploreDice;
 import io.kringle.sim.ExploreNetwork;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.ExploreStage;
-import io.kringle.sim.ExploreStory;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -24,7 +24,7 @@ final class SimulatedOperatorTest {
   private final Simulation simulation = ExploreNetwork.of(1, codec);
   private final ExploreStage stage =
       new ExploreStage(
-          simulation, new ExploreDice(1), WorldFilter.NONE, new ExploreStory(simulation));
+          simulation, new SeededRandom(1), WorldFilter.NONE, new SimulationLog(simulation));
   private final StackExploration exploration =
       new StackExploration(
           stage,

@@ -1,7 +1,7 @@
 package io.kringle.store.engine;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -38,7 +38,7 @@ public final class SimulatedDisk {
 
   private Duration delay = QUICK;
   private boolean full;
-  private Room room = Room.PLENTY;
+  private SpaceLevel room = SpaceLevel.PLENTY;
 
   /** Whether a commit of the present life has failed; so do all that follow. */
   private boolean faulty;
@@ -83,11 +83,11 @@ public final class SimulatedDisk {
 
   /** Whether it has room for new values, and no commit fails. */
   public boolean takesValues() {
-    return room == Room.PLENTY && !full && !faulty;
+    return room == SpaceLevel.PLENTY && !full && !faulty;
   }
 
   /** Sets the room that it reports; this makes no commit fail. */
-  public void room(Room left) {
+  public void room(SpaceLevel left) {
     room = left;
   }
 

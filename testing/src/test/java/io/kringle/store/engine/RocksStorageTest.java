@@ -7,13 +7,13 @@ import io.kringle.Durability;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ArcStorage.Batch;
 import io.kringle.replication.ArcStorage.LogEntry;
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
 import io.kringle.testing.StorageContract;
-import io.kringle.testkit.Patience;
+import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -48,11 +48,11 @@ final class RocksStorageTest extends StorageContract {
     return Optional.of(create());
   }
 
-  private Room roomWith(Path directory, long reserve) throws IOException {
+  private SpaceLevel roomWith(Path directory, long reserve) throws IOException {
     RocksStorage storage =
         RocksStorage.open(
             directory, new StorageOptions(Durability.OS, reserve, 0, RocksMemory.DEFAULT, steps));
-    Room room = storage.space().room();
+    SpaceLevel room = storage.space().room();
     storage.close();
     return room;
   }
@@ -60,9 +60,9 @@ final class RocksStorageTest extends StorageContract {
   @Test
   void theLessIsFreeOfTheReserveTheLessRoomThereIs(@TempDir Path directory) throws IOException {
     long free = directory.toFile().getUsableSpace();
-    assertThat(roomWith(directory, 0)).isEqualTo(Room.PLENTY);
-    assertThat(roomWith(directory, 3 * free / 2)).isEqualTo(Room.LITTLE);
-    assertThat(roomWith(directory, 8 * free)).isEqualTo(Room.NONE);
+    assertThat(roomWith(directory, 0)).isEqualTo(SpaceLevel.PLENTY);
+    assertThat(roomWith(directory, 3 * free / 2)).isEqualTo(SpaceLevel.LITTLE);
+    assertThat(roomWith(directory, 8 * free)).isEqualTo(SpaceLevel.NONE);
   }
 
   private RocksStorage open(Path directory, Durability durability) throws IOException {
@@ -306,7 +306,7 @@ final class RocksStorageTest extends StorageContract {
       first.close();
     }
     RocksStorage storage = restart ? RocksStorage.open(directory, full) : first;
-    Patience.await().until(() -> storage.space().isLow() && sizeOf(directory) < 400_000);
+    Await.await().until(() -> storage.space().isLow() && sizeOf(directory) < 400_000);
     assertThat(storage.record(Id.ofKey("k3"), "k3").map(Bytes::size)).hasValue(1);
     storage.close();
   }

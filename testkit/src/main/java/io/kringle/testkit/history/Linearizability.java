@@ -92,7 +92,7 @@ public final class Linearizability {
 
   /**
    * Checks a history of any number of keys; the first that is not in order decides. Stale reads are
-   * left out, see {@link Sightings}.
+   * left out, see {@link ObservedValues}.
    */
   public Verdict check(List<Operation> history) {
     Map<String, List<Operation>> byKey = new LinkedHashMap<>();

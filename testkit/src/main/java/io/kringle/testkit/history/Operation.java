@@ -41,7 +41,7 @@ public record Operation(
   /** Reads the version and value. */
   public record Get() implements Call {}
 
-  /** Reads the version and value of some moment; see {@link Sightings}. */
+  /** Reads the version and value of some moment; see {@link ObservedValues}. */
   public record GetStale() implements Call {}
 
   /**

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 /**
  * One anycast or manycast, at the node that it comes from, which asks node by node. It first
  * <em>looks</em> at a node, which has no effects, so a node that is dead is passed by; then it
- * <em>offers</em> to the node's subscribers. A {@link Walk} chooses the next node.
+ * <em>offers</em> to the node's subscribers. A {@link TreeWalk} chooses the next node.
  *
  * <p>Invariant: those that accepted, those that may have, and those that are being asked are
  * together at most as many as are wanted. An offer whose answer fails to come counts for ever as
@@ -49,7 +49,7 @@ public final class Anycast {
   private final Asking asking;
   private final Request request;
   private final AnycastOptions options;
-  private final Walk walk;
+  private final TreeWalk walk;
   private final long deadline;
   private final AnycastOutcome outcome;
   private final Consumer<AnycastOutcome> done;
@@ -93,7 +93,7 @@ public final class Anycast {
         new BackOff(FIRST_REST, context.config().tree().joinRetry(), context.world().random());
   }
 
-  private static Walk walk(TopicsContext context, AnycastOptions.Order order) {
+  private static TreeWalk walk(TopicsContext context, AnycastOptions.Order order) {
     return switch (order) {
       case NEAR_AND_IDLE -> new NearFirst(context.self().id(), context.routing()::roundTripNanos);
       case RANDOM -> DepthFirst.atRandom(context.world().random());
@@ -167,7 +167,7 @@ public final class Anycast {
       lookAtRoot();
       return true;
     }
-    Optional<Walk.Candidate> candidate = walk.poll();
+    Optional<TreeWalk.Candidate> candidate = walk.poll();
     candidate.ifPresent(this::offer);
     return candidate.isPresent();
   }
@@ -246,7 +246,7 @@ public final class Anycast {
 
   // ---- offering
 
-  private void offer(Walk.Candidate candidate) {
+  private void offer(TreeWalk.Candidate candidate) {
     offering++;
     Duration patience =
         options.idempotent() ? shorter(context.config().timeouts().offer(), left()) : left();

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal.anycast;
 
-import io.kringle.pubsub.Takers;
+import io.kringle.pubsub.ManycastResult;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
@@ -135,12 +135,12 @@ public final class AnycastOutcome {
    * The result of a manycast: its takers; a failure only if certainly no subscriber was offered
    * anything.
    */
-  public Result<Takers> several() {
+  public Result<ManycastResult> several() {
     Failure why = obstacle();
     if (why != null && replies.isEmpty() && unknown == 0 && refused == 0) {
       return Result.failed(why);
     }
     boolean askedAll = ranOut && unreached == 0 && why == null;
-    return Result.ok(new Takers(wanted, replies, refused, unknown, askedAll));
+    return Result.ok(new ManycastResult(wanted, replies, refused, unknown, askedAll));
   }
 }

@@ -22,12 +22,12 @@ import java.util.function.Consumer;
 public final class AnycastRequests {
   private final TopicsContext context;
   private final TopicTable topics;
-  private final Offers offers;
+  private final AnycastOffers offers;
 
   public AnycastRequests(TopicsContext context, TopicTable topics) {
     this.context = context;
     this.topics = topics;
-    this.offers = new Offers(context);
+    this.offers = new AnycastOffers(context);
   }
 
   /** Handles looks and offers from now on. */

@@ -19,7 +19,7 @@ import java.util.random.RandomGenerator;
  * each node its own subscribers are one branch, and each child is one; which comes first goes by
  * how many subscribers are said to be in it.
  */
-final class DepthFirst implements Walk {
+final class DepthFirst implements TreeWalk {
   private final Choice choice;
   private final Deque<Visit> ahead = new ArrayDeque<>();
   private final Set<Id> seen = new LinkedHashSet<>();

@@ -20,7 +20,7 @@ import java.util.function.Function;
  * are looked at together, nearest first, before the first offer, so that there is a choice (the
  * power of few choices, Mitzenmacher 2001).
  */
-final class NearFirst implements Walk {
+final class NearFirst implements TreeWalk {
   /** How many nodes are looked at together. */
   private static final int TOGETHER = 4;
 

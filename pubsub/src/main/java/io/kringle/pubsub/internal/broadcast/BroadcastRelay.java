@@ -66,7 +66,8 @@ public final class BroadcastRelay {
 
   /** How many messages it takes. */
   public int begin(List<Peer> known) {
-    List<Shares.Share> shares = Shares.of(ring.self(), known, spread.from(), spread.to());
+    List<BroadcastRanges.Share> shares =
+        BroadcastRanges.of(ring.self(), known, spread.from(), spread.to());
     if (spread.hops() >= Broadcasting.MAX_HOPS || isLate()) {
       exact &= shares.isEmpty();
       shares = List.of();
@@ -79,14 +80,14 @@ public final class BroadcastRelay {
     return shares.size();
   }
 
-  private void passOn(Shares.Share share) {
+  private void passOn(BroadcastRanges.Share share) {
     Spread part = part(share);
     routing.ask(
         share.node(), part, patience(part), answer -> reported(answer, () -> passBy(share)));
   }
 
   /** Sends the share to the node that owns the id of the silent one now. */
-  private void passBy(Shares.Share share) {
+  private void passBy(BroadcastRanges.Share share) {
     exact = false;
     if (isLate()) {
       partEnded();
@@ -97,7 +98,7 @@ public final class BroadcastRelay {
     }
   }
 
-  private Spread part(Shares.Share share) {
+  private Spread part(BroadcastRanges.Share share) {
     return new Spread(
         spread.id(),
         spread.origin(),

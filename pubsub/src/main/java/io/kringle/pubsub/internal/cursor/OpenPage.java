@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal.cursor;
 
-import io.kringle.pubsub.internal.Pages;
+import io.kringle.pubsub.internal.PageFetcher;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.replication.Ledgers;
 import java.util.List;
@@ -9,14 +9,14 @@ import java.util.Optional;
 /**
  * The page of a ledger that one cursor is at, or none.
  *
- * <p>Invariant: what is kept from one step to the next, {@link Pages} has made room for.
+ * <p>Invariant: what is kept from one step to the next, {@link PageFetcher} has made room for.
  */
 final class OpenPage {
-  private final Pages pages;
+  private final PageFetcher pages;
   private List<Ledgers.Item> items = List.of();
   private long kept;
 
-  OpenPage(Pages pages) {
+  OpenPage(PageFetcher pages) {
     this.pages = pages;
   }
 

@@ -2,8 +2,8 @@ package io.kringle.pubsub.internal.cursor;
 
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
-import io.kringle.pubsub.Messaging.Subscriber;
-import io.kringle.pubsub.Messaging.Subscription;
+import io.kringle.pubsub.TopicOperations.Subscriber;
+import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.internal.durable.DurableSubscription;
 import io.kringle.pubsub.internal.durable.DurableSubscriptions;

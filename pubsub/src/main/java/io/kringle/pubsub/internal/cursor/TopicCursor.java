@@ -4,9 +4,9 @@ import io.kringle.MissedMessages;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.SubscribeOptions.WhenSlow;
-import io.kringle.pubsub.Messaging.Event;
-import io.kringle.pubsub.Messaging.Subscriber;
-import io.kringle.pubsub.internal.Pages;
+import io.kringle.pubsub.TopicOperations.Event;
+import io.kringle.pubsub.TopicOperations.Subscriber;
+import io.kringle.pubsub.internal.PageFetcher;
 import io.kringle.pubsub.internal.RelaySubscriber;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.replication.Ledgers;
@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *   <li>Where {@code next} grows otherwise, what lies between is missed: {@code [missedFrom, next)}
  *       is told before the next message.
  *   <li>What was handed over, and it is not done with, is within {@link SubscribeOptions}; at most
- *       one page is kept beyond that, within the bound of {@link Pages}.
+ *       one page is kept beyond that, within the bound of {@link PageFetcher}.
  *   <li>A subscriber that has caught up, and is done with all it was handed, keeps nothing.
  * </ol>
  */
@@ -54,7 +54,7 @@ final class TopicCursor {
   private final Consumer<Failure> cutOff;
   private final DeliveryWindow outstanding = new DeliveryWindow();
   private final OpenPage page;
-  private final Assembly assembly;
+  private final Reassembler assembly;
 
   /** The number of the next message that it is to get. */
   private long next;
@@ -86,7 +86,7 @@ final class TopicCursor {
     this.settled = settled;
     this.cutOff = cutOff;
     this.page = new OpenPage(source.context().pages());
-    this.assembly = new Assembly(source, subscriber instanceof RelaySubscriber);
+    this.assembly = new Reassembler(source, subscriber instanceof RelaySubscriber);
   }
 
   // ---- beginning and end

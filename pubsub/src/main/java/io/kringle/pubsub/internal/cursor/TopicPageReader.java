@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal.cursor;
 
-import io.kringle.pubsub.Messaging.Event;
+import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.internal.Manifest;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.replication.Ledgers;

@@ -3,7 +3,7 @@ package io.kringle.pubsub.internal.group;
 import io.kringle.PublishResult;
 import io.kringle.Retention;
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.Messaging;
+import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.internal.Manifest;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.NumberedMessage;
@@ -26,10 +26,10 @@ final class DeadLetterTopic {
   private static final Retention KEEP = new Retention(10_000, 64L << 20, Duration.ofDays(30));
 
   private final TopicsContext context;
-  private final Messaging topics;
+  private final TopicOperations topics;
   private final GroupName name;
 
-  DeadLetterTopic(TopicsContext context, Messaging topics, GroupName name) {
+  DeadLetterTopic(TopicsContext context, TopicOperations topics, GroupName name) {
     this.context = context;
     this.topics = topics;
     this.name = name;

@@ -71,7 +71,7 @@ final class GroupLedger {
    * @return a failure if the replica here is damaged, or the place is of a form that is not known
    *     here; else the place, if there is one
    */
-  Result<Optional<Place>> read() {
+  Result<Optional<CommittedOffset>> read() {
     Optional<Bytes> last = Optional.empty();
     Optional<Ledgers.Page> page = context.ledgers().readHere(ledger, sequence);
     while (page.filter(some -> !some.items().isEmpty()).isPresent()) {
@@ -81,7 +81,7 @@ final class GroupLedger {
       }
       page = context.ledgers().readHere(ledger, sequence);
     }
-    Optional<Place> place = last.flatMap(Place::of);
+    Optional<CommittedOffset> place = last.flatMap(CommittedOffset::of);
     boolean isRead = page.filter(some -> sequence == some.last()).isPresent();
     if (!isRead || place.isEmpty() && sequence > 0) {
       return Result.failed(Failure.Kind.UNAVAILABLE, "the place of a group cannot be read");
@@ -90,7 +90,7 @@ final class GroupLedger {
     return Result.ok(place);
   }
 
-  private void goOn(Place place) {
+  private void goOn(CommittedOffset place) {
     low = place.low();
     written = low;
     done.addAll(place.done());
@@ -123,7 +123,7 @@ final class GroupLedger {
    * written place.
    */
   boolean isInWindow(long sequence) {
-    return sequence <= written + Place.WINDOW;
+    return sequence <= written + CommittedOffset.WINDOW;
   }
 
   boolean isDone(long sequence) {
@@ -134,7 +134,7 @@ final class GroupLedger {
    * The message is acknowledged, or can't be handed to any member; returns whether that is news.
    */
   boolean done(long sequence) {
-    if (isDone(sequence) || sequence > low + Place.WINDOW) {
+    if (isDone(sequence) || sequence > low + CommittedOffset.WINDOW) {
       return false;
     }
     aside.remove(sequence);
@@ -153,7 +153,8 @@ final class GroupLedger {
    * @return whether it is kept in mind
    */
   boolean setAside(long sequence, int failures) {
-    if (isDone(sequence) || aside.size() >= Place.MOST_ASIDE && !aside.containsKey(sequence)) {
+    if (isDone(sequence)
+        || aside.size() >= CommittedOffset.MOST_ASIDE && !aside.containsKey(sequence)) {
       return false;
     }
     aside.put(sequence, failures);
@@ -210,7 +211,7 @@ final class GroupLedger {
     isDirty = false;
     List<Consumer<Result<Long>>> told = waiting;
     waiting = new ArrayList<>();
-    Place place = new Place(low, List.copyOf(done), aside, isQuiet);
+    CommittedOffset place = new CommittedOffset(low, List.copyOf(done), aside, isQuiet);
     context
         .ledgers()
         .appendAt(
@@ -222,7 +223,7 @@ final class GroupLedger {
   }
 
   private void appended(
-      Place place, Result<Ledgers.Appended> result, List<Consumer<Result<Long>>> told) {
+      CommittedOffset place, Result<Ledgers.Appended> result, List<Consumer<Result<Long>>> told) {
     if (result.isOk()) {
       sequence++;
       written = Math.max(written, place.low());
@@ -261,7 +262,9 @@ final class GroupLedger {
   }
 
   void checkInvariants() {
-    if (written > low || done.size() > Place.WINDOW || aside.size() > Place.MOST_ASIDE) {
+    if (written > low
+        || done.size() > CommittedOffset.WINDOW
+        || aside.size() > CommittedOffset.MOST_ASIDE) {
       throw new IllegalStateException(
           "written " + written + ", done up to " + low + ", then " + done);
     }

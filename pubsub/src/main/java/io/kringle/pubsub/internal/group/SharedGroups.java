@@ -2,9 +2,9 @@ package io.kringle.pubsub.internal.group;
 
 import io.kringle.GroupOptions;
 import io.kringle.pubsub.GroupName;
-import io.kringle.pubsub.Messaging;
-import io.kringle.pubsub.Messaging.Member;
-import io.kringle.pubsub.Messaging.Membership;
+import io.kringle.pubsub.TopicOperations;
+import io.kringle.pubsub.TopicOperations.Member;
+import io.kringle.pubsub.TopicOperations.Membership;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.GroupMessage.Elsewhere;
@@ -33,13 +33,13 @@ import java.util.function.Consumer;
  */
 public final class SharedGroups {
   private final TopicsContext context;
-  private final Messaging topics;
-  private final Map<GroupName, Dispatcher> dispatchers = new LinkedHashMap<>();
+  private final TopicOperations topics;
+  private final Map<GroupName, GroupDispatcher> dispatchers = new LinkedHashMap<>();
   private final Map<Long, GroupMember> members = new LinkedHashMap<>();
   private long numbers;
   private boolean ticking;
 
-  public SharedGroups(TopicsContext context, Messaging topics) {
+  public SharedGroups(TopicsContext context, TopicOperations topics) {
     this.context = context;
     this.topics = topics;
     this.numbers = context.world().random().nextLong() >>> 2;
@@ -92,7 +92,7 @@ public final class SharedGroups {
   }
 
   private void dispatch(Report report, Responder responder) {
-    Dispatcher known = dispatchers.get(report.name());
+    GroupDispatcher known = dispatchers.get(report.name());
     if (known != null) {
       known.report(report, responder);
     } else if (dispatchers.size() >= context.config().limits().topics()) {
@@ -100,7 +100,7 @@ public final class SharedGroups {
           Failure.of(
               Failure.Kind.OVERLOADED, context.self() + " dispatches for enough groups already"));
     } else {
-      Dispatcher dispatcher = new Dispatcher(context, topics, report.name());
+      GroupDispatcher dispatcher = new GroupDispatcher(context, topics, report.name());
       dispatchers.put(report.name(), dispatcher);
       dispatcher.report(report, responder);
       dispatcher.begin(report.startAfter());
@@ -117,7 +117,7 @@ public final class SharedGroups {
 
   private void tick() {
     for (GroupName name : List.copyOf(dispatchers.keySet())) {
-      Dispatcher dispatcher = dispatchers.get(name);
+      GroupDispatcher dispatcher = dispatchers.get(name);
       if (dispatcher != null && !dispatcher.tick()) {
         dispatchers.remove(name);
       }
@@ -129,7 +129,7 @@ public final class SharedGroups {
   }
 
   public void checkInvariants() {
-    dispatchers.values().forEach(Dispatcher::checkInvariants);
+    dispatchers.values().forEach(GroupDispatcher::checkInvariants);
     members.values().forEach(GroupMember::checkInvariants);
     if (ticking == dispatchers.isEmpty()) {
       throw new IllegalStateException(dispatchers.size() + " dispatchers, ticking: " + ticking);

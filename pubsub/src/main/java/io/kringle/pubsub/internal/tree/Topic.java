@@ -25,7 +25,7 @@ import java.util.List;
 
 /**
  * One node's place in the tree of one topic: the root while the node leads the topic's ledger, and
- * below a parent otherwise. {@link Flow} is what passes through it.
+ * below a parent otherwise. {@link TopicFlow} is what passes through it.
  */
 public final class Topic {
   /** How often a join is handed down before it is dropped; it is tried again. */
@@ -38,7 +38,7 @@ public final class Topic {
   private final Children children;
   private final Subscribers subscribers;
   private final ParentLink up;
-  private final Flow flow;
+  private final TopicFlow flow;
   private boolean isRoot;
   private int turn;
 
@@ -51,7 +51,7 @@ public final class Topic {
     this.subscribers =
         new Subscribers(new TopicSource(context, name, key, log), durables, this::leaveIfUnneeded);
     this.up = new ParentLink(context, name, key, this::below);
-    this.flow = new Flow(context, name, key, log, children, subscribers, up);
+    this.flow = new TopicFlow(context, name, key, log, children, subscribers, up);
     this.turn = context.world().random().nextInt(1 << 16);
   }
 
@@ -85,7 +85,7 @@ public final class Topic {
     return Math.min(TreeMessage.MOST_SUBSCRIBERS, subscribers.size() + children.below());
   }
 
-  private Flow flow() {
+  private TopicFlow flow() {
     return flow;
   }
 

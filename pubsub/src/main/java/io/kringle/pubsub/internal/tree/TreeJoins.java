@@ -6,7 +6,7 @@ import io.kringle.pubsub.messages.TreeMessage.JoinTree;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.Delivery;
-import io.kringle.routing.Forward;
+import io.kringle.routing.ForwardHook;
 import io.kringle.routing.Routing;
 import java.util.Optional;
 
@@ -29,9 +29,9 @@ public final class TreeJoins {
     routing.onDeliver(JoinTree.class, (delivery, join, responder) -> arrived(join));
   }
 
-  private Forward.Decision joinPasses(Delivery delivery, JoinTree join, Peer next) {
+  private ForwardHook.Decision joinPasses(Delivery delivery, JoinTree join, Peer next) {
     boolean here = !context.isSelf(join.child().id()) && admit(join, 0);
-    return here ? Forward.Decision.STOP : Forward.Decision.CONTINUE;
+    return here ? ForwardHook.Decision.STOP : ForwardHook.Decision.CONTINUE;
   }
 
   /** At the end of the way: if the topic's root is not here, it is asked. */

@@ -55,7 +55,7 @@ class NearFirstTest {
     looked(3, 1, 2);
     looked(5, 1, 1);
     assertThat(toLook()).as("9 is idle").isEmpty();
-    assertThat(walk.poll().map(Walk.Candidate::node)).contains(peer(9));
+    assertThat(walk.poll().map(TreeWalk.Candidate::node)).contains(peer(9));
     assertThat(walk.needsRoot()).isTrue();
     assertThat(toLook()).containsExactly(7, 8);
     looked(8, 1, 0);

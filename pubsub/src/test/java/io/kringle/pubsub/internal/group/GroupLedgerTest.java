@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.pubsub.GroupName;
 import io.kringle.pubsub.TopicsConfig;
-import io.kringle.pubsub.internal.Pages;
-import io.kringle.pubsub.internal.Pieces;
+import io.kringle.pubsub.internal.MessageChunks;
+import io.kringle.pubsub.internal.PageFetcher;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.internal.TopicsCounters;
 import io.kringle.pubsub.protocol.Cluster;
@@ -50,8 +50,8 @@ class GroupLedgerTest {
                       ledgers,
                       TopicsConfig.DEFAULT,
                       new TopicsCounters(),
-                      new Pages(ledgers, Duration.ofSeconds(5)),
-                      new Pieces(ledgers, Duration.ofSeconds(5))),
+                      new PageFetcher(ledgers, Duration.ofSeconds(5)),
+                      new MessageChunks(ledgers, Duration.ofSeconds(5))),
                   NAME));
           return node;
         });
@@ -76,7 +76,7 @@ class GroupLedgerTest {
     first.done(13);
     first.passOver(14, 20);
     assertThat(first.done(13)).as("again").isFalse();
-    assertThat(first.done(12 + Place.WINDOW)).as("beyond the window").isFalse();
+    assertThat(first.done(12 + CommittedOffset.WINDOW)).as("beyond the window").isFalse();
     assertThat(write(first)).isTrue();
 
     GroupLedger second = ledger();
@@ -84,8 +84,8 @@ class GroupLedgerTest {
     assertThat(second.low()).isEqualTo(11);
     assertThat(second.isDone(13)).isTrue();
     assertThat(second.isDone(12)).isFalse();
-    assertThat(second.isInWindow(11 + Place.WINDOW)).isTrue();
-    assertThat(second.isInWindow(12 + Place.WINDOW)).isFalse();
+    assertThat(second.isInWindow(11 + CommittedOffset.WINDOW)).isTrue();
+    assertThat(second.isInWindow(12 + CommittedOffset.WINDOW)).isFalse();
     first.done(12);
     assertThat(first.low()).isEqualTo(20);
   }
@@ -134,7 +134,8 @@ class GroupLedgerTest {
 
     GroupLedger third = ledger();
     assertThat(third.read())
-        .isEqualTo(Result.ok(Optional.of(new Place(11, List.of(), new TreeMap<>(), false))));
+        .isEqualTo(
+            Result.ok(Optional.of(new CommittedOffset(11, List.of(), new TreeMap<>(), false))));
   }
 
   @Test

@@ -1,9 +1,9 @@
 package io.kringle.replication.internal.consensus;
 
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.ElectionMessage;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -33,7 +33,7 @@ public final class Election {
   private static final Timer NONE = () -> {};
 
   private final Replica replica;
-  private final Roles roles;
+  private final RoleTransitions roles;
   private final ReplicationContext node;
   private final List<Id> granted = new ArrayList<>();
 
@@ -59,14 +59,14 @@ public final class Election {
     STANDING
   }
 
-  public Election(Replica replica, Roles roles) {
+  public Election(Replica replica, RoleTransitions roles) {
     this.replica = replica;
     this.roles = roles;
     this.node = replica.node;
   }
 
   /** Takes the messages by which a leader is found, or missed. */
-  public void listen(Inbox inbox) {
+  public void listen(MessageDispatcher inbox) {
     inbox.on(ElectionMessage.RequestVote.class, this::requested);
     inbox.on(ElectionMessage.VoteReply.class, this::answered);
     inbox.on(ElectionMessage.TimeoutNow.class, (from, now) -> handedOver(now));
@@ -230,7 +230,7 @@ public final class Election {
         && !replica.isInstalling()
         && !replica.isRepairing()
         && !node.absences.contains(node.self())
-        && Claim.hasNext(replica.epoch())
+        && RecoveryFence.hasNext(replica.epoch())
         && replica.configuration().votes(node.self());
   }
 

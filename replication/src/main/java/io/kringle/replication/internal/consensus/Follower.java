@@ -1,10 +1,10 @@
 package io.kringle.replication.internal.consensus;
 
-import io.kringle.replication.Room;
-import io.kringle.replication.messages.Claim;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
@@ -21,8 +21,8 @@ public final class Follower {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
 
   private final Replica replica;
-  private final Roles roles;
-  private final Application application;
+  private final RoleTransitions roles;
+  private final LogApplier application;
   private final RecordConsistency consistency;
 
   /** Up to here the log is known to be the leader's, in this epoch. */
@@ -32,7 +32,10 @@ public final class Follower {
   private boolean answerDue;
 
   public Follower(
-      Replica replica, Roles roles, Application application, RecordConsistency consistency) {
+      Replica replica,
+      RoleTransitions roles,
+      LogApplier application,
+      RecordConsistency consistency) {
     this.replica = replica;
     this.roles = roles;
     this.application = application;
@@ -40,7 +43,7 @@ public final class Follower {
   }
 
   /** Takes the entries that a leader sends. */
-  public void listen(Inbox inbox) {
+  public void listen(MessageDispatcher inbox) {
     inbox.on(LogMessage.Append.class, this::append);
   }
 
@@ -171,7 +174,8 @@ public final class Follower {
     if (entry instanceof Entry.CommitMerge merge) {
       return new Arc(arc.from(), merge.to()).covers(arc)
           && merge.generation() > configuration.generation()
-          && Claim.lineage(merge.generation()) == Claim.lineage(configuration.generation());
+          && RecoveryFence.lineage(merge.generation())
+              == RecoveryFence.lineage(configuration.generation());
     }
     return !(entry instanceof Entry.Split split) || arc.canSplit(split.at());
   }
@@ -188,7 +192,7 @@ public final class Follower {
   private List<Entry> withinRoom(List<Entry> entries) {
     int count = 0;
     while (count < entries.size()
-        && (replica.node.room() != Room.NONE || !entries.get(count).hasValue())) {
+        && (replica.node.room() != SpaceLevel.NONE || !entries.get(count).hasValue())) {
       count++;
     }
     return entries.subList(0, count);
@@ -244,11 +248,11 @@ public final class Follower {
             index,
             replica.commit(),
             ofRound,
-            replica.node.room() == Room.PLENTY,
+            replica.node.room() == SpaceLevel.PLENTY,
             Optional.empty(),
             replica.lease.covers(ofRound),
             !replica.isInstalling() && !replica.isRepairing(),
             true,
-            replica.node.room() == Room.NONE));
+            replica.node.room() == SpaceLevel.NONE));
   }
 }

@@ -28,8 +28,8 @@ public final class Leadership {
 
   private final Replica replica;
   private final ReplicationContext node;
-  private final Roles roles;
-  private final Application application;
+  private final RoleTransitions roles;
+  private final LogApplier application;
   private final RecordConsistency consistency;
   private final ReadQueue reads = new ReadQueue();
   private final Quorum members;
@@ -84,8 +84,8 @@ public final class Leadership {
    */
   public Leadership(
       Replica replica,
-      Roles roles,
-      Application application,
+      RoleTransitions roles,
+      LogApplier application,
       RecordConsistency consistency,
       Function<MemberProgress, SnapshotTransfer> transfers,
       Function<Leadership, Placement> placement) {

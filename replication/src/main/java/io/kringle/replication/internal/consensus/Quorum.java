@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.consensus;
 
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.ring.Id;
@@ -113,7 +113,7 @@ public final class Quorum {
 
   /** Whether this node and a majority can store values. */
   public boolean haveRoom() {
-    return node.room() == Room.PLENTY && agree(progress -> progress.hasRoom);
+    return node.room() == SpaceLevel.PLENTY && agree(progress -> progress.hasRoom);
   }
 
   /** Returns whether every other member accepts new data. */

@@ -5,12 +5,12 @@ import io.kringle.replication.internal.Journal;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.messages.ArcMeta;
-import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Floor;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.StoredState;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Event;
@@ -78,7 +78,7 @@ public final class Replica implements Journal.Writer {
     this.clock = new ArcClock(node.world, meta.time());
     this.lease = new LeaseGrant(node.world);
     this.machine = new RecordMachine(node.storage, node.codec, meta.floor());
-    this.epoch = Claim.epochWithin(meta.configuration().generation(), meta.epoch());
+    this.epoch = RecoveryFence.epochWithin(meta.configuration().generation(), meta.epoch());
     this.vote = meta.vote();
     this.commit = meta.applied();
     this.applied = meta.applied();
@@ -256,7 +256,7 @@ public final class Replica implements Journal.Writer {
     machine.forgetReadAhead();
   }
 
-  public Floor floor() {
+  public TombstoneWatermark floor() {
     return machine.floor();
   }
 

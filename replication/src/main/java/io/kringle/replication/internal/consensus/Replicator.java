@@ -22,7 +22,7 @@ final class Replicator {
 
   private final Replica replica;
   private final ReplicationContext node;
-  private final Application application;
+  private final LogApplier application;
   private final ReadQueue reads;
   private final LeaderLease lease;
   private final Function<MemberProgress, SnapshotTransfer> transfers;
@@ -34,7 +34,7 @@ final class Replicator {
    */
   Replicator(
       Replica replica,
-      Application application,
+      LogApplier application,
       ReadQueue reads,
       LeaderLease lease,
       Function<MemberProgress, SnapshotTransfer> transfers) {

@@ -15,7 +15,7 @@ import java.util.List;
  *
  * <p>A member of the arc that was split is a member of both halves, and its word may be needed in
  * either. If it has the split in its log, all before that is as it was decided (Raft's log
- * matching), and it applies the split after all: see {@link Application#applyKnown}. If not, it
+ * matching), and it applies the split after all: see {@link LogApplier#applyKnown}. If not, it
  * makes the other half without records, to be filled: it has promised nothing there yet, for the
  * split is what would have taken it in. The same is true of merges.
  *

@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.consensus.Inbox;
+import io.kringle.replication.internal.consensus.MessageDispatcher;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.ring.Peer;
@@ -10,16 +10,16 @@ import java.util.Optional;
 
 /** What the members of one group say to each other about those that go away for a while. */
 public final class AbsenceNotices {
-  private final Group group;
+  private final RaftGroup group;
   private final ReplicationContext node;
 
-  AbsenceNotices(Group group) {
+  AbsenceNotices(RaftGroup group) {
     this.group = group;
     this.node = group.replica.node;
   }
 
   /** Takes what members say of that. */
-  void listen(Inbox inbox) {
+  void listen(MessageDispatcher inbox) {
     inbox.on(MemberMessage.Away.class, this::heard);
   }
 

@@ -2,8 +2,8 @@ package io.kringle.replication.internal.group;
 
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
-import io.kringle.replication.Room;
-import io.kringle.replication.Unserved;
+import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.UnavailableArc;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.MemberProgress;
@@ -19,20 +19,20 @@ public final class ArcHealthCheck {
   /** With fewer entries to go a member is as good as up to date. */
   private static final long NOTABLE_LAG = 1_000;
 
-  private final Group group;
+  private final RaftGroup group;
   private final ReplicationContext node;
   private final Configuration now;
   private final List<String> problems = new ArrayList<>();
   private boolean isServed = true;
 
-  private ArcHealthCheck(Group group) {
+  private ArcHealthCheck(RaftGroup group) {
     this.group = group;
     this.node = group.replica.node;
     this.now = group.replica.configuration();
   }
 
   /** Returns the health of a group. */
-  public static ArcHealth of(Group group) {
+  public static ArcHealth of(RaftGroup group) {
     ArcHealthCheck check = new ArcHealthCheck(group);
     check.lookAtThisReplica();
     check.lookAtMembers();
@@ -41,7 +41,7 @@ public final class ArcHealthCheck {
   }
 
   /** How far each member is behind; empty at any node but the leader. */
-  static List<ArcStatus.Lag> lags(Group group) {
+  static List<ArcStatus.Lag> lags(RaftGroup group) {
     List<ArcStatus.Lag> lags = new ArrayList<>();
     for (Peer peer : group.replica.configuration().members()) {
       group
@@ -56,7 +56,7 @@ public final class ArcHealthCheck {
   }
 
   /** All that this node tells of an arc. */
-  public static ArcStatus status(Group group) {
+  public static ArcStatus status(RaftGroup group) {
     Replica replica = group.replica;
     Configuration newest = replica.configuration();
     return new ArcStatus(
@@ -89,7 +89,7 @@ public final class ArcHealthCheck {
     } else if (group.replica.isRepairing()) {
       problems.add("damaged records are being mended at " + self.brief());
     }
-    if (node.room() != Room.PLENTY) {
+    if (node.room() != SpaceLevel.PLENTY) {
       problems.add(self.brief() + " is out of space");
     }
   }
@@ -104,7 +104,7 @@ public final class ArcHealthCheck {
       } else if (!availability.isThere(voter)) {
         problems.add(voter.id().brief() + " is dead");
       } else if (availability.isBarred(voter)) {
-        problems.add(voter.id().brief() + " " + Unserved.BARRED);
+        problems.add(voter.id().brief() + " " + UnavailableArc.BARRED);
       }
     }
     long live = availability.countThere();
@@ -112,7 +112,7 @@ public final class ArcHealthCheck {
       isServed = false;
       problems.add("no majority: %d of %d members live".formatted(live, now.voters().size()));
       if (now.voters().stream().anyMatch(availability::isBarred)) {
-        problems.add(Unserved.remedy(group.replica.arc));
+        problems.add(UnavailableArc.remedy(group.replica.arc));
       }
     } else if (!availability.isLed()) {
       isServed = group.replica.isBroken();

@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.group;
 
-import io.kringle.replication.Unserved;
-import io.kringle.replication.internal.Presence;
+import io.kringle.replication.UnavailableArc;
+import io.kringle.replication.internal.MemberLiveness;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.ring.Peer;
@@ -11,8 +11,8 @@ import java.util.Optional;
 
 /**
  * Since when an arc has had no settled leader with a majority, as far as this node's replica can
- * tell. An idle arc has no heartbeats; what is known comes from the ring ({@link Presence}), and
- * for a leader or voter that the ring does not look after, from asking now and then.
+ * tell. An idle arc has no heartbeats; what is known comes from the ring ({@link MemberLiveness}),
+ * and for a leader or voter that the ring does not look after, from asking now and then.
  *
  * <p>It only observes: nothing in the protocol depends on it.
  */
@@ -22,7 +22,7 @@ public final class Availability {
 
   private static final Duration ASK_EVERY = Duration.ofSeconds(5);
 
-  private final Group group;
+  private final RaftGroup group;
   private final ReplicationContext node;
   private boolean out = true;
   private long since;
@@ -31,7 +31,7 @@ public final class Availability {
   /** Whether an operator was told that the arc is not served. */
   private boolean reported;
 
-  Availability(Group group) {
+  Availability(RaftGroup group) {
     this.group = group;
     this.node = group.replica.node;
     this.since = node.world.now();
@@ -49,7 +49,10 @@ public final class Availability {
       node.world.report(group.replica.event("arc-served").with("after", seconds()));
     }
     out = !served;
-    if (out && !reported && !group.replica.isBroken() && lasts().compareTo(Unserved.ELECTION) > 0) {
+    if (out
+        && !reported
+        && !group.replica.isBroken()
+        && lasts().compareTo(UnavailableArc.ELECTION) > 0) {
       reported = true;
       List<Peer> there =
           group.replica.configuration().voters().stream().filter(this::isThere).toList();
@@ -94,16 +97,17 @@ public final class Availability {
   }
 
   /** What there is to report; nothing of a replica that is broken, for it knows nothing. */
-  public Optional<Unserved> report() {
+  public Optional<UnavailableArc> report() {
     look();
     if (!out || group.replica.isBroken()) {
       return Optional.empty();
     }
-    List<Unserved.Member> members =
+    List<UnavailableArc.Member> members =
         group.replica.configuration().voters().stream()
-            .map(voter -> new Unserved.Member(voter, isThere(voter), isBarred(voter)))
+            .map(voter -> new UnavailableArc.Member(voter, isThere(voter), isBarred(voter)))
             .toList();
-    return Optional.of(new Unserved(group.replica.arc, group.replica.range(), lasts(), members));
+    return Optional.of(
+        new UnavailableArc(group.replica.arc, group.replica.range(), lasts(), members));
   }
 
   /** Whether a leader with a majority serves the arc. */

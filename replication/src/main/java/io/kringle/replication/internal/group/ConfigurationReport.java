@@ -2,10 +2,10 @@ package io.kringle.replication.internal.group;
 
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.PastMerge;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -95,7 +95,7 @@ record ConfigurationReport(
   /**
    * The claim of a recovery that goes over a replica of this arc and generation, if it tells one.
    */
-  Optional<Claim> claimOver(Replica replica) {
+  Optional<RecoveryFence> claimOver(Replica replica) {
     return vouched
         .flatMap(told -> told.committed().claim())
         .filter(claim -> claim.isAbove(replica.generation()))
@@ -114,7 +114,8 @@ record ConfigurationReport(
         .filter(committed -> committed.generation() > replica.generation())
         .filter(
             committed ->
-                Claim.lineage(committed.generation()) == Claim.lineage(replica.generation()))
+                RecoveryFence.lineage(committed.generation())
+                    == RecoveryFence.lineage(replica.generation()))
         .map(committed -> PastMerge.into(replica.arc, arc, epoch, committed));
   }
 
@@ -124,7 +125,9 @@ record ConfigurationReport(
     return arc == replica.arc
         && vouched
             .filter(told -> told.committed().generation() >= replica.generation())
-            .filter(told -> Claim.lineage(told.epoch()) == Claim.lineage(replica.epoch()))
+            .filter(
+                told ->
+                    RecoveryFence.lineage(told.epoch()) == RecoveryFence.lineage(replica.epoch()))
             .filter(told -> !told.committed().includes(self) && !told.newest().includes(self))
             .isPresent();
   }

@@ -4,10 +4,10 @@ import io.kringle.replication.internal.DoubtedMembers;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.ChangeRollback;
 import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.DiskState;
 import io.kringle.replication.messages.ReplicationMessage;
-import io.kringle.replication.messages.Soundness;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Timer;
@@ -37,11 +37,11 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Invariants: in an arc that was there at the start, nothing is promised before a majority of
  * its voters, this node included, has answered, by its log or by a later configuration ({@link
- * LaterVoters}). In one that a leader has offered since, nothing is before each of its voters has
- * answered or had the time for it: an old copy may know nothing of an arc in which it has voted.
- * While the disk is in doubt, which outlasts a restart, nothing is promised but in arcs of two
- * voters, where nothing is decided without the other one, which has everything. A node gives its
- * records up only if in each of its groups a majority of voters with sound disks is left.
+ * NewerVoterSets}). In one that a leader has offered since, nothing is before each of its voters
+ * has answered or had the time for it: an old copy may know nothing of an arc in which it has
+ * voted. While the disk is in doubt, which outlasts a restart, nothing is promised but in arcs of
+ * two voters, where nothing is decided without the other one, which has everything. A node gives
+ * its records up only if in each of its groups a majority of voters with sound disks is left.
  */
 public final class DiskCheck implements ReplicationContext.Promises {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCheck.class);
@@ -64,8 +64,8 @@ public final class DiskCheck implements ReplicationContext.Promises {
   private static final Timer NONE = () -> {};
 
   private final ReplicationContext node;
-  private final Collection<Group> groups;
-  private final Function<Group, List<Configuration>> later;
+  private final Collection<RaftGroup> groups;
+  private final Function<RaftGroup, List<Configuration>> later;
 
   /** Takes the node away, once its records are given up. */
   private Consumer<String> outdated =
@@ -121,12 +121,13 @@ public final class DiskCheck implements ReplicationContext.Promises {
    * A voter or leader that is asked, since when, what it has last said of its own disk, and which
    * arcs it leads that do without this node's records.
    */
-  private record Fellow(Peer peer, long askedAt, Optional<Soundness> answer, List<Long> sparing) {
+  private record Fellow(
+      Peer peer, long askedAt, Optional<DiskIntegrity> answer, List<Long> sparing) {
     boolean hasAnswered() {
       return answer.isPresent();
     }
 
-    boolean is(Soundness soundness) {
+    boolean is(DiskIntegrity soundness) {
       return answer.filter(soundness::equals).isPresent();
     }
   }
@@ -139,8 +140,8 @@ public final class DiskCheck implements ReplicationContext.Promises {
    */
   public DiskCheck(
       ReplicationContext node,
-      Collection<Group> groups,
-      Function<Group, List<Configuration>> later) {
+      Collection<RaftGroup> groups,
+      Function<RaftGroup, List<Configuration>> later) {
     this.node = node;
     this.groups = groups;
     this.later = later;
@@ -158,7 +159,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
     start = doubt.map(DiskState::start).orElseGet(node.storage::sequence);
     known = doubt.map(DiskState::sequence).orElse(0L);
     startedAt = node.world.now();
-    for (Group group : groups) {
+    for (RaftGroup group : groups) {
       if (group.replica.configuration().votes(node.self())) {
         closed.add(group.replica.arc);
       }
@@ -170,7 +171,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
   }
 
   /** A leader has offered an arc. Its voters may know more of this node than those of others. */
-  public void offered(Group group) {
+  public void offered(RaftGroup group) {
     offered.put(group.replica.arc, node.world.now() + FOR_THE_REST.toNanos());
     node.world.after(FOR_THE_REST, this::look);
     look();
@@ -252,7 +253,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
   }
 
   /** The arc, if this member votes there, and no more than one besides. */
-  private Optional<Group> pair(long arc, Peer voter) {
+  private Optional<RaftGroup> pair(long arc, Peer voter) {
     return groups.stream()
         .filter(group -> group.replica.arc == arc)
         .filter(group -> group.replica.configuration().votes(voter))
@@ -269,11 +270,11 @@ public final class DiskCheck implements ReplicationContext.Promises {
     return known > start && !goesOn;
   }
 
-  private Soundness soundness() {
+  private DiskIntegrity soundness() {
     if (known > start) {
-      return Soundness.DOUBTED;
+      return DiskIntegrity.DOUBTED;
     }
-    return closed.isEmpty() ? Soundness.SOUND : Soundness.UNSURE;
+    return closed.isEmpty() ? DiskIntegrity.SOUND : DiskIntegrity.UNSURE;
   }
 
   /** What keeps this node from taking part, in words. */
@@ -298,7 +299,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
     if (lost.isEmpty()) {
       return true;
     }
-    Optional<Group> pair = pair(promise.arc(), from);
+    Optional<RaftGroup> pair = pair(promise.arc(), from);
     if (pair.isPresent()) {
       rely(pair.get(), from, itsLife);
     } else {
@@ -308,7 +309,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
   }
 
   /** From here on; of what its log had before, nothing is known. */
-  private void rely(Group pair, Peer member, long itsLife) {
+  private void rely(RaftGroup pair, Peer member, long itsLife) {
     Relied now = new Relied(Name.of(member), itsLife, pair.replica.arc);
     if (!relied.contains(now)) {
       relied.removeIf(each -> each.life() != itsLife && each.member().equals(now.member()));
@@ -372,11 +373,11 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   /** A member is too old to know what was asked, and so knows nothing. */
   public void notUnderstood(Peer from) {
-    answered(from, Soundness.SOUND, List.of());
+    answered(from, DiskIntegrity.SOUND, List.of());
     look();
   }
 
-  private void answered(Peer from, Soundness disk, List<Long> sparing) {
+  private void answered(Peer from, DiskIntegrity disk, List<Long> sparing) {
     fellows.computeIfPresent(
         Name.of(from),
         (name, fellow) -> new Fellow(fellow.peer(), fellow.askedAt(), Optional.of(disk), sparing));
@@ -406,7 +407,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
   private void open() {
     boolean isLate = node.world.now() - startedAt >= FOR_THE_REST.toNanos();
     Set<Long> still = new TreeSet<>();
-    for (Group group : groups) {
+    for (RaftGroup group : groups) {
       if (closed.contains(group.replica.arc) && !isOpen(group, isLate)) {
         still.add(group.replica.arc);
       }
@@ -431,7 +432,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
    * A majority is enough by which this node may be elected, or may help to elect another: voters
    * that it knows may have been replaced while it was away, and will never answer.
    */
-  private boolean isOpen(Group group, boolean isLate) {
+  private boolean isOpen(RaftGroup group, boolean isLate) {
     boolean isEnough =
         hasMajority(group.replica.configuration())
             || ChangeRollback.ofCandidate(group.replica).filter(this::hasMajority).isPresent();
@@ -487,18 +488,19 @@ public final class DiskCheck implements ReplicationContext.Promises {
   private boolean isSound(List<Configuration> configurations) {
     return !configurations.isEmpty()
         && configurations.stream()
-            .allMatch(group -> isMajority(group, fellow -> fellow.is(Soundness.SOUND)));
+            .allMatch(group -> isMajority(group, fellow -> fellow.is(DiskIntegrity.SOUND)));
   }
 
-  private boolean isSparedByLeader(Group group) {
+  private boolean isSparedByLeader(RaftGroup group) {
     return fellows.values().stream()
-        .anyMatch(each -> each.is(Soundness.SOUND) && each.sparing().contains(group.replica.arc));
+        .anyMatch(
+            each -> each.is(DiskIntegrity.SOUND) && each.sparing().contains(group.replica.arc));
   }
 
   /**
    * Or the node that the ring would have lead it: leaders say nothing while there is nothing new.
    */
-  private Peer leaderOf(Group group) {
+  private Peer leaderOf(RaftGroup group) {
     Id first = group.replica.range().from();
     return group.replica.leader().orElseGet(() -> node.ring.leafSet().closest(first));
   }
@@ -515,10 +517,10 @@ public final class DiskCheck implements ReplicationContext.Promises {
             .toList();
     return larger.isEmpty()
         || !larger.stream()
-            .allMatch(group -> isMajority(group, fellow -> !fellow.is(Soundness.DOUBTED)));
+            .allMatch(group -> isMajority(group, fellow -> !fellow.is(DiskIntegrity.DOUBTED)));
   }
 
-  private Stream<Group> voting() {
+  private Stream<RaftGroup> voting() {
     return groups.stream().filter(group -> group.replica.configuration().votes(node.self()));
   }
 

@@ -34,13 +34,13 @@ public final class DiskGossip {
   }
 
   /** Tells what is new to the voters of the groups that this node leads, if it is time for that. */
-  public void tell(Collection<Group> groups) {
+  public void tell(Collection<RaftGroup> groups) {
     if (node.world.now() - toldAt < PERIOD.toNanos()) {
       return;
     }
     toldAt = node.world.now();
     Set<Long> led = new TreeSet<>();
-    for (Group group : groups) {
+    for (RaftGroup group : groups) {
       if (group.replica.isLeader()) {
         led.add(group.replica.arc);
         tell(group);
@@ -49,7 +49,7 @@ public final class DiskGossip {
     told.keySet().retainAll(led);
   }
 
-  private void tell(Group group) {
+  private void tell(RaftGroup group) {
     List<Peer> others =
         group.replica.configuration().voters().stream()
             .filter(voter -> !node.isSelf(voter))

@@ -21,15 +21,15 @@ public final class FinalCheckpoint {
   }
 
   /** Writes the clocks, and calls {@code done} once: when they are durable, or after a second. */
-  public static void write(ReplicationContext node, Collection<Group> groups, Runnable done) {
-    List<Group> alive = groups.stream().filter(group -> group.replica.isAlive()).toList();
+  public static void write(ReplicationContext node, Collection<RaftGroup> groups, Runnable done) {
+    List<RaftGroup> alive = groups.stream().filter(group -> group.replica.isAlive()).toList();
     if (alive.isEmpty()) {
       done.run();
       return;
     }
     FinalCheckpoint checkpoint = new FinalCheckpoint(done, alive.size());
     checkpoint.timer = node.world.after(TIMEOUT, checkpoint::finish);
-    for (Group group : alive) {
+    for (RaftGroup group : alive) {
       group.replica.saveClock();
       group.replica.whenSaved(() -> node.world.after(Duration.ZERO, checkpoint::saved));
     }

@@ -22,8 +22,8 @@ final class MergeAttempt {
   private static final long PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final ReplicationContext node;
-  private final Group left;
-  private final Group right;
+  private final RaftGroup left;
+  private final RaftGroup right;
   private final long leftEpoch;
   private final long leftGeneration;
   private final long rightEpoch;
@@ -33,7 +33,7 @@ final class MergeAttempt {
   private boolean isUnderWay = true;
 
   /** An attempt that has not begun, of a node that leads both. */
-  MergeAttempt(ReplicationContext node, Group left, Group right) {
+  MergeAttempt(ReplicationContext node, RaftGroup left, RaftGroup right) {
     this.node = node;
     this.left = left;
     this.right = right;
@@ -53,11 +53,11 @@ final class MergeAttempt {
     node.world.after(STEP, this::goOn);
   }
 
-  private static Leadership leading(Group group) {
+  private static Leadership leading(RaftGroup group) {
     return group.leadership().orElseThrow();
   }
 
-  private static boolean isLed(Group group, long epoch) {
+  private static boolean isLed(RaftGroup group, long epoch) {
     return group.replica.isAlive() && group.replica.isLeader() && group.replica.epoch() == epoch;
   }
 

@@ -1,13 +1,13 @@
 package io.kringle.replication.internal.group;
 
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.MemberProgress;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.leading.Neighbourhood;
-import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -24,10 +24,10 @@ public final class Merger {
   private static final int MOST_CHANGES = 8;
 
   private final ReplicationContext node;
-  private final Groups groups;
+  private final RaftGroups groups;
   private Optional<MergeAttempt> underWay = Optional.empty();
 
-  public Merger(ReplicationContext node, Groups groups) {
+  public Merger(ReplicationContext node, RaftGroups groups) {
     this.node = node;
     this.groups = groups;
   }
@@ -38,13 +38,13 @@ public final class Merger {
     boolean isReady =
         underWay.isEmpty()
             && !node.config.mergeAfter().isZero()
-            && node.room() == Room.PLENTY
+            && node.room() == SpaceLevel.PLENTY
             && !node.isGoing(node.self());
     if (!isReady) {
       return;
     }
-    for (Group left : groups.all()) {
-      Optional<Group> right = rightOf(left).filter(each -> mayMerge(left, each));
+    for (RaftGroup left : groups.all()) {
+      Optional<RaftGroup> right = rightOf(left).filter(each -> mayMerge(left, each));
       if (right.isPresent()) {
         MergeAttempt attempt = new MergeAttempt(node, left, right.get());
         underWay = Optional.of(attempt);
@@ -54,7 +54,7 @@ public final class Merger {
     }
   }
 
-  private Optional<Group> rightOf(Group left) {
+  private Optional<RaftGroup> rightOf(RaftGroup left) {
     return left.leadership().isEmpty()
         ? Optional.empty()
         : groups
@@ -63,7 +63,7 @@ public final class Merger {
             .filter(right -> right.replica.range().from().equals(left.replica.range().to()));
   }
 
-  private boolean mayMerge(Group left, Group right) {
+  private boolean mayMerge(RaftGroup left, RaftGroup right) {
     return isCalm(left)
         && isCalm(right)
         && haveSameMembers(left.replica.configuration(), right.replica.configuration())
@@ -71,7 +71,7 @@ public final class Merger {
   }
 
   /** Whether an arc is led as it should be, by members that have everything, for long enough. */
-  private boolean isCalm(Group group) {
+  private boolean isCalm(RaftGroup group) {
     Optional<Leadership> leadership = group.leadership();
     Replica replica = group.replica;
     return leadership.isPresent()
@@ -97,9 +97,9 @@ public final class Merger {
     return left.voters().size() == right.voters().size()
         && left.voters().stream().allMatch(right::votes)
         && left.claim().equals(right.claim())
-        && Claim.lineage(left.generation()) == Claim.lineage(right.generation())
-        && Claim.lineage(Math.max(left.generation(), right.generation()) + MOST_CHANGES)
-            == Claim.lineage(left.generation());
+        && RecoveryFence.lineage(left.generation()) == RecoveryFence.lineage(right.generation())
+        && RecoveryFence.lineage(Math.max(left.generation(), right.generation()) + MOST_CHANGES)
+            == RecoveryFence.lineage(left.generation());
   }
 
   /** Whether the ring would have both with the same owner, this node, and the same members. */

@@ -5,11 +5,11 @@ import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.consensus.SkippedArc;
 import io.kringle.replication.messages.ArcMeta;
-import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Floor;
 import io.kringle.replication.messages.PastMerge;
 import io.kringle.replication.messages.PastSplit;
+import io.kringle.replication.messages.RecoveryFence;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,13 +30,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Merges {
   private final ReplicationContext node;
-  private final Map<Long, Group> groups;
+  private final Map<Long, RaftGroup> groups;
   private final StaleReplicaCheck staleReplicas;
 
   /** What has ids of late replicas, by the replica's arc, as long as some are not accounted for. */
   private final Map<Long, List<SkippedArc>> known = new TreeMap<>();
 
-  public Merges(ReplicationContext node, Map<Long, Group> groups, StaleReplicaCheck staleReplicas) {
+  public Merges(
+      ReplicationContext node, Map<Long, RaftGroup> groups, StaleReplicaCheck staleReplicas) {
     this.node = node;
     this.groups = groups;
     this.staleReplicas = staleReplicas;
@@ -59,7 +60,7 @@ public final class Merges {
 
   /** The replica of the right arc, if it has all that the arc had come to. */
   private Optional<Replica> right(Entry.CommitMerge entry) {
-    @Nullable Group right = groups.get(entry.right());
+    @Nullable RaftGroup right = groups.get(entry.right());
     if (right != null && right.replica.isAlive()) {
       // The merge was decided when all members had this.
       right.applyKnown(entry.prepared(), entry.preparedEpoch());
@@ -88,7 +89,7 @@ public final class Merges {
         false,
         Optional.empty(),
         List.of(),
-        new Floor(
+        new TombstoneWatermark(
             Math.max(left.floor().index(), right.floor().index()),
             Math.max(left.floor().version(), right.floor().version())),
         // Records must not expire too soon; by the later time of both they might.
@@ -108,12 +109,12 @@ public final class Merges {
    * @param splits which that had been through: this node may have missed these as well
    */
   public void heard(PastMerge merge, long arc, List<PastSplit> splits) {
-    @Nullable Group left = groups.get(merge.left());
+    @Nullable RaftGroup left = groups.get(merge.left());
     if (left != null && left.replica.isAlive()) {
       left.applyKnown(merge.index(), merge.epoch());
     }
     known.keySet().retainAll(groups.keySet());
-    @Nullable Group late = groups.get(arc);
+    @Nullable RaftGroup late = groups.get(arc);
     if (late == null || !merge.whole().isSound()) {
       return;
     }
@@ -124,7 +125,7 @@ public final class Merges {
       known.put(arc, successors);
       staleReplicas.askWhichArcHas(gap.get(), late);
     } else {
-      List<Group> over =
+      List<RaftGroup> over =
           ended(merge).stream()
               .filter(
                   group -> group.equals(late) || merge.whole().arc().covers(group.replica.range()))
@@ -152,7 +153,7 @@ public final class Merges {
   }
 
   /** The replicas that end by a merge, and have not yet. */
-  private List<Group> ended(PastMerge merge) {
+  private List<RaftGroup> ended(PastMerge merge) {
     return Stream.of(merge.left(), merge.right())
         .distinct()
         .flatMap(arc -> Optional.ofNullable(groups.get(arc)).stream())
@@ -165,8 +166,8 @@ public final class Merges {
    * @param leads whether this node stands for election there at once
    */
   private void replace(
-      PastMerge merge, List<Group> over, List<SkippedArc> successors, boolean leads) {
-    for (Group group : over) {
+      PastMerge merge, List<RaftGroup> over, List<SkippedArc> successors, boolean leads) {
+    for (RaftGroup group : over) {
       group.retire();
       node.replicas.forget(group.replica.arc);
     }
@@ -177,9 +178,9 @@ public final class Merges {
             .toList();
     boolean keepsRecords = begun.stream().anyMatch(each -> !each.meta().installing());
     ArcStorage.Batch batch = node.storage.batch();
-    for (Group group : over) {
+    for (RaftGroup group : over) {
       Replica replica = group.replica;
-      long epoch = Claim.epochWithin(merge.whole().generation(), replica.epoch());
+      long epoch = RecoveryFence.epochWithin(merge.whole().generation(), replica.epoch());
       node.removedReplicas.add(
           replica.arc, Math.max(merge.epoch(), epoch), merge, replica.splits.all(), batch);
       replica.log.erase(batch);

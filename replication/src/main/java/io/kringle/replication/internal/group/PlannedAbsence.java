@@ -31,7 +31,7 @@ public final class PlannedAbsence {
   private static final long SILENCE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final ReplicationContext node;
-  private final Map<Long, Group> groups;
+  private final Map<Long, RaftGroup> groups;
 
   /** When a leader last said that the others do not do without this node yet. */
   private final Map<Long, Long> heldBackAt = new TreeMap<>();
@@ -41,7 +41,7 @@ public final class PlannedAbsence {
   private long begun;
   private boolean underWay;
 
-  public PlannedAbsence(ReplicationContext node, Map<Long, Group> groups) {
+  public PlannedAbsence(ReplicationContext node, Map<Long, RaftGroup> groups) {
     this.node = node;
     this.groups = groups;
   }
@@ -57,7 +57,7 @@ public final class PlannedAbsence {
 
   /** What the leader of an arc says to it. */
   public void noted(Peer from, MemberMessage.AwayNoted noted) {
-    Group group = groups.get(noted.arc());
+    RaftGroup group = groups.get(noted.arc());
     if (!underWay || group == null || group.replica.leader().filter(from::equals).isEmpty()) {
       return;
     }
@@ -69,26 +69,26 @@ public final class PlannedAbsence {
   }
 
   private void look() {
-    List<Group> left = groups.values().stream().filter(this::isHeld).toList();
+    List<RaftGroup> left = groups.values().stream().filter(this::isHeld).toList();
     boolean late = passed(begun) >= node.config.stop().within().toNanos();
     if (left.isEmpty() || late) {
       end(left);
       return;
     }
-    for (Group group : left) {
+    for (RaftGroup group : left) {
       group.absenceNotices.tellOthers(node.config.stop().keepPlace());
       group.leadership().ifPresent(Leadership::govern);
     }
     node.world.after(LOOK_EVERY, this::look);
   }
 
-  private void end(List<Group> left) {
+  private void end(List<RaftGroup> left) {
     underWay = false;
     // Also to the groups that were ready at once: after a slow stop they take that word for void.
     groups
         .values()
         .forEach(group -> group.absenceNotices.tellOthers(node.config.stop().keepPlace()));
-    List<Group> shared =
+    List<RaftGroup> shared =
         groups.values().stream()
             .filter(group -> isTorn(group) && group.replica.configuration().voters().size() > 1)
             .toList();
@@ -108,7 +108,7 @@ public final class PlannedAbsence {
   }
 
   /** Whether there is something to wait for. */
-  private boolean isHeld(Group group) {
+  private boolean isHeld(RaftGroup group) {
     boolean concerns =
         group.replica.isAlive()
             && !group.replica.isInstalling()
@@ -129,12 +129,12 @@ public final class PlannedAbsence {
   }
 
   /** Whether the others that are there are no majority, and no learner comes to their help. */
-  private boolean isTorn(Group group) {
+  private boolean isTorn(RaftGroup group) {
     Configuration now = group.replica.configuration();
     return now.learners().isEmpty() && othersThere(group) < now.majority();
   }
 
-  private long othersThere(Group group) {
+  private long othersThere(RaftGroup group) {
     return group.replica.configuration().voters().stream()
         .filter(voter -> !node.isSelf(voter) && !node.isGone(voter) && !node.isGoing(voter))
         .count();
@@ -151,7 +151,7 @@ public final class PlannedAbsence {
             .anyMatch(group -> isTorn(group) && isComplete(group));
   }
 
-  private boolean isComplete(Group group) {
+  private boolean isComplete(RaftGroup group) {
     return othersThere(group) == group.replica.configuration().voters().size() - 1;
   }
 }

@@ -5,8 +5,8 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ArcMeta;
-import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The recovery of an arc that has lost a majority of its members for good: one replica goes on
- * alone, as the first of a new lineage (see {@link Claim}). Before that, all nodes are asked that
- * may have more of the arc; one survey at a time.
+ * alone, as the first of a new lineage (see {@link RecoveryFence}). Before that, all nodes are
+ * asked that may have more of the arc; one survey at a time.
  */
 public final class Recoveries {
   private static final Logger LOG = LoggerFactory.getLogger(Recoveries.class);
@@ -34,26 +34,27 @@ public final class Recoveries {
   private static final int TIMES = 3;
 
   private final ReplicationContext node;
-  private final Map<Long, Group> groups;
-  private final Group.Adoption adoption;
+  private final Map<Long, RaftGroup> groups;
+  private final RaftGroup.Adoption adoption;
   private Optional<Under> underWay = Optional.empty();
 
   /** A survey, and what has come in. */
   private record Under(
       long number,
-      Group group,
+      RaftGroup group,
       RecoveryConsent consent,
       Consumer<Result<Recovery>> done,
-      Map<Id, Survey.Answer> answers) {}
+      Map<Id, RecoverySurvey.Answer> answers) {}
 
-  public Recoveries(ReplicationContext node, Map<Long, Group> groups, Group.Adoption adoption) {
+  public Recoveries(
+      ReplicationContext node, Map<Long, RaftGroup> groups, RaftGroup.Adoption adoption) {
     this.node = node;
     this.groups = groups;
     this.adoption = adoption;
   }
 
   public void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done) {
-    Group group = groups.get(arc);
+    RaftGroup group = groups.get(arc);
     if (group == null) {
       done.accept(
           Result.failed(
@@ -70,8 +71,8 @@ public final class Recoveries {
 
   /** The members, and all neighbours: the group may have moved on without this replica. */
   private void ask(Under survey, int time) {
-    Group group = survey.group();
-    List<Peer> all = Survey.asked(group);
+    RaftGroup group = survey.group();
+    List<Peer> all = RecoverySurvey.asked(group);
     boolean isComplete = all.stream().allMatch(peer -> survey.answers().containsKey(peer.id()));
     if (isComplete || time > TIMES) {
       underWay = Optional.empty();
@@ -99,7 +100,7 @@ public final class Recoveries {
     List<RecoveryMessage.Holding> holdings =
         groups.values().stream()
             .filter(group -> group.replica.range().overlaps(range))
-            .map(Survey::holding)
+            .map(RecoverySurvey::holding)
             .toList();
     node.send(
         from,
@@ -112,18 +113,20 @@ public final class Recoveries {
         .filter(survey -> survey.number() == surveyed.number())
         .ifPresent(
             survey ->
-                survey.answers().put(from.id(), new Survey.Answer(from, surveyed.replicas())));
+                survey
+                    .answers()
+                    .put(from.id(), new RecoverySurvey.Answer(from, surveyed.replicas())));
   }
 
   private void decide(Under survey) {
-    Group group = survey.group();
+    RaftGroup group = survey.group();
     if (groups.get(group.replica.arc) != group) {
       survey
           .done()
           .accept(Result.failed(Failure.Kind.UNAVAILABLE, "the replica was removed meanwhile"));
       return;
     }
-    Recovery found = new Survey(group, List.copyOf(survey.answers().values())).found();
+    Recovery found = new RecoverySurvey(group, List.copyOf(survey.answers().values())).found();
     boolean isEnough =
         survey.consent() == RecoveryConsent.LOSE_RECORDS
             || (survey.consent() == RecoveryConsent.LOSE_WRITES && found.filled());
@@ -135,7 +138,7 @@ public final class Recoveries {
   }
 
   /** Takes all that is in the log as committed: no majority is left that could decide otherwise. */
-  private void carryOut(Group group, Recovery found, Consumer<Result<Recovery>> done) {
+  private void carryOut(RaftGroup group, Recovery found, Consumer<Result<Recovery>> done) {
     LOG.warn(
         "{} is recovered without a majority, as of entry {} of epoch {}: what others have decided"
             + " beyond that is lost; it was {}",
@@ -170,14 +173,14 @@ public final class Recoveries {
   }
 
   /** Another replica of the arc takes the place of one, with the same records. */
-  private void replace(Group group, ArcMeta meta, Consumer<Result<Void>> done) {
+  private void replace(RaftGroup group, ArcMeta meta, Consumer<Result<Void>> done) {
     long arc = group.replica.arc;
     group.retire();
     ArcStorage.Batch batch = node.storage.batch();
     group.replica.log.erase(batch);
     batch.putMeta(arc, Bytes.of(node.codec.encode(meta)));
     node.replicas.forget(arc);
-    Group other = adoption.adopt(arc, meta);
+    RaftGroup other = adoption.adopt(arc, meta);
     node.storage.commit(
         batch,
         result -> {

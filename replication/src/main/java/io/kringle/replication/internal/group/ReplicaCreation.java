@@ -1,14 +1,14 @@
 package io.kringle.replication.internal.group;
 
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ArcMeta;
-import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.PastMerge;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RemovedReplica;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
@@ -28,19 +28,19 @@ import java.util.Optional;
  */
 public final class ReplicaCreation {
   private final ReplicationContext node;
-  private final Map<Long, Group> groups;
+  private final Map<Long, RaftGroup> groups;
   private final SenderVerification verification;
-  private final Group.Adoption adoption;
+  private final RaftGroup.Adoption adoption;
   private final StaleReplicaCheck staleReplicas;
-  private final Departure departure;
+  private final Decommission departure;
 
   public ReplicaCreation(
       ReplicationContext node,
-      Map<Long, Group> groups,
+      Map<Long, RaftGroup> groups,
       SenderVerification verification,
-      Group.Adoption adoption,
+      RaftGroup.Adoption adoption,
       StaleReplicaCheck staleReplicas,
-      Departure departure) {
+      Decommission departure) {
     this.node = node;
     this.groups = groups;
     this.verification = verification;
@@ -78,7 +78,7 @@ public final class ReplicaCreation {
               LogMessage.AppendReply.NOTHING,
               0,
               0,
-              node.room() == Room.PLENTY,
+              node.room() == SpaceLevel.PLENTY,
               false));
     } else if (message instanceof SnapshotMessage.Offer offer) {
       if (isFree(offer)) {
@@ -135,12 +135,13 @@ public final class ReplicaCreation {
    */
   private boolean tellSuccessor(
       Peer from, MemberMessage.StaleCheck check, Optional<PastMerge> merge) {
-    for (Group group : groups.values()) {
+    for (RaftGroup group : groups.values()) {
       Configuration committed = group.replica.configurations.applied();
       boolean isInPlace =
           check.from().filter(committed.arc()::contains).isPresent()
               && committed.generation() > check.generation()
-              && Claim.lineage(committed.generation()) == Claim.lineage(check.generation());
+              && RecoveryFence.lineage(committed.generation())
+                  == RecoveryFence.lineage(check.generation());
       boolean isOfMerge = merge.filter(each -> each.number() == group.replica.arc).isPresent();
       if (isInPlace && !isOfMerge && !group.replica.isInstalling()) {
         long epoch = group.replica.epoch();
@@ -172,13 +173,13 @@ public final class ReplicaCreation {
               LogMessage.AppendReply.NOTHING,
               0,
               0,
-              node.room() == Room.PLENTY,
+              node.room() == SpaceLevel.PLENTY,
               false));
     }
   }
 
   private boolean isFree(SnapshotMessage.Offer offer) {
-    List<Group> inTheWay =
+    List<RaftGroup> inTheWay =
         groups.values().stream()
             .filter(group -> group.replica.range().overlaps(offer.configuration().arc()))
             .toList();

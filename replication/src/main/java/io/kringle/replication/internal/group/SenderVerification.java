@@ -2,13 +2,13 @@ package io.kringle.replication.internal.group;
 
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.FormerMembers;
-import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.LogMessage;
 import io.kringle.replication.messages.MemberMessage;
 import io.kringle.replication.messages.PastMerge;
 import io.kringle.replication.messages.PastSplit;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.ReplicationMessage;
@@ -69,7 +69,7 @@ public final class SenderVerification {
 
   /** What is confirmed of the arc of a replica. */
   private record Confirmed(
-      Group group, List<Peer> members, long epoch, long generation, long until) {}
+      RaftGroup group, List<Peer> members, long epoch, long generation, long until) {}
 
   public SenderVerification(ReplicationContext node, StaleReplicaCheck staleReplicas) {
     this.node = node;
@@ -84,14 +84,14 @@ public final class SenderVerification {
   }
 
   /** Whether a node is a member by the log of the replica, or by a confirmation. */
-  public boolean isKnown(Group group, Peer peer) {
+  public boolean isKnown(RaftGroup group, Peer peer) {
     return group.replica.configurations.know(peer)
         || confirmation(group)
             .filter(each -> Configuration.holds(each.members(), peer))
             .isPresent();
   }
 
-  private Optional<Confirmed> confirmation(Group group) {
+  private Optional<Confirmed> confirmation(RaftGroup group) {
     return Optional.ofNullable(confirmed.get(group.replica.arc))
         .filter(each -> each.group().equals(group) && each.until() - node.world.now() > 0);
   }
@@ -100,7 +100,7 @@ public final class SenderVerification {
    * Takes a message for a replica, and passes it on if its sender is a member; maybe after a
    * lookup.
    */
-  public void received(Group group, Peer from, ReplicationMessage message) {
+  public void received(RaftGroup group, Peer from, ReplicationMessage message) {
     if (!group.replica.isAlive()) {
       if (group.replica.isBroken() && message instanceof ElectionMessage.Ping) {
         group.inbox.received(from, message);
@@ -115,7 +115,7 @@ public final class SenderVerification {
     }
   }
 
-  private boolean heeds(Group group, Peer from, ReplicationMessage message) {
+  private boolean heeds(RaftGroup group, Peer from, ReplicationMessage message) {
     if (isHarmless(group, message)) {
       return true;
     }
@@ -136,7 +136,7 @@ public final class SenderVerification {
    * Messages that are only answered; also those of a leader of an earlier epoch, which hears of the
    * present one.
    */
-  private static boolean isHarmless(Group group, ReplicationMessage message) {
+  private static boolean isHarmless(RaftGroup group, ReplicationMessage message) {
     return message instanceof ElectionMessage.Ping
         || message instanceof MemberMessage.StaleCheck
         || message instanceof RepairMessage.RepairRequest
@@ -150,7 +150,7 @@ public final class SenderVerification {
         || message instanceof SnapshotMessage.Chunk;
   }
 
-  private static boolean isHint(Group group, ReplicationMessage message) {
+  private static boolean isHint(RaftGroup group, ReplicationMessage message) {
     boolean isOfAny =
         isOfLeader(message)
             || message instanceof ElectionMessage.RequestVote
@@ -158,7 +158,7 @@ public final class SenderVerification {
     return isOfAny && message.generation() >= group.replica.generation();
   }
 
-  private boolean isInReach(Group group, ReplicationMessage message) {
+  private boolean isInReach(RaftGroup group, ReplicationMessage message) {
     Optional<Confirmed> told = confirmation(group);
     return isInReach(
         group,
@@ -168,20 +168,22 @@ public final class SenderVerification {
   }
 
   /** Whether a message's numbers are near those of the replica, or those that were confirmed. */
-  static boolean isInReach(Group group, ReplicationMessage message, long epoch, long generation) {
+  static boolean isInReach(
+      RaftGroup group, ReplicationMessage message, long epoch, long generation) {
     return message.epoch() - Math.max(group.replica.epoch(), epoch) <= REACH
         && message.generation() - Math.max(group.replica.generation(), generation) <= CHANGES;
   }
 
   /** A recovery is told, by whatever node: no replica has heard of its lineage. */
-  void recovered(Group group, Peer from, RecoveryMessage.Recovered message) {
+  void recovered(RaftGroup group, Peer from, RecoveryMessage.Recovered message) {
     verify(group, from, message, () -> {});
   }
 
-  private void verify(Group group, Peer from, ReplicationMessage message, Runnable again) {
+  private void verify(RaftGroup group, Peer from, ReplicationMessage message, Runnable again) {
     List<Peer> members = new ArrayList<>(group.replica.configurations.members());
     members.add(from);
-    MessageTerms about = new MessageTerms(group, from, message, staleReplicas.isInQuestion(group));
+    MessageChecks about =
+        new MessageChecks(group, from, message, staleReplicas.isInQuestion(group));
     ask(new Word(about.arc(), from.id()), about, members, report -> confirm(about, report, again));
   }
 
@@ -193,7 +195,7 @@ public final class SenderVerification {
   void invited(Peer from, SnapshotMessage.Offer offer, Runnable accept) {
     ask(
         new Word(offer.arc(), from.id()),
-        new OfferTerms(node.self(), from, offer),
+        new OfferChecks(node.self(), from, offer),
         offer.configuration().voters(),
         report -> accept.run());
   }
@@ -228,12 +230,12 @@ public final class SenderVerification {
     }
   }
 
-  private void confirm(MessageTerms about, ConfigurationReport report, Runnable again) {
-    Group group = about.group();
+  private void confirm(MessageChecks about, ConfigurationReport report, Runnable again) {
+    RaftGroup group = about.group();
     if (!group.replica.isAlive()) {
       return;
     }
-    Optional<Claim> claim = report.claimOver(group.replica);
+    Optional<RecoveryFence> claim = report.claimOver(group.replica);
     Optional<PastMerge> successor = about.successor(report);
     List<PastSplit> splits =
         report.vouched().filter(told -> told.arc() == group.replica.arc).stream()

@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.group;
 
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.ring.Event;
@@ -9,9 +9,9 @@ import java.util.List;
 /** Tracks the space of the storage, reports changes, and has replicas free space when it is low. */
 public final class SpaceMonitor {
   private final ReplicationContext node;
-  private final Groups groups;
+  private final RaftGroups groups;
 
-  public SpaceMonitor(ReplicationContext node, Groups groups) {
+  public SpaceMonitor(ReplicationContext node, RaftGroups groups) {
     this.node = node;
     this.groups = groups;
   }
@@ -24,7 +24,7 @@ public final class SpaceMonitor {
   /** Runs the periodic check. */
   public void tick() {
     measure();
-    for (Group group : List.copyOf(groups.all())) {
+    for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.isAlive()) {
         group.reclaimSpace();
       }
@@ -32,19 +32,19 @@ public final class SpaceMonitor {
   }
 
   private void measure() {
-    Room before = node.room();
+    SpaceLevel before = node.room();
     node.setSpace(node.storage.space());
     if (node.room() == before) {
       return;
     }
-    if (before == Room.PLENTY || node.room() == Room.PLENTY) {
+    if (before == SpaceLevel.PLENTY || node.room() == SpaceLevel.PLENTY) {
       node.world.report(event(node.space()));
     }
-    groups.all().forEach(Group::roomChanged);
+    groups.all().forEach(RaftGroup::roomChanged);
   }
 
   private static Event event(StorageSpace space) {
-    boolean isFull = space.room() != Room.PLENTY;
+    boolean isFull = space.room() != SpaceLevel.PLENTY;
     if (space instanceof StorageSpace.Memory memory) {
       return Event.of(isFull ? "memory-full" : "memory-available")
           .with("used", size(memory.usedBytes()))

@@ -27,7 +27,7 @@ public final class StaleReplicaCheck {
   private static final long QUIET = Duration.ofSeconds(30).toNanos();
 
   private final ReplicationContext node;
-  private final Map<Long, Group> groups;
+  private final Map<Long, RaftGroup> groups;
 
   /** After so many questions without an answer, any node that has the place is asked. */
   private static final int PATIENCE = 5;
@@ -42,7 +42,7 @@ public final class StaleReplicaCheck {
 
   private static final Checks NEVER = new Checks(0, 0);
 
-  public StaleReplicaCheck(ReplicationContext node, Map<Long, Group> groups) {
+  public StaleReplicaCheck(ReplicationContext node, Map<Long, RaftGroup> groups) {
     this.node = node;
     this.groups = groups;
   }
@@ -52,7 +52,7 @@ public final class StaleReplicaCheck {
     checks.keySet().retainAll(groups.keySet());
     checks.values().removeIf(each -> node.world.now() - each.last() > QUIET);
     gaps.keySet().retainAll(groups.keySet());
-    for (Group group : List.copyOf(groups.values())) {
+    for (RaftGroup group : List.copyOf(groups.values())) {
       if (!group.replica.isLeader() && (group.replica.leader().isEmpty() || !isWanted(group))) {
         check(group, isInQuestion(group) ? SOON : EVERY);
       }
@@ -60,22 +60,22 @@ public final class StaleReplicaCheck {
   }
 
   /** Checks a replica now, unless that was done a moment ago. */
-  void checkSoon(Group group) {
+  void checkSoon(RaftGroup group) {
     check(group, SOON);
   }
 
   /** The arc of a replica is over: has the nodes around an id asked what arc has it now. */
-  void askWhichArcHas(Id id, Group late) {
+  void askWhichArcHas(Id id, RaftGroup late) {
     gaps.put(late.replica.arc, id);
   }
 
   /** Whether the members of a replica were asked in vain, or its arc is known to be over. */
-  boolean isInQuestion(Group group) {
+  boolean isInQuestion(RaftGroup group) {
     return gaps.containsKey(group.replica.arc)
         || checks.getOrDefault(group.replica.arc, NEVER).count() >= PATIENCE;
   }
 
-  private boolean isWanted(Group group) {
+  private boolean isWanted(RaftGroup group) {
     return Configuration.holds(keepers(group), node.self());
   }
 
@@ -83,7 +83,7 @@ public final class StaleReplicaCheck {
    * Asks the members that the replica knows. Where none answers, the nodes nearby are asked as
    * well, one at a time, which arc has its first id today; or the id that is in question.
    */
-  private void check(Group group, long every) {
+  private void check(RaftGroup group, long every) {
     long now = node.world.now();
     Checks before = checks.getOrDefault(group.replica.arc, new Checks(0, now - every));
     if (now - before.last() < every) {
@@ -105,7 +105,7 @@ public final class StaleReplicaCheck {
         .forEach(other -> node.send(other, question));
   }
 
-  private List<Peer> members(Group group) {
+  private List<Peer> members(RaftGroup group) {
     List<Peer> members = new ArrayList<>(group.replica.configuration().members());
     Peer closest = node.ring.leafSet().closest(group.replica.range().from());
     if (!Configuration.holds(members, closest)) {
@@ -125,7 +125,7 @@ public final class StaleReplicaCheck {
         : List.of(nearby.get(node.world.random().nextInt(nearby.size())));
   }
 
-  private List<Peer> keepers(Group group) {
+  private List<Peer> keepers(RaftGroup group) {
     Neighbourhood around = Neighbourhood.of(node, group.replica.configuration().voters());
     return around.isEmpty()
         ? List.of()

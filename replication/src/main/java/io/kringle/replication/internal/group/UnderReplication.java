@@ -30,7 +30,7 @@ public final class UnderReplication {
     this.node = node;
   }
 
-  public void look(Collection<Group> groups) {
+  public void look(Collection<RaftGroup> groups) {
     long now = node.world.now();
     long led = groups.stream().filter(group -> group.replica.isLeader()).count();
     if (led == 0) {
@@ -51,7 +51,7 @@ public final class UnderReplication {
     }
   }
 
-  private boolean lacksSomething(Group group) {
+  private boolean lacksSomething(RaftGroup group) {
     Optional<Leadership> lead = group.leadership();
     if (lead.isEmpty()) {
       return false;

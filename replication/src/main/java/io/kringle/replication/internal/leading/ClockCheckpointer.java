@@ -1,6 +1,6 @@
 package io.kringle.replication.internal.leading;
 
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.Entry;
@@ -19,7 +19,8 @@ import java.util.function.BooleanSupplier;
  */
 final class ClockCheckpointer {
   /** Leaves a second for the write. */
-  private static final long INTERVAL_MILLIS = Shelves.MAX_CLOCK_LOSS.minusSeconds(1).toMillis();
+  private static final long INTERVAL_MILLIS =
+      ItemCollections.MAX_CLOCK_LOSS.minusSeconds(1).toMillis();
 
   private static final long RETRY_MILLIS = 500;
 

@@ -3,10 +3,10 @@ package io.kringle.replication.internal.leading;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.Records;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.internal.machine.Draft;
+import io.kringle.replication.internal.machine.WriteBuffer;
 import io.kringle.replication.messages.LedgerHead;
 import io.kringle.replication.messages.LedgerItems;
-import io.kringle.replication.messages.Places;
+import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.ring.Id;
 import java.util.Optional;
@@ -28,8 +28,8 @@ public final class LedgerReader {
   Optional<LedgerHead> head(Id ledger) {
     return sound(
         ledger,
-        new Draft(replica.node.storage, replica.node.codec)
-            .stored(LedgerHead.class, ledger, Places.ofLedger(ledger))
+        new WriteBuffer(replica.node.storage, replica.node.codec)
+            .stored(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger))
             .or(LedgerHead.NONE));
   }
 
@@ -38,12 +38,13 @@ public final class LedgerReader {
    * the place of the first, which is the item itself unless a reader begins in their midst.
    */
   Optional<LedgerItems> items(Id ledger, LedgerHead head, long sequence) {
-    Draft stored = new Draft(replica.node.storage, replica.node.codec);
+    WriteBuffer stored = new WriteBuffer(replica.node.storage, replica.node.codec);
     long lowest = Math.max(head.first(), sequence - Records.MAX_BATCH);
     Optional<LedgerItems> found = Optional.empty();
     boolean isDamaged = false;
     for (long first = sequence; first >= lowest && found.isEmpty() && !isDamaged; first--) {
-      Draft.Found<Stored> here = stored.stored(Stored.class, ledger, Places.ofItem(ledger, first));
+      WriteBuffer.Found<Stored> here =
+          stored.stored(Stored.class, ledger, StorageKeys.ofItem(ledger, first));
       isDamaged = here.isDamaged();
       found = here.value().map(LedgerItems::of);
     }

@@ -1,15 +1,15 @@
 package io.kringle.replication.internal.leading;
 
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.ChangeRollback;
 import io.kringle.replication.internal.consensus.Leadership;
 import io.kringle.replication.internal.consensus.MemberProgress;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.messages.Claim;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.Merging;
+import io.kringle.replication.messages.RecoveryFence;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -31,7 +31,7 @@ public final class MembershipChanger implements Leadership.Placement {
   private final Replica replica;
   private final Leadership leadership;
   private final ReplicationContext node;
-  private final RollCall rollCall;
+  private final VoterLivenessCheck rollCall;
   private final NeighbourhoodLookup horizon;
   private boolean rested = true;
   private long handedOverAt;
@@ -40,7 +40,7 @@ public final class MembershipChanger implements Leadership.Placement {
     this.replica = replica;
     this.leadership = leadership;
     this.node = replica.node;
-    this.rollCall = new RollCall(node, leadership);
+    this.rollCall = new VoterLivenessCheck(node, leadership);
     this.horizon = new NeighbourhoodLookup(node, leadership);
   }
 
@@ -57,7 +57,8 @@ public final class MembershipChanger implements Leadership.Placement {
   @Override
   public boolean takesBack() {
     Optional<Configuration> before =
-        ChangeRollback.ofLeader(replica).filter(each -> Claim.hasNext(replica.generation()));
+        ChangeRollback.ofLeader(replica)
+            .filter(each -> RecoveryFence.hasNext(replica.generation()));
     before.ifPresent(each -> change(each.voters(), each.learners()));
     return before.isPresent();
   }
@@ -70,7 +71,7 @@ public final class MembershipChanger implements Leadership.Placement {
   public void step() {
     leadership.askForRoom();
     if (replica.configurations.latestIndex() > replica.commit()
-        || !Claim.hasNext(replica.generation())) {
+        || !RecoveryFence.hasNext(replica.generation())) {
       return;
     }
     Configuration now = replica.configuration();
@@ -255,11 +256,12 @@ public final class MembershipChanger implements Leadership.Placement {
    */
   private void handOver(Configuration now, List<Peer> keepers) {
     Peer owner = keepers.get(0);
-    if ((node.isSelf(owner) && node.room() == Room.PLENTY) || (!rested && isTired())) {
+    if ((node.isSelf(owner) && node.room() == SpaceLevel.PLENTY) || (!rested && isTired())) {
       return;
     }
     Optional<Peer> successor = Optional.of(owner).filter(peer -> isReady(now, peer));
-    boolean toAnyKeeper = node.room() != Room.PLENTY || !Configuration.holds(keepers, node.self());
+    boolean toAnyKeeper =
+        node.room() != SpaceLevel.PLENTY || !Configuration.holds(keepers, node.self());
     if (successor.isEmpty() && toAnyKeeper) {
       successor = keepers.stream().filter(peer -> isReady(now, peer)).findFirst();
     }

@@ -3,9 +3,9 @@ package io.kringle.replication.internal.leading;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Scan;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.messages.Places;
+import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.replication.messages.Seal;
+import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.ring.Arc;
@@ -18,8 +18,8 @@ import java.util.Optional;
  * A page of a scan, as the leader of the arc where it begins gives it: so much of the arc as is
  * read at once. What remains, and the next arc, are the next pages' business.
  *
- * <p>A ledger and its items lie behind all records of the same id, see {@link Places}; so where the
- * first of them is met the scan goes on with the next id, however many there are.
+ * <p>A ledger and its items lie behind all records of the same id, see {@link StorageKeys}; so
+ * where the first of them is met the scan goes on with the next id, however many there are.
  */
 final class PageReader {
   /** Of what is read at a time, wanted or not; and of what is told, unless it is one record. */
@@ -29,7 +29,7 @@ final class PageReader {
   private static final int PIECES = 8;
 
   private final Replica replica;
-  private final RecordMessage.Browse browse;
+  private final RecordMessage.ScanRequest browse;
   private final Arc part;
   private final List<Scan.Listed> found = new ArrayList<>();
   private final List<String> expired;
@@ -45,7 +45,7 @@ final class PageReader {
    * @param expired takes the keys of records that have outlived their time: they are left out, and
    *     have to be deleted before the page is sent
    */
-  PageReader(Replica replica, RecordMessage.Browse browse, List<String> expired) {
+  PageReader(Replica replica, RecordMessage.ScanRequest browse, List<String> expired) {
     this.replica = replica;
     this.browse = browse;
     this.expired = expired;
@@ -78,12 +78,12 @@ final class PageReader {
   /** Takes what is wanted of a piece, until the page is full; false if something is damaged. */
   private boolean take(List<ArcStorage.StoredRecord> read) {
     for (ArcStorage.StoredRecord item : read) {
-      if (Places.isReserved(item.key())) {
+      if (StorageKeys.isReserved(item.key())) {
         at = behind(item.id());
         return true;
       }
       if (item.key().startsWith(browse.prefix())) {
-        Optional<Stored> stored = Seal.open(replica.node.codec, item.record());
+        Optional<Stored> stored = RecordChecksum.open(replica.node.codec, item.record());
         if (stored.isEmpty()) {
           replica.damaged(item.id());
           return false;

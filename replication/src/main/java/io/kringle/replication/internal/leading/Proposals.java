@@ -1,9 +1,9 @@
 package io.kringle.replication.internal.leading;
 
 import io.kringle.replication.ReplicationConfig;
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.WriteOutcome;
-import io.kringle.replication.internal.consensus.Application;
+import io.kringle.replication.internal.consensus.LogApplier;
 import io.kringle.replication.internal.consensus.Quorum;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.ClientMessage;
@@ -66,7 +66,7 @@ final class Proposals {
    * Appends a write, unless it is known already: waiting here, or remembered by its record. Nothing
    * else needs a look, for before this epoch's first entry was applied no write is taken in.
    */
-  void write(Id id, RecordMessage.Operate operate, Consumer<ClientMessage.Reply> done) {
+  void write(Id id, RecordMessage.WriteRequest operate, Consumer<ClientMessage.Reply> done) {
     if (takeOver(operate.op(), done)) {
       return;
     }
@@ -83,7 +83,7 @@ final class Proposals {
     StoredState state = known.get();
     Optional<WriteOutcome> earlier = state.outcomeOf(operate.op());
     if (earlier.isPresent()) {
-      done.accept(new RecordMessage.Decided(earlier.get(), replica.known()));
+      done.accept(new RecordMessage.WriteReply(earlier.get(), replica.known()));
     } else if (state.hasEnded(operate.op()) || state.mayForget(operate.born())) {
       done.accept(new RecordMessage.Forgotten(replica.known()));
     } else {
@@ -157,7 +157,7 @@ final class Proposals {
   private ClientMessage.NoRoom noRoom() {
     // The limits of the other members are not known here.
     String cause =
-        replica.node.room() == Room.PLENTY
+        replica.node.room() == SpaceLevel.PLENTY
             ? "most replicas of this key are out of space (store.reserve or store.memory-share)"
             : "the replicas of this key have " + replica.node.space().describeLimit();
     return new ClientMessage.NoRoom("Write rejected: " + cause + ".");
@@ -174,8 +174,8 @@ final class Proposals {
    *
    * @param audiences how many hear of the items that these entries have added
    */
-  void applied(List<Application.Outcome> outcomes, Map<Long, Integer> audiences) {
-    for (Application.Outcome outcome : outcomes) {
+  void applied(List<LogApplier.Outcome> outcomes, Map<Long, Integer> audiences) {
+    for (LogApplier.Outcome outcome : outcomes) {
       if (!inOrder.isEmpty() && inOrder.peekFirst().index == outcome.index()) {
         Proposal first = inOrder.removeFirst();
         bytes -= first.bytes;
@@ -186,7 +186,7 @@ final class Proposals {
   }
 
   private static ClientMessage.Reply reply(
-      Application.Outcome outcome, Map<Long, Integer> audiences) {
+      LogApplier.Outcome outcome, Map<Long, Integer> audiences) {
     return outcome.reply() instanceof LedgerMessage.Added added
         ? added.to(audiences.getOrDefault(outcome.index(), 0))
         : outcome.reply();

@@ -3,7 +3,7 @@ package io.kringle.replication.internal.leading;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Seal;
+import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.Stored;
 import io.kringle.replication.messages.StoredState;
 import io.kringle.replication.messages.WatchMessage;
@@ -154,7 +154,7 @@ final class RecordChanges {
         replica.node.storage.scan(arc, Optional.empty(), PIECE_BYTES);
     List<WatchMessage.Change> changes = new ArrayList<>();
     for (ArcStorage.StoredRecord item : piece) {
-      Optional<Stored> stored = Seal.open(replica.node.codec, item.record());
+      Optional<Stored> stored = RecordChecksum.open(replica.node.codec, item.record());
       if (stored.isEmpty()) {
         damaged(item.id());
         return Optional.empty();

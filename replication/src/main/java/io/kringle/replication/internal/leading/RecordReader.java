@@ -87,7 +87,7 @@ final class RecordReader {
   }
 
   /** A page. */
-  void browse(RecordMessage.Browse browse, Consumer<ClientMessage.Reply> done) {
+  void browse(RecordMessage.ScanRequest browse, Consumer<ClientMessage.Reply> done) {
     List<String> expired = new ArrayList<>();
     Optional<RecordMessage.Browsed> page =
         replica.range().contains(browse.id())

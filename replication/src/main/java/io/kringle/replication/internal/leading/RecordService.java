@@ -1,18 +1,18 @@
 package io.kringle.replication.internal.leading;
 
-import io.kringle.replication.Shelves;
-import io.kringle.replication.internal.consensus.Application;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.internal.consensus.LeaderLease;
 import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.replication.internal.consensus.LogApplier;
 import io.kringle.replication.internal.consensus.ReadQueue;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.machine.RecordMachine;
 import io.kringle.replication.internal.transfer.Audit;
 import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.CollectionMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.RecordMessage;
-import io.kringle.replication.messages.ShelfMessage;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -33,10 +33,10 @@ public final class RecordService {
   private final ReadQueue reads;
   private final Proposals proposals;
   private final LedgerService ledgerService;
-  private final ShelfService shelfService;
+  private final CollectionService shelfService;
   private final RecordReader reader;
-  private final Expiry expiry;
-  private final Sweep sweep;
+  private final ExpiryQueue expiry;
+  private final RecordSweeper sweep;
   private final Auditor auditor;
   private final ClockCheckpointer checkpointer;
   private final WatchHub watches;
@@ -47,10 +47,10 @@ public final class RecordService {
     this.reads = leadership.reads();
     this.proposals = new Proposals(replica, leadership.members());
     this.ledgerService = new LedgerService(replica, proposals);
-    this.shelfService = new ShelfService(replica, leadership.members(), proposals);
+    this.shelfService = new CollectionService(replica, leadership.members(), proposals);
     this.reader = new RecordReader(replica, leadership, reads);
-    this.expiry = new Expiry(replica, leadership);
-    this.sweep = new Sweep(replica, leadership, expiry, ledgerService);
+    this.expiry = new ExpiryQueue(replica, leadership);
+    this.sweep = new RecordSweeper(replica, leadership, expiry, ledgerService);
     this.auditor = new Auditor(replica, leadership);
     this.checkpointer = new ClockCheckpointer(replica, leadership, this::hasDeadline);
     this.watches = new WatchHub(replica);
@@ -105,7 +105,7 @@ public final class RecordService {
    *
    * @param id of the key
    */
-  public void write(Id id, RecordMessage.Operate operate, Consumer<ClientMessage.Reply> done) {
+  public void write(Id id, RecordMessage.WriteRequest operate, Consumer<ClientMessage.Reply> done) {
     admit(id, () -> proposals.write(id, operate, done), done);
   }
 
@@ -123,7 +123,7 @@ public final class RecordService {
    * Has the handler of a shelf answer. What it says goes out once it is sure that no newer leader
    * had taken over when it was said: a shelf that is led elsewhere may have changed since.
    */
-  public void ask(ShelfMessage.AskShelf ask, Consumer<ClientMessage.Reply> done) {
+  public void ask(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
     admit(ask.shelf(), () -> shelfService.ask(ask, reply -> vouchFor(reply, done)), done);
   }
 
@@ -139,7 +139,7 @@ public final class RecordService {
 
   /** Has items of a shelf changed, as the handler on this node wants it. */
   public Optional<Failure> change(
-      OpId op, Id shelf, Shelves.Change change, Consumer<Boolean> done) {
+      OpId op, Id shelf, ItemCollections.Change change, Consumer<Boolean> done) {
     return leadership.mayPropose()
         ? shelfService.change(op, shelf, change, done)
         : Optional.of(
@@ -157,7 +157,7 @@ public final class RecordService {
   }
 
   /** Entries were applied: tells the callers that wait for them, and the watches. */
-  public void applied(Application.Effects effects) {
+  public void applied(LogApplier.Effects effects) {
     for (RecordMachine.Touched touched : effects.touched()) {
       expiry.saw(touched.key(), touched.state());
     }
@@ -196,11 +196,11 @@ public final class RecordService {
   }
 
   /** Items of a shelf, as they are applied. */
-  public List<Shelves.Item> items(Id shelf, String after, int maxBytes) {
+  public List<ItemCollections.Item> items(Id shelf, String after, int maxBytes) {
     return shelfService.items(shelf, after, maxBytes);
   }
 
-  public void browse(RecordMessage.Browse browse, Consumer<ClientMessage.Reply> done) {
+  public void browse(RecordMessage.ScanRequest browse, Consumer<ClientMessage.Reply> done) {
     confirm(reply -> reader.browse(browse, reply), done);
   }
 

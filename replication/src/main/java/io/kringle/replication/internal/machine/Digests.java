@@ -1,7 +1,7 @@
 package io.kringle.replication.internal.machine;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.messages.Seal;
+import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.nio.charset.StandardCharsets;
@@ -38,7 +38,7 @@ public final class Digests {
   /** Adds a record of the arc; in any order. */
   public void add(ArcStorage.StoredRecord item) {
     int part = (int) (item.id().minus(arc.from()).high() >>> shift);
-    if (!Seal.isIntact(item.record())) {
+    if (!RecordChecksum.isIntact(item.record())) {
       sums[part] = DAMAGED;
     } else if (sums[part] != DAMAGED) {
       sums[part] += hash(item);

@@ -5,7 +5,7 @@ import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.LedgerHead;
 import io.kringle.replication.messages.LedgerItems;
 import io.kringle.replication.messages.LedgerMessage;
-import io.kringle.replication.messages.Places;
+import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -25,14 +25,14 @@ import java.util.Set;
  * are written again as they were.
  */
 public final class LedgerMachine {
-  private final Draft draft;
+  private final WriteBuffer draft;
   private List<Added> added = new ArrayList<>();
   private Set<Id> kept = new LinkedHashSet<>();
 
   /** Items that were appended by an entry. */
   public record Added(Id ledger, LedgerItems items) {}
 
-  LedgerMachine(Draft draft) {
+  LedgerMachine(WriteBuffer draft) {
     this.draft = draft;
   }
 
@@ -71,7 +71,7 @@ public final class LedgerMachine {
     if (!trim(index, ledger, head, entry.first())) {
       return Optional.empty();
     }
-    draft.put(ledger, Places.ofItem(ledger, items.first()), items);
+    draft.put(ledger, StorageKeys.ofItem(ledger, items.first()), items);
     added.add(new Added(ledger, items));
     List<ClientMessage.OperateReply> replies = new ArrayList<>(entry.ops().size());
     for (long sequence = items.first(); sequence <= items.last(); sequence++) {
@@ -100,7 +100,7 @@ public final class LedgerMachine {
   }
 
   private Optional<LedgerHead> head(Id ledger) {
-    return draft.find(LedgerHead.class, ledger, Places.ofLedger(ledger)).or(LedgerHead.NONE);
+    return draft.find(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger)).or(LedgerHead.NONE);
   }
 
   /**
@@ -110,15 +110,15 @@ public final class LedgerMachine {
   private boolean trim(long index, Id ledger, LedgerHead head, long first) {
     long end = first > head.last() ? head.last() + 1 : first;
     if (end <= head.first()) {
-      draft.put(ledger, Places.ofLedger(ledger), head);
+      draft.put(ledger, StorageKeys.ofLedger(ledger), head);
       return true;
     }
     List<String> gone = new ArrayList<>();
     long forgotten = index;
     long next = head.first();
     while (next < end) {
-      String place = Places.ofItem(ledger, next);
-      Draft.Found<Stored> found = draft.find(Stored.class, ledger, place);
+      String place = StorageKeys.ofItem(ledger, next);
+      WriteBuffer.Found<Stored> found = draft.find(Stored.class, ledger, place);
       if (found.isDamaged()) {
         return false;
       }
@@ -128,7 +128,7 @@ public final class LedgerMachine {
       gone.add(place);
     }
     gone.forEach(place -> draft.remove(ledger, place));
-    draft.put(ledger, Places.ofLedger(ledger), head.trimmed(index, next, forgotten));
+    draft.put(ledger, StorageKeys.ofLedger(ledger), head.trimmed(index, next, forgotten));
     return true;
   }
 

@@ -1,16 +1,16 @@
 package io.kringle.replication.internal.machine;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Floor;
-import io.kringle.replication.messages.Places;
 import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.StorageKeys;
 import io.kringle.replication.messages.Stored;
 import io.kringle.replication.messages.StoredState;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
@@ -30,15 +30,15 @@ import java.util.Optional;
  * undone, and numbers that have come to their ends stay there.
  */
 public final class RecordMachine {
-  private final Draft draft;
+  private final WriteBuffer draft;
   private final LedgerMachine ledgers;
-  private Floor floor;
+  private TombstoneWatermark floor;
 
   /** What a key without a record has, above the floor. */
   private StoredState absent;
 
-  public RecordMachine(ArcStorage storage, Codec codec, Floor floor) {
-    this.draft = new Draft(storage, codec);
+  public RecordMachine(ArcStorage storage, Codec codec, TombstoneWatermark floor) {
+    this.draft = new WriteBuffer(storage, codec);
     this.ledgers = new LedgerMachine(draft);
     this.floor = floor;
     this.absent = StoredState.absent(floor);
@@ -50,24 +50,24 @@ public final class RecordMachine {
   }
 
   /** What is left of collected tombstones, as of the entries applied. */
-  public Floor floor() {
+  public TombstoneWatermark floor() {
     return floor;
   }
 
   /** A snapshot begins with this one. */
-  public void reset(Floor ofSnapshot) {
+  public void reset(TombstoneWatermark ofSnapshot) {
     moveFloor(ofSnapshot);
     draft.clear();
   }
 
-  private void moveFloor(Floor to) {
+  private void moveFloor(TombstoneWatermark to) {
     floor = to;
     absent = StoredState.absent(to);
   }
 
   /** Whether a record may be there: it is of this arc, and the key is none of a ledger's. */
   private static boolean isPlace(Configuration configuration, Id id, String key) {
-    return configuration.arc().contains(id) && !Places.isReserved(key);
+    return configuration.arc().contains(id) && !StorageKeys.isReserved(key);
   }
 
   /** What is stored under a key, as far as it is applied; empty if it is damaged. */
@@ -111,7 +111,7 @@ public final class RecordMachine {
   private ClientMessage.Reply apply(long index, Id id, Entry.Put put, StoredState state) {
     Optional<WriteOutcome> earlier = state.outcomeOf(put.op());
     if (earlier.isPresent()) {
-      return new RecordMessage.Decided(earlier.get(), index);
+      return new RecordMessage.WriteReply(earlier.get(), index);
     }
     if (state.index() >= index || state.hasEnded(put.op())) {
       return new ClientMessage.Dropped();
@@ -119,24 +119,24 @@ public final class RecordMachine {
     StoredState before = state.asOf(put.time(), index);
     WriteOutcome outcome = before.judge(put.write().condition(), floor);
     draft.put(id, put.write().key(), before.after(index, put, outcome));
-    return new RecordMessage.Decided(outcome, index);
+    return new RecordMessage.WriteReply(outcome, index);
   }
 
   /** Applies what becomes of some items of a shelf. */
   public ClientMessage.Reply apply(
-      long index, Entry.ChangeShelf change, Configuration configuration) {
+      long index, Entry.ChangeCollection change, Configuration configuration) {
     Id shelf = change.shelf();
     if (!configuration.arc().contains(shelf)) {
       return ClientMessage.NotLeader.UNKNOWN;
     }
-    String place = Places.ofShelfItem(shelf, "");
-    for (Shelves.Item item : change.puts()) {
-      draft.put(shelf, place + item.key(), new Stored.ShelfItem(index, item.value()));
+    String place = StorageKeys.ofShelfItem(shelf, "");
+    for (ItemCollections.Item item : change.puts()) {
+      draft.put(shelf, place + item.key(), new Stored.CollectionItem(index, item.value()));
     }
     for (String key : change.removed()) {
       draft.remove(shelf, place + key);
     }
-    return new RecordMessage.Decided(new WriteOutcome.Written(index, false), index);
+    return new RecordMessage.WriteReply(new WriteOutcome.Written(index, false), index);
   }
 
   /** Applies an expiry; whether the record is sound. */

@@ -38,7 +38,7 @@ final class AppendLane {
    */
   private static final int PARTS = 4;
 
-  private final Client client;
+  private final OperationClient client;
   private final Id ledger;
   private final long togetherNanos;
   private final Runnable emptied;
@@ -56,7 +56,7 @@ final class AppendLane {
    * @param timeout of each of its items
    * @param emptied runs when nothing waits any more and nothing is under way; it is not used again
    */
-  AppendLane(Client client, Id ledger, Duration timeout, Runnable emptied) {
+  AppendLane(OperationClient client, Id ledger, Duration timeout, Runnable emptied) {
     this.client = client;
     this.ledger = ledger;
     this.togetherNanos = timeout.dividedBy(PARTS).toNanos();

@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 final class AppendQueue {
   private static final int MOST = 65_536;
 
-  private final Client client;
+  private final OperationClient client;
   private final Map<Key, AppendLane> lanes = new HashMap<>();
   private List<AppendLane> touched = new ArrayList<>();
   private int size;
@@ -32,7 +32,7 @@ final class AppendQueue {
   /** Items with one patience are given up in the order in which they came. */
   private record Key(Id ledger, Duration timeout) {}
 
-  AppendQueue(Client client) {
+  AppendQueue(OperationClient client) {
     this.client = client;
   }
 

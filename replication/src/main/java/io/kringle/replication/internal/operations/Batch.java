@@ -31,7 +31,7 @@ final class Batch {
 
   private static final Duration LOOK = Duration.ofSeconds(1);
 
-  final Client client;
+  final OperationClient client;
   final long deadline;
   private final List<Item> items;
   private final List<Optional<Result<ClientMessage.Reply>>> results;
@@ -54,14 +54,14 @@ final class Batch {
 
     /** Sent now for the first time: it is not older than the arc's log is known to be. */
     void bornAt(long applied) {
-      if (request instanceof RecordMessage.Operate write) {
+      if (request instanceof RecordMessage.WriteRequest write) {
         request = write.bornAt(applied);
       }
     }
   }
 
   Batch(
-      Client client,
+      OperationClient client,
       List<? extends RecordMessage.ByKey> requests,
       long deadline,
       Consumer<List<Result<ClientMessage.Reply>>> done) {
@@ -172,7 +172,7 @@ final class Batch {
     client.goOn(
         item.id,
         item.request,
-        maybeAppended && item.request instanceof RecordMessage.Operate,
+        maybeAppended && item.request instanceof RecordMessage.WriteRequest,
         unreachable,
         deadline,
         result -> settle(item, result));

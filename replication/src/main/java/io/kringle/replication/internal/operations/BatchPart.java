@@ -42,7 +42,7 @@ final class BatchPart {
     if (piece.isEmpty()) {
       return;
     }
-    Client client = batch.client;
+    OperationClient client = batch.client;
     client.ask(leader, message(piece), batch.deadline, result -> answered(piece, result));
   }
 
@@ -67,10 +67,10 @@ final class BatchPart {
 
   private ClientMessage message(List<Batch.Item> piece) {
     List<String> keys = new ArrayList<>();
-    List<RecordMessage.Operate> writes = new ArrayList<>();
+    List<RecordMessage.WriteRequest> writes = new ArrayList<>();
     for (Batch.Item item : piece) {
       item.bornAt(batch.client.applied(item.id));
-      if (item.request instanceof RecordMessage.Operate write) {
+      if (item.request instanceof RecordMessage.WriteRequest write) {
         writes.add(write);
       } else {
         keys.add(item.request.key());
@@ -119,7 +119,7 @@ final class BatchPart {
     for (int i = 0; i < piece.size(); i++) {
       Batch.Item item = piece.get(i);
       ClientMessage.OperateReply each = reply.each().get(i);
-      if (each instanceof RecordMessage.Decided one) {
+      if (each instanceof RecordMessage.WriteReply one) {
         batch.client.leaders.advance(item.id, one.applied());
         batch.settle(item, Result.ok(one));
       } else if (each instanceof ClientMessage.NotLeader) {

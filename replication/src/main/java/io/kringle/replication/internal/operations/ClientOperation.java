@@ -37,7 +37,7 @@ final class ClientOperation extends Deadline {
   private static final Failure NO_LEADER =
       Failure.of(Failure.Kind.UNAVAILABLE, "no leader with a majority");
 
-  private final Client client;
+  private final OperationClient client;
   private final ReplicationContext node;
   private final Id id;
   private final long deadline;
@@ -68,7 +68,7 @@ final class ClientOperation extends Deadline {
 
   /** An operation of a client's that has not begun. */
   ClientOperation(
-      Client client,
+      OperationClient client,
       Id id,
       ClientMessage request,
       long deadline,
@@ -191,7 +191,7 @@ final class ClientOperation extends Deadline {
 
   /** How far the log has come. */
   private void learn(ClientMessage.Reply reply) {
-    if (reply instanceof RecordMessage.Decided decided) {
+    if (reply instanceof RecordMessage.WriteReply decided) {
       client.leaders.advance(id, decided.applied());
     } else if (reply instanceof LedgerMessage.Added added) {
       client.leaders.advance(id, added.applied());

@@ -34,7 +34,7 @@ final class OpenWatch implements Watch {
   private static final int MOST_BATCHES = 4;
 
   private final ReplicationContext node;
-  private final Client client;
+  private final OperationClient client;
   private final WatchTarget what;
   private final WatchListener listener;
   private final Runnable whenClosed;
@@ -58,7 +58,7 @@ final class OpenWatch implements Watch {
 
   OpenWatch(
       ReplicationContext node,
-      Client client,
+      OperationClient client,
       WatchTarget what,
       WatchListener listener,
       Runnable whenClosed) {

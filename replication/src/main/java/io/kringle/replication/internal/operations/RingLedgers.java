@@ -22,13 +22,13 @@ import java.util.function.Function;
 /** The ring's ledgers as one node reaches them. */
 public final class RingLedgers implements Ledgers {
   private final ReplicationContext node;
-  private final Client client;
-  private final Server server;
+  private final OperationClient client;
+  private final OperationServer server;
   private final AppendQueue queue;
   private final long session;
   private long operations;
 
-  public RingLedgers(ReplicationContext node, Client client, Server server) {
+  public RingLedgers(ReplicationContext node, OperationClient client, OperationServer server) {
     this.node = node;
     this.client = client;
     this.server = server;
@@ -93,7 +93,7 @@ public final class RingLedgers implements Ledgers {
   private static Result<Appended> appended(long at, ClientMessage.Reply reply) {
     return reply instanceof LedgerMessage.NotNext
         ? Result.failed(Failure.Kind.REFUSED, "item " + at + " is not the one that comes next")
-        : Client.as(
+        : OperationClient.as(
             LedgerMessage.Added.class,
             added -> new Appended(added.sequence(), added.audience()),
             reply);
@@ -133,7 +133,7 @@ public final class RingLedgers implements Ledgers {
         ledger,
         request,
         timeout,
-        result -> done.accept(result.then(reply -> Client.as(type, value, reply))));
+        result -> done.accept(result.then(reply -> OperationClient.as(type, value, reply))));
   }
 
   @Override

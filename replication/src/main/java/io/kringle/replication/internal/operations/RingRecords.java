@@ -12,7 +12,7 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.group.ArcHealthCheck;
-import io.kringle.replication.internal.group.Group;
+import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.FieldRanges;
 import io.kringle.replication.messages.RecordMessage;
@@ -32,10 +32,10 @@ import java.util.function.Supplier;
 /** The ring's records as one node reaches them: checks what is asked for, and has it done. */
 public final class RingRecords implements Records {
   private final ReplicationContext node;
-  private final Client client;
+  private final OperationClient client;
   private final StaleReads staleReads;
   private final WatchClient watchers;
-  private final Collection<Group> groups;
+  private final Collection<RaftGroup> groups;
   private final Session session;
 
   /**
@@ -44,7 +44,10 @@ public final class RingRecords implements Records {
    * @param groups those of this node, a live view
    */
   public RingRecords(
-      ReplicationContext node, Client client, Server server, Collection<Group> groups) {
+      ReplicationContext node,
+      OperationClient client,
+      OperationServer server,
+      Collection<RaftGroup> groups) {
     this.node = node;
     this.client = client;
     this.staleReads = new StaleReads(client);
@@ -74,14 +77,14 @@ public final class RingRecords implements Records {
   @Override
   public void write(Write write, Duration timeout, Consumer<Result<WriteOutcome>> done) {
     if (passes(ofWrite(write), done)) {
-      RecordMessage.Operate operate = session.begin(write);
+      RecordMessage.WriteRequest operate = session.begin(write);
       client.carryOut(
           Id.ofKey(write.key()),
           operate,
           timeout,
           expect(
-              RecordMessage.Decided.class,
-              RecordMessage.Decided::outcome,
+              RecordMessage.WriteReply.class,
+              RecordMessage.WriteReply::outcome,
               result -> {
                 session.end(operate);
                 done.accept(result);
@@ -96,14 +99,15 @@ public final class RingRecords implements Records {
         keys,
         key -> request(ofKey(key), () -> new RecordMessage.Read(key)),
         timeout,
-        reply -> Client.as(RecordMessage.Found.class, RecordMessage.Found::versioned, reply),
+        reply ->
+            OperationClient.as(RecordMessage.Found.class, RecordMessage.Found::versioned, reply),
         done);
   }
 
   @Override
   public void writeAll(
       List<Write> writes, Duration timeout, Consumer<Result<List<Result<WriteOutcome>>>> done) {
-    List<RecordMessage.Operate> begun = new ArrayList<>();
+    List<RecordMessage.WriteRequest> begun = new ArrayList<>();
     all(
         writes,
         write ->
@@ -114,7 +118,9 @@ public final class RingRecords implements Records {
                   return begun.get(begun.size() - 1);
                 }),
         timeout,
-        reply -> Client.as(RecordMessage.Decided.class, RecordMessage.Decided::outcome, reply),
+        reply ->
+            OperationClient.as(
+                RecordMessage.WriteReply.class, RecordMessage.WriteReply::outcome, reply),
         results -> {
           begun.forEach(session::end);
           done.accept(results);
@@ -161,7 +167,7 @@ public final class RingRecords implements Records {
   @Override
   public void scan(Scan scan, Duration timeout, Consumer<Result<Scan.Page>> done) {
     if (passes(FieldRanges.wrongPrefix(scan.prefix()).map(RingRecords::invalid), done)) {
-      new PageWalk(node, client, scan, timeout, done).walk();
+      new PageCollector(node, client, scan, timeout, done).walk();
     }
   }
 
@@ -193,7 +199,7 @@ public final class RingRecords implements Records {
 
   private static <R extends ClientMessage.Reply, T> Consumer<Result<ClientMessage.Reply>> expect(
       Class<R> type, Function<R, T> value, Consumer<Result<T>> done) {
-    return result -> done.accept(result.then(reply -> Client.as(type, value, reply)));
+    return result -> done.accept(result.then(reply -> OperationClient.as(type, value, reply)));
   }
 
   // What cannot be.

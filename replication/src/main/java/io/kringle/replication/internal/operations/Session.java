@@ -23,17 +23,17 @@ final class Session {
   }
 
   /** A write that begins now. Until {@link #end} each try of it is answered alike. */
-  RecordMessage.Operate begin(Write write) {
+  RecordMessage.WriteRequest begin(Write write) {
     long counter = next++;
     underWay.add(counter);
-    return new RecordMessage.Operate(
+    return new RecordMessage.WriteRequest(
         new OpId(number, counter), write, 0, underWay.iterator().next());
   }
 
   /**
    * The caller gets its answer now; no try is made after this, though an earlier one may arrive.
    */
-  void end(RecordMessage.Operate operate) {
+  void end(RecordMessage.WriteRequest operate) {
     underWay.remove(operate.op().counter());
   }
 }

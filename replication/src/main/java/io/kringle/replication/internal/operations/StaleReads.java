@@ -28,11 +28,11 @@ final class StaleReads {
   private static final Duration REST = Duration.ofMillis(50);
 
   private final ReplicationContext node;
-  private final Client client;
-  private final Server server;
+  private final OperationClient client;
+  private final OperationServer server;
   private int underWay;
 
-  StaleReads(Client client) {
+  StaleReads(OperationClient client) {
     this.node = client.node;
     this.client = client;
     this.server = client.server;

@@ -16,11 +16,11 @@ public final class WatchClient {
   public static final int MOST_PREFIXES = 64;
 
   private final ReplicationContext node;
-  private final Client client;
+  private final OperationClient client;
   private int open;
   private int openPrefixes;
 
-  WatchClient(ReplicationContext node, Client client) {
+  WatchClient(ReplicationContext node, OperationClient client) {
     this.node = node;
     this.client = client;
   }

@@ -2,16 +2,16 @@ package io.kringle.replication.internal.transfer;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.consensus.Application;
-import io.kringle.replication.internal.consensus.DamagedHalf;
+import io.kringle.replication.internal.consensus.DamagedSplitHalf;
 import io.kringle.replication.internal.consensus.Election;
-import io.kringle.replication.internal.consensus.Inbox;
+import io.kringle.replication.internal.consensus.LogApplier;
+import io.kringle.replication.internal.consensus.MessageDispatcher;
 import io.kringle.replication.internal.consensus.RecordConsistency;
 import io.kringle.replication.internal.consensus.Replica;
-import io.kringle.replication.messages.Places;
+import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.RepairMessage;
-import io.kringle.replication.messages.Seal;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * follow pass over what they find done.
  *
  * <p>What is damaged may be about to go to the other half of a split that the others have passed;
- * then no member has it as this replica needs it, see {@link DamagedHalf}.
+ * then no member has it as this replica needs it, see {@link DamagedSplitHalf}.
  *
  * <p>If no other member has the records either, the arc stays without a leader rather than being
  * wrong, and the log says why.
@@ -45,7 +45,7 @@ public final class Repair {
 
   private final Replica replica;
   private final ReplicationContext node;
-  private final Application application;
+  private final LogApplier application;
   private final RecordConsistency consistency;
   private final Election election;
   private Optional<Arc> damaged = Optional.empty();
@@ -60,7 +60,7 @@ public final class Repair {
   private int asked;
 
   public Repair(
-      Replica replica, Application application, RecordConsistency consistency, Election election) {
+      Replica replica, LogApplier application, RecordConsistency consistency, Election election) {
     this.replica = replica;
     this.node = replica.node;
     this.application = application;
@@ -69,7 +69,7 @@ public final class Repair {
   }
 
   /** Takes what members say of each other's records. */
-  public void listen(Inbox inbox) {
+  public void listen(MessageDispatcher inbox) {
     inbox.on(RepairMessage.Differs.class, (from, differs) -> told(differs));
     inbox.on(RepairMessage.RepairRequest.class, this::asked);
     inbox.on(RepairMessage.RepairReply.class, (from, reply) -> received(reply));
@@ -132,12 +132,12 @@ public final class Repair {
 
   /** No member has sent the records. */
   private void goOn() {
-    Optional<DamagedHalf> lost = damaged.flatMap(part -> DamagedHalf.of(replica, part));
+    Optional<DamagedSplitHalf> lost = damaged.flatMap(part -> DamagedSplitHalf.of(replica, part));
     if (lost.isEmpty()) {
       ask();
       return;
     }
-    DamagedHalf half = lost.get();
+    DamagedSplitHalf half = lost.get();
     Optional<Arc> first =
         damaged
             .filter(part -> !half.arc().contains(part.from()))
@@ -175,9 +175,9 @@ public final class Repair {
       return;
     }
     List<ArcStorage.StoredRecord> records =
-        node.storage.scan(wanted, request.after().map(Places::of), PIECE_BYTES);
+        node.storage.scan(wanted, request.after().map(StorageKeys::of), PIECE_BYTES);
     Optional<ArcStorage.StoredRecord> bad =
-        records.stream().filter(each -> !Seal.isIntact(each.record())).findFirst();
+        records.stream().filter(each -> !RecordChecksum.isIntact(each.record())).findFirst();
     if (bad.isPresent()) {
       replica.damaged(bad.get().id());
       return;
@@ -216,7 +216,8 @@ public final class Repair {
     boolean isSound =
         (reply.isLast() || !reply.records().isEmpty())
             && reply.records().stream()
-                .allMatch(item -> part.contains(item.id()) && Seal.isIntact(item.record()));
+                .allMatch(
+                    item -> part.contains(item.id()) && RecordChecksum.isIntact(item.record()));
     if (!isNext || !isSound) {
       return;
     }
@@ -251,11 +252,11 @@ public final class Repair {
         reply.isLast()
             ? Optional.empty()
             : Optional.of(reply.records().get(reply.records().size() - 1).key());
-    Optional<ArcStorage.RecordKey> at = repaired.map(Places::of);
+    Optional<ArcStorage.RecordKey> at = repaired.map(StorageKeys::of);
     List<ArcStorage.StoredRecord> own = node.storage.scan(part, at, PIECE_BYTES);
     while (!own.isEmpty()) {
       for (ArcStorage.StoredRecord each : own) {
-        if (last.filter(end -> isBehind(part, each, Places.of(end))).isPresent()) {
+        if (last.filter(end -> isBehind(part, each, StorageKeys.of(end))).isPresent()) {
           return;
         }
         batch.removeRecord(each.id(), each.key());

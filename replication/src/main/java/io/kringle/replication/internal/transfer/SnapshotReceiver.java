@@ -1,16 +1,16 @@
 package io.kringle.replication.internal.transfer;
 
 import io.kringle.replication.ArcStorage;
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.consensus.Application;
 import io.kringle.replication.internal.consensus.Follower;
-import io.kringle.replication.internal.consensus.Inbox;
 import io.kringle.replication.internal.consensus.Log;
+import io.kringle.replication.internal.consensus.LogApplier;
+import io.kringle.replication.internal.consensus.MessageDispatcher;
 import io.kringle.replication.internal.consensus.RecordConsistency;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.consensus.SkippedArc;
-import io.kringle.replication.messages.Seal;
+import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.ring.Peer;
 import java.util.List;
@@ -35,14 +35,14 @@ public final class SnapshotReceiver {
   private final Replica replica;
   private final ReplicationContext node;
   private final Follower follower;
-  private final Application application;
+  private final LogApplier application;
   private final RecordConsistency consistency;
   private final Repair repair;
 
   public SnapshotReceiver(
       Replica replica,
       Follower follower,
-      Application application,
+      LogApplier application,
       RecordConsistency consistency,
       Repair repair) {
     this.replica = replica;
@@ -54,7 +54,7 @@ public final class SnapshotReceiver {
   }
 
   /** Takes the records that a leader sends. */
-  public void listen(Inbox inbox) {
+  public void listen(MessageDispatcher inbox) {
     inbox.on(SnapshotMessage.Offer.class, this::offered);
     inbox.on(SnapshotMessage.Chunk.class, this::received);
   }
@@ -89,7 +89,7 @@ public final class SnapshotReceiver {
             && chunk.after().equals(replica.cursor())
             && (chunk.last() || !chunk.records().isEmpty());
     replica.whenSaved(() -> answer(from, chunk.index(), chunk.indexEpoch()));
-    if (isNext && node.room() != Room.NONE && isIntact(chunk)) {
+    if (isNext && node.room() != SpaceLevel.NONE && isIntact(chunk)) {
       store(chunk);
     }
   }
@@ -109,7 +109,7 @@ public final class SnapshotReceiver {
   }
 
   private static boolean isIntact(SnapshotMessage.Chunk chunk) {
-    return chunk.records().stream().allMatch(item -> Seal.isIntact(item.record()));
+    return chunk.records().stream().allMatch(item -> RecordChecksum.isIntact(item.record()));
   }
 
   /**

@@ -2,15 +2,15 @@ package io.kringle.replication.internal.transfer;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.consensus.Application;
 import io.kringle.replication.internal.consensus.Log;
+import io.kringle.replication.internal.consensus.LogApplier;
 import io.kringle.replication.internal.consensus.MemberProgress;
 import io.kringle.replication.internal.consensus.Replica;
 import io.kringle.replication.internal.consensus.SnapshotTransfer;
 import io.kringle.replication.messages.Configuration;
-import io.kringle.replication.messages.Places;
-import io.kringle.replication.messages.Seal;
+import io.kringle.replication.messages.RecordChecksum;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
@@ -37,7 +37,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
 
   private final Replica replica;
   private final ReplicationContext node;
-  private final Application application;
+  private final LogApplier application;
   private final Transfers transfers;
   private final MemberProgress progress;
   private Stage stage = Stage.WAITING;
@@ -66,7 +66,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   private long bytes;
 
   public SnapshotSender(
-      Replica replica, Application application, Transfers transfers, MemberProgress progress) {
+      Replica replica, LogApplier application, Transfers transfers, MemberProgress progress) {
     this.replica = replica;
     this.node = replica.node;
     this.application = application;
@@ -250,9 +250,9 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
 
   private int sendPiece() {
     List<ArcStorage.StoredRecord> piece =
-        node.storage.scan(arc, after.map(Places::of), node.config.transfer().pieceBytes());
+        node.storage.scan(arc, after.map(StorageKeys::of), node.config.transfer().pieceBytes());
     Optional<ArcStorage.StoredRecord> bad =
-        piece.stream().filter(each -> !Seal.isIntact(each.record())).findFirst();
+        piece.stream().filter(each -> !RecordChecksum.isIntact(each.record())).findFirst();
     if (bad.isPresent()) {
       giveUp(bad.get().id());
       return 0;
@@ -281,7 +281,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   private boolean nothingFollows(List<ArcStorage.StoredRecord> records) {
     return records.isEmpty()
         || node.storage
-            .scan(arc, Optional.of(Places.of(records.get(records.size() - 1).key())), 1)
+            .scan(arc, Optional.of(StorageKeys.of(records.get(records.size() - 1).key())), 1)
             .isEmpty();
   }
 

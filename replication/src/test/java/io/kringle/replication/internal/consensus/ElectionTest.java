@@ -24,7 +24,7 @@ final class ElectionTest {
 
   private final ReplicaFixture here = new ReplicaFixture(SELF, A, B);
   private final Election election = new Election(here.replica, here);
-  private final Inbox inbox = new Inbox();
+  private final MessageDispatcher inbox = new MessageDispatcher();
 
   @BeforeEach
   void listen() {

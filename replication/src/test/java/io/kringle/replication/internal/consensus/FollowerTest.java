@@ -5,7 +5,7 @@ import static io.kringle.replication.internal.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.WriteCondition;
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.Write;
 import io.kringle.replication.internal.ReplicaFixture;
@@ -31,7 +31,7 @@ final class FollowerTest {
   private final ReplicaFixture here = new ReplicaFixture(peer(1), LEADER, OTHER);
   private final Follower follower =
       new Follower(here.replica, here, here.application, new RecordConsistency(here.replica));
-  private final Inbox inbox = new Inbox();
+  private final MessageDispatcher inbox = new MessageDispatcher();
 
   @BeforeEach
   void listen() {
@@ -143,7 +143,7 @@ final class FollowerTest {
 
   @Test
   void aFullDiskTakesEverythingUpToTheFirstValue() {
-    here.node.setSpace(StorageSpace.Disk.of(Room.NONE));
+    here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.NONE));
     Write write = new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value")));
     Entry value = new Entry.Put(1, new OpId(1, 1), write, 0, 0);
     append(LEADER, 1, 0, 0, 3, new Entry.Noop(1), value, new Entry.Noop(1));

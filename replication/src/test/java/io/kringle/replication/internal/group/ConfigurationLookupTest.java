@@ -18,8 +18,8 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
-import io.kringle.routing.Deliver;
-import io.kringle.routing.Forward;
+import io.kringle.routing.DeliveryHandler;
+import io.kringle.routing.ForwardHook;
 import io.kringle.routing.Routing;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,12 +81,12 @@ class ConfigurationLookupTest {
     }
 
     @Override
-    public <M extends Message> void onDeliver(Class<M> type, Deliver<M> handler) {
+    public <M extends Message> void onDeliver(Class<M> type, DeliveryHandler<M> handler) {
       throw new UnsupportedOperationException();
     }
 
     @Override
-    public <M extends Message> void onForward(Class<M> type, Forward<M> hook) {
+    public <M extends Message> void onForward(Class<M> type, ForwardHook<M> hook) {
       throw new UnsupportedOperationException();
     }
   }
@@ -168,8 +168,8 @@ class ConfigurationLookupTest {
     assertThat(lookUp()).isEmpty();
   }
 
-  private Group late() {
-    return new Group(
+  private RaftGroup late() {
+    return new RaftGroup(
         node, new Transfers(fixture.world, node.config.transfer()), ARC, fixture.replica.meta());
   }
 
@@ -182,7 +182,7 @@ class ConfigurationLookupTest {
         REMOVED.id(),
         new ClientMessage.Vouched(REMOVED, ARC, 5, before, before, List.of(), !isFellowLed));
     MemberMessage.Removed word = new MemberMessage.Removed(ARC, 9, 7, List.of(), Optional.empty());
-    return lookUp(new MessageTerms(late(), ADDED, word, true));
+    return lookUp(new MessageChecks(late(), ADDED, word, true));
   }
 
   @Test
@@ -210,7 +210,7 @@ class ConfigurationLookupTest {
     MemberMessage.Removed word =
         new MemberMessage.Removed(
             ARC, 9, 7, List.of(), Optional.of(PastMerge.into(ARC, successor, 7, now)));
-    return lookUp(new MessageTerms(late(), peer(2), word, isInQuestion));
+    return lookUp(new MessageChecks(late(), peer(2), word, isInQuestion));
   }
 
   /** The nearest node to the arc has missed what became of it as well, and would speak for it. */

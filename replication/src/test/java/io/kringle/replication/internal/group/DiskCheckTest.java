@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.internal.transfer.Transfers;
 import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.DiskIntegrity;
 import io.kringle.replication.messages.DiskMessage;
 import io.kringle.replication.messages.ElectionMessage;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Soundness;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,8 +26,8 @@ final class DiskCheckTest {
   private static final Peer WITNESS = peer(5);
 
   private final ReplicaFixture here = new ReplicaFixture(SELF, A, B);
-  private final Group group =
-      new Group(
+  private final RaftGroup group =
+      new RaftGroup(
           here.node,
           new Transfers(here.world, here.node.config.transfer()),
           ARC,
@@ -67,9 +67,9 @@ final class DiskCheckTest {
     check.offered(group);
     long life = questionsTo(A).get(0).life();
     promise();
-    check.recalled(A, new DiskMessage.RestartReply(life, 0, Soundness.SOUND, List.of()));
+    check.recalled(A, new DiskMessage.RestartReply(life, 0, DiskIntegrity.SOUND, List.of()));
     assertThat(promisesTo(A)).isEmpty();
-    check.recalled(B, new DiskMessage.RestartReply(life, 0, Soundness.SOUND, List.of()));
+    check.recalled(B, new DiskMessage.RestartReply(life, 0, DiskIntegrity.SOUND, List.of()));
     assertThat(promisesTo(A)).hasSize(1);
   }
 
@@ -94,7 +94,7 @@ final class DiskCheckTest {
     assertThat(questionsTo(NEWCOMER)).isNotEmpty();
     assertThat(promisesTo(A)).isEmpty();
 
-    check.recalled(NEWCOMER, new DiskMessage.RestartReply(life, 0, Soundness.SOUND, List.of()));
+    check.recalled(NEWCOMER, new DiskMessage.RestartReply(life, 0, DiskIntegrity.SOUND, List.of()));
     assertThat(promisesTo(A)).hasSize(1);
   }
 
@@ -112,7 +112,8 @@ final class DiskCheckTest {
   }
 
   private void answer(Peer voter, long life, long sequence) {
-    check.recalled(voter, new DiskMessage.RestartReply(life, sequence, Soundness.SOUND, List.of()));
+    check.recalled(
+        voter, new DiskMessage.RestartReply(life, sequence, DiskIntegrity.SOUND, List.of()));
   }
 
   /** Starts, and hears much later that both others were replaced; returns its life. */

@@ -4,7 +4,7 @@ import static io.kringle.replication.internal.ReplicaFixture.ARC;
 import static io.kringle.replication.internal.ReplicaFixture.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.replication.Room;
+import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.internal.ReplicaFixture;
 import io.kringle.replication.internal.consensus.Leadership;
@@ -233,7 +233,7 @@ final class MembershipChangerTest {
     leadOwnArc();
     pass(Duration.ofMillis(500), BEFORE, AFTER);
     assertThat(handedOverTo(AFTER)).isEmpty();
-    here.node.setSpace(StorageSpace.Disk.of(Room.NONE));
+    here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.NONE));
     pass(Duration.ofMillis(500), BEFORE, AFTER);
     assertThat(handedOverTo(AFTER)).isNotEmpty();
   }

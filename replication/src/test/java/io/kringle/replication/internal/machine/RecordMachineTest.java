@@ -8,9 +8,9 @@ import io.kringle.replication.Write;
 import io.kringle.replication.internal.ManualWorld;
 import io.kringle.replication.messages.Configuration;
 import io.kringle.replication.messages.Entry;
-import io.kringle.replication.messages.Floor;
 import io.kringle.replication.messages.OpId;
 import io.kringle.replication.messages.StoredState;
+import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.replication.protocol.Cluster;
 import io.kringle.replication.protocol.Disk;
 import io.kringle.ring.Arc;
@@ -29,7 +29,8 @@ final class RecordMachineTest {
 
   private final Disk disk = new Disk();
   private final ArcStorage storage = disk.open(new ManualWorld());
-  private final RecordMachine machine = new RecordMachine(storage, Cluster.codec(), Floor.NONE);
+  private final RecordMachine machine =
+      new RecordMachine(storage, Cluster.codec(), TombstoneWatermark.NONE);
 
   private void apply(long index) {
     Write write = new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value")));

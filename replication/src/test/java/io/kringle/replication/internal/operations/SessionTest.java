@@ -12,19 +12,19 @@ import org.junit.jupiter.api.Test;
 final class SessionTest {
   private final Session session = new Session(7);
 
-  private RecordMessage.Operate begin() {
+  private RecordMessage.WriteRequest begin() {
     return session.begin(new Write("k", WriteCondition.NONE, Optional.empty()));
   }
 
   @Test
   void aWriteThatWaitsIsNeverSaidToHaveEnded() {
-    RecordMessage.Operate first = begin();
-    RecordMessage.Operate second = begin();
+    RecordMessage.WriteRequest first = begin();
+    RecordMessage.WriteRequest second = begin();
     session.end(second);
     assertThat(begin().endedBefore()).isEqualTo(first.op().counter());
 
     session.end(first);
-    RecordMessage.Operate fourth = begin();
+    RecordMessage.WriteRequest fourth = begin();
     assertThat(fourth.endedBefore()).as("the third waits").isEqualTo(second.op().counter() + 1);
     assertThat(fourth.op().counter()).isEqualTo(3);
   }
@@ -33,7 +33,7 @@ final class SessionTest {
   void aWriteOnItsOwnSaysThatAllBeforeItHaveEnded() {
     session.end(begin());
     session.end(begin());
-    RecordMessage.Operate third = begin();
+    RecordMessage.WriteRequest third = begin();
     assertThat(third.endedBefore()).isEqualTo(third.op().counter());
   }
 }

@@ -23,7 +23,7 @@ public final class BulkCall {
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
   private final ServicesContext node;
-  private final Questions questions;
+  private final ShardClient questions;
   private final String queue;
   private final BulkAction action;
   private final Consumer<Result<Long>> done;
@@ -43,7 +43,7 @@ public final class BulkCall {
   /** A call that has not started. */
   public BulkCall(
       ServicesContext node,
-      Questions questions,
+      ShardClient questions,
       String queue,
       BulkAction action,
       Consumer<Result<Long>> done) {

@@ -25,9 +25,9 @@ final class QueueProducer {
   private static final int BATCH_SIZE = 32;
 
   private final ServicesContext node;
-  private final Questions questions;
+  private final ShardClient questions;
   private final String queue;
-  private final List<EnqueueBatches> partitions = new ArrayList<>();
+  private final List<EnqueueBatcher> partitions = new ArrayList<>();
   private final List<Pending> rejected = new ArrayList<>();
   private final List<Pending> held = new ArrayList<>();
   private TaskItem.Layout layout = TaskItem.Layout.DEFAULT;
@@ -38,7 +38,7 @@ final class QueueProducer {
   record Pending(
       TaskMessage.NewTask task, Submission submission, Consumer<Result<EnqueuedTask>> done) {}
 
-  QueueProducer(ServicesContext node, Questions questions, String queue) {
+  QueueProducer(ServicesContext node, ShardClient questions, String queue) {
     this.node = node;
     this.questions = questions;
     this.queue = queue;
@@ -66,9 +66,9 @@ final class QueueProducer {
     return turn;
   }
 
-  private EnqueueBatches partition(int number) {
+  private EnqueueBatcher partition(int number) {
     while (partitions.size() <= number) {
-      partitions.add(new EnqueueBatches(node, this, queue, partitions.size()));
+      partitions.add(new EnqueueBatcher(node, this, queue, partitions.size()));
     }
     return partitions.get(number);
   }
@@ -78,7 +78,7 @@ final class QueueProducer {
   }
 
   boolean isIdle() {
-    return rejected.isEmpty() && partitions.stream().allMatch(EnqueueBatches::isEmpty);
+    return rejected.isEmpty() && partitions.stream().allMatch(EnqueueBatcher::isEmpty);
   }
 
   /** Takes back the tasks of a partition that has a newer layout; none of them was added. */
@@ -90,7 +90,7 @@ final class QueueProducer {
   void requestCompleted() {
     if (!rejected.isEmpty()
         && !isRefreshing
-        && partitions.stream().allMatch(EnqueueBatches::isEmpty)) {
+        && partitions.stream().allMatch(EnqueueBatcher::isEmpty)) {
       isRefreshing = true;
       questions.layout(queue, result -> refreshed(result.then(this::newer)));
     }

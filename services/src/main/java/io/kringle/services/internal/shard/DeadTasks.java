@@ -13,18 +13,18 @@ import java.util.Optional;
 final class DeadTasks implements Jobs.Batches {
   private static final int BATCH_SIZE = 256;
 
-  private final Endings endings;
+  private final TaskCompleter endings;
   private final List<String> ids;
   private int position;
 
-  DeadTasks(Endings endings, TaskItem.Job job) {
+  DeadTasks(TaskCompleter endings, TaskItem.Job job) {
     this.endings = endings;
     this.ids = endings.deadUntil(job.cutoff());
   }
 
   @Override
   public Optional<Failure> next(TaskItem.Job job) {
-    Endings.DeadBatch batch = endings.new DeadBatch();
+    TaskCompleter.DeadBatch batch = endings.new DeadBatch();
     int end = position;
     int count = 0;
     while (end < Math.min(ids.size(), position + BATCH_SIZE) && batch.draft().hasRoom()) {

@@ -1,11 +1,11 @@
 package io.kringle.services.internal.shard;
 
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
+import io.kringle.services.internal.CollectionView;
 import io.kringle.services.internal.Shards;
-import io.kringle.services.internal.ShelfView;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
@@ -64,7 +64,7 @@ final class Deletion implements Jobs.Batches {
       return Optional.of(
           Failure.of(Failure.Kind.UNAVAILABLE, "a partition of the queue does not respond"));
     }
-    ShelfView.Draft draft = shard.items.draft();
+    CollectionView.WriteBatch draft = shard.items.draft();
     Jobs.record(draft, job.advanced(1, true));
     // The other partitions were fenced when their deletion started.
     return shard.change(draft, shard.tally().deleted(isFirst ? layout.next(1) : layout));
@@ -79,19 +79,20 @@ final class Deletion implements Jobs.Batches {
 
   /** Reads keys only, so that items of a newer release are removed too. */
   private Optional<Failure> removeBatch() {
-    ShelfView.Draft draft = shard.items.draft();
+    CollectionView.WriteBatch draft = shard.items.draft();
     String after = cursor;
     int items = 0;
     boolean isAtEnd = false;
     for (int pages = 0; pages < MAX_BATCH_PAGES && items < MAX_BATCH_ITEMS && !isAtEnd; pages++) {
-      List<Shelves.Item> page = shard.node.shelves().items(shard.shelf, after, PAGE_BYTES);
+      List<ItemCollections.Item> page = shard.node.shelves().items(shard.shelf, after, PAGE_BYTES);
       isAtEnd = page.isEmpty();
-      for (Shelves.Item item : page.subList(0, Math.min(page.size(), MAX_BATCH_ITEMS - items))) {
+      for (ItemCollections.Item item :
+          page.subList(0, Math.min(page.size(), MAX_BATCH_ITEMS - items))) {
         items++;
         after = item.key();
-        if (!after.equals(Places.TALLY)
-            && !after.equals(Places.JOB)
-            && !after.startsWith(Places.SESSION)) {
+        if (!after.equals(ShardKeys.TALLY)
+            && !after.equals(ShardKeys.JOB)
+            && !after.startsWith(ShardKeys.SESSION)) {
           draft.remove(after);
         }
       }

@@ -3,7 +3,7 @@ package io.kringle.services.internal.shard;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.services.BulkAction;
-import io.kringle.services.internal.ShelfView;
+import io.kringle.services.internal.CollectionView;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
 import java.time.Duration;
@@ -22,7 +22,7 @@ final class Jobs {
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(10);
 
   private final Shard shard;
-  private final Endings endings;
+  private final TaskCompleter endings;
   private final Runnable progressed;
   private final Runnable deleted;
   private Optional<Batches> batches = Optional.empty();
@@ -55,7 +55,7 @@ final class Jobs {
    * @param progressed runs after each change
    * @param deleted runs when a deletion is committed; this term's state is obsolete then
    */
-  Jobs(Shard shard, Endings endings, Runnable progressed, Runnable deleted) {
+  Jobs(Shard shard, TaskCompleter endings, Runnable progressed, Runnable deleted) {
     this.shard = shard;
     this.endings = endings;
     this.progressed = progressed;
@@ -105,7 +105,7 @@ final class Jobs {
 
   private Optional<Failure> begin(long id, BulkAction action, TaskItem.Tally tally) {
     long cutoff = action == BulkAction.PURGE ? shard.sequence() : shard.now();
-    ShelfView.Draft draft = shard.items.draft();
+    CollectionView.WriteBatch draft = shard.items.draft();
     record(draft, shard.job().next(id, action, cutoff));
     Optional<Failure> refused = shard.change(draft, tally);
     if (refused.isEmpty()) {
@@ -179,7 +179,7 @@ final class Jobs {
   }
 
   /** Adds the state of a job to a change. */
-  static void record(ShelfView.Draft draft, TaskItem.Job job) {
-    draft.put(Places.JOB, job);
+  static void record(CollectionView.WriteBatch draft, TaskItem.Job job) {
+    draft.put(ShardKeys.JOB, job);
   }
 }

@@ -1,7 +1,7 @@
 package io.kringle.services.internal.shard;
 
 import io.kringle.ring.Id;
-import io.kringle.services.internal.ShelfView;
+import io.kringle.services.internal.CollectionView;
 import io.kringle.services.messages.TaskItem;
 import java.util.List;
 import java.util.Locale;
@@ -18,9 +18,9 @@ final class Lanes {
   /** So much of its hash tells a lane from others; two that had the same would be one lane. */
   private static final int NAME = 16;
 
-  private final ShelfView items;
+  private final CollectionView items;
 
-  Lanes(ShelfView items) {
+  Lanes(CollectionView items) {
     this.items = items;
   }
 
@@ -29,24 +29,24 @@ final class Lanes {
   }
 
   /** Whether a task that comes now may wait in the lines; if not, it stands behind another. */
-  boolean enter(ShelfView.Draft draft, TaskItem.Waiting task) {
+  boolean enter(CollectionView.WriteBatch draft, TaskItem.Waiting task) {
     if (task.task().lane().isEmpty()) {
       return true;
     }
-    String lane = Places.LANE + name(task);
+    String lane = ShardKeys.LANE + name(task);
     Optional<TaskItem.Lane> known = items.find(TaskItem.Lane.class, lane, draft);
     draft.put(lane, known.map(TaskItem.Lane::longer).orElseGet(() -> TaskItem.Lane.of(task.id())));
     if (known.isPresent()) {
       long number = known.get().next();
-      String stands = Places.STANDS + name(task) + String.format(Locale.ROOT, "%016x", number);
+      String stands = ShardKeys.STANDS + name(task) + String.format(Locale.ROOT, "%016x", number);
       draft.put(stands, task);
-      draft.put(Places.BEHIND + task.id(), new TaskItem.Pointer(stands));
+      draft.put(ShardKeys.BEHIND + task.id(), new TaskItem.Pointer(stands));
     }
     return known.isEmpty();
   }
 
   /** The first task of its lane has its outcome. Returns the one that has its turn now, if any. */
-  Optional<TaskItem.Waiting> leave(ShelfView.Draft draft, TaskItem.Waiting task) {
+  Optional<TaskItem.Waiting> leave(CollectionView.WriteBatch draft, TaskItem.Waiting task) {
     if (task.task().lane().isEmpty()) {
       return Optional.empty();
     }
@@ -58,29 +58,29 @@ final class Lanes {
    *
    * @param after a key at which to continue; ignored if it belongs to another lane
    */
-  List<ShelfView.Found<TaskItem.Waiting>> followers(
+  List<CollectionView.Found<TaskItem.Waiting>> followers(
       TaskItem.Waiting task, String after, int limit) {
-    String stands = Places.STANDS + name(task);
+    String stands = ShardKeys.STANDS + name(task);
     return items.from(
         TaskItem.Waiting.class, stands, after.startsWith(stands) ? after + "0" : stands, limit);
   }
 
   /** As {@link #leave}, for a draft that removes all followers before {@code next}. */
   Optional<TaskItem.Waiting> pass(
-      ShelfView.Draft draft,
+      CollectionView.WriteBatch draft,
       TaskItem.Waiting task,
-      Optional<ShelfView.Found<TaskItem.Waiting>> next) {
+      Optional<CollectionView.Found<TaskItem.Waiting>> next) {
     if (task.task().lane().isEmpty()) {
       return Optional.empty();
     }
-    String lane = Places.LANE + name(task);
+    String lane = ShardKeys.LANE + name(task);
     if (next.isEmpty()) {
       draft.remove(lane);
       return Optional.empty();
     }
     TaskItem.Waiting first = next.get().item();
     remove(draft, next.get());
-    draft.put(Places.TASK + first.id(), first);
+    draft.put(ShardKeys.TASK + first.id(), first);
     draft.put(
         lane,
         items
@@ -91,27 +91,27 @@ final class Lanes {
   }
 
   /** The task with this id, if it stands behind another. */
-  Optional<ShelfView.Found<TaskItem.Waiting>> behind(String id) {
+  Optional<CollectionView.Found<TaskItem.Waiting>> behind(String id) {
     return items
-        .find(TaskItem.Pointer.class, Places.BEHIND + id)
+        .find(TaskItem.Pointer.class, ShardKeys.BEHIND + id)
         .map(TaskItem.Pointer::to)
         .flatMap(
             key ->
                 items
                     .find(TaskItem.Waiting.class, key)
-                    .map(task -> new ShelfView.Found<>(key, task)));
+                    .map(task -> new CollectionView.Found<>(key, task)));
   }
 
   /** A task stands behind others no more. */
-  static void remove(ShelfView.Draft draft, ShelfView.Found<TaskItem.Waiting> task) {
+  static void remove(CollectionView.WriteBatch draft, CollectionView.Found<TaskItem.Waiting> task) {
     draft.remove(task.key());
-    draft.remove(Places.BEHIND + task.item().id());
+    draft.remove(ShardKeys.BEHIND + task.item().id());
   }
 
   /** The id of the task that this one waits for. */
   String first(TaskItem.Waiting task) {
     return items
-        .find(TaskItem.Lane.class, Places.LANE + name(task))
+        .find(TaskItem.Lane.class, ShardKeys.LANE + name(task))
         .map(TaskItem.Lane::first)
         .orElse("");
   }

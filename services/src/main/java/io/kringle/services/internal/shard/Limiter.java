@@ -1,6 +1,6 @@
 package io.kringle.services.internal.shard;
 
-import io.kringle.services.internal.ShelfView;
+import io.kringle.services.internal.CollectionView;
 import io.kringle.services.messages.TaskItem;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ final class Limiter {
         hasRate()
             ? shard
                 .items
-                .find(TaskItem.StartLog.class, Places.START_LOG)
+                .find(TaskItem.StartLog.class, ShardKeys.START_LOG)
                 .orElse(TaskItem.StartLog.EMPTY)
             : TaskItem.StartLog.EMPTY;
     this.log = new ArrayList<>(stored.entries());
@@ -65,7 +65,7 @@ final class Limiter {
   }
 
   /** Logs attempts that start with this change. */
-  void record(int count, ShelfView.Draft draft) {
+  void record(int count, CollectionView.WriteBatch draft) {
     if (!hasRate() || count == 0) {
       return;
     }
@@ -76,17 +76,17 @@ final class Limiter {
     } else {
       log.add(new TaskItem.Starts(now, now, count));
     }
-    draft.put(Places.START_LOG, stored.with(log));
+    draft.put(ShardKeys.START_LOG, stored.with(log));
   }
 
   /** Removes the start of an attempt that its worker returned without running it. */
-  void refund(TaskItem.Claim claim, ShelfView.Draft draft) {
+  void refund(TaskItem.Claim claim, CollectionView.WriteBatch draft) {
     for (int i = 0; i < log.size(); i++) {
       TaskItem.Starts entry = log.get(i);
       if (entry.first() <= claim.startedAt() && claim.startedAt() <= entry.last()) {
         log.set(i, new TaskItem.Starts(entry.first(), entry.last(), entry.count() - 1));
         log.removeIf(each -> each.count() == 0);
-        draft.put(Places.START_LOG, stored.with(log));
+        draft.put(ShardKeys.START_LOG, stored.with(log));
         return;
       }
     }

@@ -1,7 +1,7 @@
 package io.kringle.services.internal.shard;
 
 import io.kringle.ring.Failure;
-import io.kringle.services.internal.ShelfView;
+import io.kringle.services.internal.CollectionView;
 import io.kringle.services.messages.TaskItem;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -24,7 +24,7 @@ final class Purge implements Jobs.Batches {
   private final long cutoff;
 
   /** The key at which the scan continues. */
-  private String cursor = Places.TASK;
+  private String cursor = ShardKeys.TASK;
 
   /** The last key that was removed from a lane; reading from there skips deleted entries. */
   private String laneCursor = "";
@@ -49,7 +49,7 @@ final class Purge implements Jobs.Batches {
     }
     batch.places.forEach(shard.lines::remove);
     batch.promoted.forEach(shard.lines::add);
-    cursor = isAtEnd ? Places.TASK : batch.from;
+    cursor = isAtEnd ? ShardKeys.TASK : batch.from;
     laneCursor = batch.lastOfLane;
     if (isAtEnd) {
       requeuesAtStart = shard.requeues;
@@ -61,12 +61,12 @@ final class Purge implements Jobs.Batches {
   }
 
   private boolean isOld(TaskItem.Waiting task) {
-    return !Places.isNumberedWithin(task.id(), cutoff, shard.sequence());
+    return !ShardKeys.isNumberedWithin(task.id(), cutoff, shard.sequence());
   }
 
   /** One change, and its effects on memory if it is accepted. */
   private final class Batch {
-    final ShelfView.Draft draft = shard.items.draft();
+    final CollectionView.WriteBatch draft = shard.items.draft();
     final List<String> places = new ArrayList<>();
     final Map<String, TaskItem.Waiting> promoted = new LinkedHashMap<>();
     String from = cursor;
@@ -78,9 +78,9 @@ final class Purge implements Jobs.Batches {
     /** Returns whether the scan has reached the last task. */
     boolean fill() {
       while (!isFull()) {
-        List<ShelfView.Found<TaskItem.Waiting>> page =
-            shard.items.from(TaskItem.Waiting.class, Places.TASK, from, READ_SIZE);
-        for (ShelfView.Found<TaskItem.Waiting> found : page) {
+        List<CollectionView.Found<TaskItem.Waiting>> page =
+            shard.items.from(TaskItem.Waiting.class, ShardKeys.TASK, from, READ_SIZE);
+        for (CollectionView.Found<TaskItem.Waiting> found : page) {
           if (isFull() || (isOld(found.item()) && !purge(found.key().substring(1), found.item()))) {
             return false;
           }
@@ -105,14 +105,14 @@ final class Purge implements Jobs.Batches {
 
     /** Removes a task unless it is running, after its lane; false if the batch is full first. */
     private boolean purge(String place, TaskItem.Waiting task) {
-      Optional<ShelfView.Found<TaskItem.Waiting>> next = Optional.empty();
+      Optional<CollectionView.Found<TaskItem.Waiting>> next = Optional.empty();
       boolean hasMore = !task.task().lane().isEmpty();
       while (hasMore && next.isEmpty()) {
-        List<ShelfView.Found<TaskItem.Waiting>> page =
+        List<CollectionView.Found<TaskItem.Waiting>> page =
             shard.lanes.followers(task, lastOfLane, READ_SIZE);
         hasMore = page.size() == READ_SIZE;
         next = page.stream().filter(follower -> !isOld(follower.item())).findFirst();
-        for (ShelfView.Found<TaskItem.Waiting> follower :
+        for (CollectionView.Found<TaskItem.Waiting> follower :
             page.stream().takeWhile(each -> isOld(each.item())).toList()) {
           if (isFull()) {
             return false;
@@ -124,9 +124,9 @@ final class Purge implements Jobs.Batches {
         }
       }
       if (!shard.isClaimed(place)) {
-        draft.remove(Places.TASK + place);
+        draft.remove(ShardKeys.TASK + place);
         if (!task.id().equals(place)) {
-          draft.remove(Places.MOVED + task.id());
+          draft.remove(ShardKeys.MOVED + task.id());
         }
         places.add(place);
         forget(task);
@@ -136,7 +136,7 @@ final class Purge implements Jobs.Batches {
     }
 
     private void forget(TaskItem.Waiting task) {
-      Places.unique(task.task()).ifPresent(draft::remove);
+      ShardKeys.unique(task.task()).ifPresent(draft::remove);
       removed++;
     }
   }

@@ -1,11 +1,11 @@
 package io.kringle.services.internal.shard;
 
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Timer;
 import io.kringle.services.BulkAction;
-import io.kringle.services.internal.LedShelves;
+import io.kringle.services.internal.LedCollections;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
@@ -17,7 +17,7 @@ import java.util.function.Consumer;
  * A part of a queue, as its leader has it for one term. All that is remembered beside the items is
  * made of them anew by the next leader.
  */
-public final class QueueShard implements LedShelves.Led {
+public final class QueueShard implements LedCollections.Led {
   private static final Duration LOOK_EVERY = Duration.ofMillis(100);
 
   private static final Duration LOOK_WITHOUT_WORKERS = Duration.ofSeconds(1);
@@ -28,14 +28,14 @@ public final class QueueShard implements LedShelves.Led {
   private static final Message DONE = new TaskMessage.Managed(true);
 
   private final Shard shard;
-  private final Intake intake;
+  private final EnqueueHandler intake;
 
-  private final HandOut handOut;
-  private final Endings endings;
-  private final Schedules schedules;
-  private final Reports reports;
+  private final TaskDispatcher handOut;
+  private final TaskCompleter endings;
+  private final Scheduler schedules;
+  private final TaskQueries reports;
   private final Jobs jobs;
-  private final Shelves.Term term;
+  private final ItemCollections.Term term;
   private boolean isLooking;
   private boolean isOver;
 
@@ -52,16 +52,16 @@ public final class QueueShard implements LedShelves.Led {
   public QueueShard(
       ServicesContext node,
       Id shelf,
-      Shelves.Term term,
+      ItemCollections.Term term,
       ShardClocks clocks,
       Consumer<QueueShard> evict) {
     this.term = term;
     this.shard = new Shard(node, shelf, clocks);
-    this.handOut = new HandOut(shard);
-    this.endings = new Endings(shard);
-    this.intake = new Intake(shard, endings);
-    this.reports = new Reports(shard, handOut, endings);
-    this.schedules = new Schedules(shard, reports, endings);
+    this.handOut = new TaskDispatcher(shard);
+    this.endings = new TaskCompleter(shard);
+    this.intake = new EnqueueHandler(shard, endings);
+    this.reports = new TaskQueries(shard, handOut, endings);
+    this.schedules = new Scheduler(shard, reports, endings);
     this.jobs = new Jobs(shard, endings, this::handOut, () -> evict.accept(this));
     lookLater();
   }
@@ -72,7 +72,7 @@ public final class QueueShard implements LedShelves.Led {
   }
 
   @Override
-  public Shelves.Term term() {
+  public ItemCollections.Term term() {
     return term;
   }
 

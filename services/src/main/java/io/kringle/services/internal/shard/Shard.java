@@ -3,10 +3,10 @@ package io.kringle.services.internal.shard;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.services.BulkAction;
-import io.kringle.services.internal.Pace;
+import io.kringle.services.internal.CollectionView;
+import io.kringle.services.internal.RunTimeEstimate;
 import io.kringle.services.internal.ServicesContext;
 import io.kringle.services.internal.Shards;
-import io.kringle.services.internal.ShelfView;
 import io.kringle.services.messages.TaskItem;
 import io.kringle.services.messages.TaskMessage;
 import java.util.LinkedHashMap;
@@ -18,20 +18,21 @@ import java.util.TreeSet;
 
 /**
  * What is known of a shard in one term: its items, the tasks that wait, and those that are being
- * run. It decides nothing: {@link Intake}, {@link HandOut} and {@link Endings} do, and change it.
+ * run. It decides nothing: {@link EnqueueHandler}, {@link TaskDispatcher} and {@link TaskCompleter}
+ * do, and change it.
  *
  * <p>Invariants: a task without an outcome lies at its place; it is among the {@link #attempts}, or
  * waits in a line, and never both. Only one that stands behind another in its lane does neither.
  */
-final class Shard implements Line.Source {
+final class Shard implements TenantQueue.Source {
   /** Beyond this number of lines in memory, further tenants share lines and so their turns. */
   private static final int MAX_LINES = 16_384;
 
   final ServicesContext node;
   final Id shelf;
-  final ShelfView items;
-  final Lines lines = new Lines(this);
-  final Pace pace = new Pace();
+  final CollectionView items;
+  final FairQueue lines = new FairQueue(this);
+  final RunTimeEstimate pace = new RunTimeEstimate();
   final Lanes lanes;
 
   /** Attempts that have not ended, by the ids of their tasks. */
@@ -63,17 +64,17 @@ final class Shard implements Line.Source {
   Shard(ServicesContext node, Id shelf, ShardClocks clocks) {
     this.node = node;
     this.shelf = shelf;
-    this.items = new ShelfView(node, shelf);
+    this.items = new CollectionView(node, shelf);
     this.lanes = new Lanes(items);
 
-    for (ShelfView.Found<TaskItem.Claim> found :
-        items.from(TaskItem.Claim.class, Places.CLAIM, Places.CLAIM, Integer.MAX_VALUE)) {
+    for (CollectionView.Found<TaskItem.Claim> found :
+        items.from(TaskItem.Claim.class, ShardKeys.CLAIM, ShardKeys.CLAIM, Integer.MAX_VALUE)) {
       TaskItem.Claim claim = found.item();
       items
-          .find(TaskItem.Waiting.class, Places.TASK + claim.place())
+          .find(TaskItem.Waiting.class, ShardKeys.TASK + claim.place())
           .ifPresent(task -> begun(new Attempt(task, claim)));
     }
-    this.tally = items.find(TaskItem.Tally.class, Places.TALLY).orElse(TaskItem.Tally.NONE);
+    this.tally = items.find(TaskItem.Tally.class, ShardKeys.TALLY).orElse(TaskItem.Tally.NONE);
     discoverLines();
     this.sequence = tally.sequence();
     this.clock = clocks.begin(shelf, tally);
@@ -83,25 +84,29 @@ final class Shard implements Line.Source {
     if (tally.open() == 0) {
       return; // Avoids a scan across the deleted rows of a backlog.
     }
-    String from = Places.TASK;
-    List<ShelfView.Found<TaskItem.Waiting>> first = waiting(from, 1);
+    String from = ShardKeys.TASK;
+    List<CollectionView.Found<TaskItem.Waiting>> first = waiting(from, 1);
     while (!first.isEmpty()) {
       String place = first.get(0).key().substring(1);
       lines.discovered(place);
-      first = waiting(Places.TASK + Places.line(place) + "~", 1);
+      first = waiting(ShardKeys.TASK + ShardKeys.line(place) + "~", 1);
     }
   }
 
-  private List<ShelfView.Found<TaskItem.Waiting>> waiting(String from, int most) {
-    return items.from(TaskItem.Waiting.class, Places.TASK, from, most);
+  private List<CollectionView.Found<TaskItem.Waiting>> waiting(String from, int most) {
+    return items.from(TaskItem.Waiting.class, ShardKeys.TASK, from, most);
   }
 
   @Override
-  public List<ShelfView.Found<TaskItem.Waiting>> read(String from, int most) {
+  public List<CollectionView.Found<TaskItem.Waiting>> read(String from, int most) {
     return items
-        .from(TaskItem.Waiting.class, Places.TASK + Places.line(from), Places.TASK + from, most)
+        .from(
+            TaskItem.Waiting.class,
+            ShardKeys.TASK + ShardKeys.line(from),
+            ShardKeys.TASK + from,
+            most)
         .stream()
-        .map(found -> new ShelfView.Found<>(found.key().substring(1), found.item()))
+        .map(found -> new CollectionView.Found<>(found.key().substring(1), found.item()))
         .toList();
   }
 
@@ -112,8 +117,8 @@ final class Shard implements Line.Source {
 
   @Override
   public long untilDue(String place) {
-    long now = Places.isByDate(place) ? node.world().wallClock() : now();
-    return Places.due(place) - now;
+    long now = ShardKeys.isByDate(place) ? node.world().wallClock() : now();
+    return ShardKeys.due(place) - now;
   }
 
   @Override
@@ -132,15 +137,15 @@ final class Shard implements Line.Source {
    * @param more how many tasks without an outcome there are more; less than 0: fewer
    * @return why it was refused
    */
-  Optional<Failure> change(ShelfView.Draft draft, int more) {
+  Optional<Failure> change(CollectionView.WriteBatch draft, int more) {
     return change(draft, tally.more(more));
   }
 
   /** The same, with another tally. */
-  Optional<Failure> change(ShelfView.Draft draft, TaskItem.Tally changed) {
+  Optional<Failure> change(CollectionView.WriteBatch draft, TaskItem.Tally changed) {
     TaskItem.Tally next = clock.stamp(changed.withSequence(sequence));
     if (!next.equals(clock.stored())) {
-      draft.put(Places.TALLY, next);
+      draft.put(ShardKeys.TALLY, next);
     }
     Optional<Failure> refusal = items.change(draft);
     if (refusal.isEmpty()) {
@@ -174,9 +179,9 @@ final class Shard implements Line.Source {
   }
 
   private String place(TaskMessage.NewTask task, boolean isByDate, long due) {
-    String own = Places.line(task, isByDate, false);
+    String own = ShardKeys.line(task, isByDate, false);
     boolean overflows = lines.size() >= MAX_LINES && !lines.contains(own);
-    return Places.of(overflows ? Places.line(task, isByDate, true) : own, due, sequence++);
+    return ShardKeys.of(overflows ? ShardKeys.line(task, isByDate, true) : own, due, sequence++);
   }
 
   /** Returns the id by which callers know a task of this shard. */
@@ -206,7 +211,7 @@ final class Shard implements Line.Source {
       return Optional.empty();
     }
     return Optional.of(
-        Places.isByDate(place)
+        ShardKeys.isByDate(place)
             ? untilDue(place) + task.task().expireAfter()
             : task.expires() - now());
   }
@@ -228,15 +233,18 @@ final class Shard implements Line.Source {
   /** The task with an id, if it has no outcome; also one that stands behind another. */
   Optional<TaskItem.Waiting> waiting(String id) {
     return placeOf(id)
-        .flatMap(place -> items.find(TaskItem.Waiting.class, Places.TASK + place))
-        .or(() -> lanes.behind(id).map(ShelfView.Found::item));
+        .flatMap(place -> items.find(TaskItem.Waiting.class, ShardKeys.TASK + place))
+        .or(() -> lanes.behind(id).map(CollectionView.Found::item));
   }
 
   /** Where the task with an id lies, if it has no outcome. */
   Optional<String> placeOf(String id) {
     String place =
-        items.find(TaskItem.Pointer.class, Places.MOVED + id).map(TaskItem.Pointer::to).orElse(id);
-    return items.find(TaskItem.Waiting.class, Places.TASK + place).map(task -> place);
+        items
+            .find(TaskItem.Pointer.class, ShardKeys.MOVED + id)
+            .map(TaskItem.Pointer::to)
+            .orElse(id);
+    return items.find(TaskItem.Waiting.class, ShardKeys.TASK + place).map(task -> place);
   }
 
   long sequence() {
@@ -256,7 +264,7 @@ final class Shard implements Line.Source {
 
   /** Reads the job, after a change that may have included it. */
   void reloadJob() {
-    job = items.find(TaskItem.Job.class, Places.JOB).orElse(TaskItem.Job.NONE);
+    job = items.find(TaskItem.Job.class, ShardKeys.JOB).orElse(TaskItem.Job.NONE);
     if (!isDeleting && isRunning(BulkAction.DELETE)) {
       isDeleting = true;
       // Workers learn from their next response that these attempts are revoked.

@@ -1,6 +1,6 @@
 package io.kringle.services.internal.shard;
 
-import io.kringle.replication.Shelves;
+import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Id;
 import io.kringle.services.messages.TaskItem;
 import java.util.LinkedHashMap;
@@ -18,11 +18,11 @@ import java.util.Map;
 public final class ShardClocks {
   private static final int MOST = 4_096;
 
-  private final Shelves shelves;
+  private final ItemCollections shelves;
   private final Map<Id, Clock> latest = new LinkedHashMap<>();
 
   /** No shard was led yet. */
-  public ShardClocks(Shelves shelves) {
+  public ShardClocks(ItemCollections shelves) {
     this.shelves = shelves;
   }
 

@@ -12,7 +12,7 @@ import java.util.function.BiConsumer;
 final class Attempt {
   final TaskQueues.Run run;
   private final World world;
-  private final QueueWork work;
+  private final QueueWorker work;
   private final BiConsumer<TaskQueues.Outcome, Long> ended;
   private State state = State.WAITING;
   private long begunAt;
@@ -30,7 +30,10 @@ final class Attempt {
    * @param ended is given what came of it and how many microseconds it took, unless it is revoked
    */
   Attempt(
-      World world, QueueWork work, TaskQueues.Run run, BiConsumer<TaskQueues.Outcome, Long> ended) {
+      World world,
+      QueueWorker work,
+      TaskQueues.Run run,
+      BiConsumer<TaskQueues.Outcome, Long> ended) {
     this.world = world;
     this.work = work;
     this.run = run;

@@ -1,0 +1,62 @@
+package io.kringle.http.access;
+
+import io.kringle.http.server.ClientNetwork;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongSupplier;
+
+/**
+ * Counts the wrong tokens of each address. No caller guesses 32 random bytes; the limit saves the
+ * ring the questions, and its operators the lines in the log. Thread-safe.
+ */
+final class AuthFailureLimiter {
+  /** So many within a window, and the address has to wait for the end of it. */
+  static final int MOST = 10;
+
+  static final Duration WINDOW = Duration.ofMinutes(1);
+
+  /** Beyond this the address that came first is forgotten. */
+  static final int ADDRESSES = 4_096;
+
+  private final LongSupplier nanos;
+
+  /** Guarded by this. */
+  private final Map<ClientNetwork, Window> windows =
+      new LinkedHashMap<>() {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<ClientNetwork, Window> eldest) {
+          return size() > ADDRESSES;
+        }
+      };
+
+  private record Window(long begin, int count) {}
+
+  AuthFailureLimiter(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  /** How long an address has to wait until it may try again; empty if it may now. */
+  synchronized Optional<Duration> pause(InetAddress from) {
+    return Optional.ofNullable(windows.get(ClientNetwork.of(from)))
+        .filter(window -> window.count() >= MOST)
+        .map(window -> WINDOW.minusNanos(nanos.getAsLong() - window.begin()))
+        .filter(left -> !left.isNegative() && !left.isZero());
+  }
+
+  synchronized void count(InetAddress from) {
+    long now = nanos.getAsLong();
+    ClientNetwork network = ClientNetwork.of(from);
+    Window window = windows.get(network);
+    if (window == null || now - window.begin() >= WINDOW.toNanos()) {
+      windows.remove(network);
+      windows.put(network, new Window(now, 1));
+    } else {
+      windows.put(network, new Window(window.begin(), window.count() + 1));
+    }
+  }
+}

@@ -1,0 +1,93 @@
+package io.kringle.http.access;
+
+import java.net.InetAddress;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/** Judges the tokens that callers show. Thread-safe. */
+public final class Authenticator {
+  private final Tokens tokens;
+  private final Optional<IssuedToken> local;
+  private final AuthFailureLimiter wrong = new AuthFailureLimiter(System::nanoTime);
+
+  /**
+   * The gatekeeper of a node.
+   *
+   * @param tokens those of the ring
+   * @param local the node's own one, as {@link LocalToken} keeps it
+   */
+  public Authenticator(Tokens tokens, Optional<IssuedToken> local) {
+    this.tokens = tokens;
+    this.local = local;
+  }
+
+  /** What comes of a token. */
+  public sealed interface Verdict {
+    /** It is good for this. */
+    record Admitted(Grant grant) implements Verdict {}
+
+    /** It is none, or none any more. */
+    record Refused(String why) implements Verdict {}
+
+    /** Too many wrong ones have come from the address; the next is looked at after this time. */
+    record TooMany(Duration pause) implements Verdict {}
+  }
+
+  /**
+   * Judges a token.
+   *
+   * <p>An address that has sent too many wrong ones has to wait. That does not hold for a token
+   * that has worked at this node before: many clients may share an address.
+   *
+   * @param text what the caller has shown
+   * @return fails if the ring cannot say whether the token is valid
+   */
+  public CompletionStage<Verdict> judge(String text, InetAddress from) {
+    Optional<Token> token = Token.parse(text);
+    if (token.filter(this::wasGood).isEmpty()) {
+      Optional<Duration> pause = wrong.pause(from);
+      if (pause.isPresent()) {
+        return CompletableFuture.completedFuture(new Verdict.TooMany(pause.get()));
+      }
+    }
+    if (token.isEmpty()) {
+      return CompletableFuture.completedFuture(refuse("this is no token of Kringle", from));
+    }
+    return find(token.get().id()).thenApply(issued -> compare(token.get(), issued, from));
+  }
+
+  private boolean wasGood(Token token) {
+    return token.id().equals(Token.LOCAL)
+        ? local.filter(known -> token.has(known.hash())).isPresent()
+        : tokens.wasGood(token);
+  }
+
+  private CompletableFuture<Optional<IssuedToken>> find(String id) {
+    return id.equals(Token.LOCAL) ? CompletableFuture.completedFuture(local) : tokens.find(id);
+  }
+
+  private Verdict compare(Token token, Optional<IssuedToken> issued, InetAddress from) {
+    return issued
+        .filter(known -> token.has(known.hash()) && !known.isOver(Instant.now()))
+        .<Verdict>map(known -> new Verdict.Admitted(known.grant()))
+        .orElseGet(() -> refuse("the token is unknown, revoked or expired", from));
+  }
+
+  private Verdict refuse(String why, InetAddress from) {
+    wrong.count(from);
+    return new Verdict.Refused(why);
+  }
+
+  /** Returns whether a token that was admitted still is; fails as above. */
+  public CompletionStage<Boolean> stillHolds(Grant grant) {
+    return find(grant.id())
+        .thenApply(
+            issued ->
+                issued
+                    .filter(known -> known.grant().equals(grant) && !known.isOver(Instant.now()))
+                    .isPresent());
+  }
+}

@@ -1,0 +1,98 @@
+package io.kringle.http.access;
+
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+/**
+ * What the ring has said of tokens lately, also that there is none. An answer counts from the
+ * moment that it was asked for, so that a revoked token works for {@link #FRESH} at the most.
+ * Thread-safe.
+ */
+final class TokenCache {
+  static final Duration FRESH = Duration.ofSeconds(3);
+
+  /** How long the ring may take to answer. */
+  static final Duration PATIENCE = Duration.ofSeconds(3);
+
+  private static final int MOST = 10_000;
+
+  private final Function<String, CompletionStage<Optional<IssuedToken>>> ring;
+  private final LongSupplier nanos;
+
+  /** The latest for each id, the one used last at the end. Guarded by this. */
+  private final Map<String, Asked> latest =
+      new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1L;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<String, Asked> eldest) {
+          return size() > MOST;
+        }
+      };
+
+  /**
+   * A question to the ring.
+   *
+   * @param before what the question before has brought, until this one has its answer
+   */
+  private record Asked(
+      long at, CompletableFuture<Optional<IssuedToken>> answer, Optional<IssuedToken> before) {
+    Optional<IssuedToken> last() {
+      return answer.isDone() && !answer.isCompletedExceptionally() ? answer.join() : before;
+    }
+  }
+
+  /**
+   * Nothing is known yet.
+   *
+   * @param ring finds a token by its id
+   * @param nanos the time
+   */
+  TokenCache(Function<String, CompletionStage<Optional<IssuedToken>>> ring, LongSupplier nanos) {
+    this.ring = ring;
+    this.nanos = nanos;
+  }
+
+  /** Finds a token by its id. Callers that ask at the same time share one question to the ring. */
+  CompletableFuture<Optional<IssuedToken>> find(String id) {
+    long now = nanos.getAsLong();
+    CompletableFuture<Optional<IssuedToken>> answer = new CompletableFuture<>();
+    synchronized (this) {
+      Asked asked = latest.get(id);
+      if (asked != null
+          && now - asked.at() < FRESH.toNanos()
+          && !asked.answer().isCompletedExceptionally()) {
+        return asked.answer();
+      }
+      latest.put(id, new Asked(now, answer, last(id)));
+    }
+    ring.apply(id)
+        .whenComplete(
+            (found, failure) -> {
+              if (failure == null) {
+                answer.complete(found);
+              } else {
+                answer.completeExceptionally(failure);
+              }
+            });
+    return answer.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /** Returns what the ring has said last, however long ago; empty if that was nothing. */
+  synchronized Optional<IssuedToken> last(String id) {
+    Asked asked = latest.get(id);
+    return asked == null ? Optional.empty() : asked.last();
+  }
+
+  /** Has the ring asked anew. */
+  synchronized void forget(String id) {
+    latest.remove(id);
+  }
+}

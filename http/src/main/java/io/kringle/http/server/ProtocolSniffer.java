@@ -1,0 +1,64 @@
+package io.kringle.http.server;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.DecoderResult;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpRequestDecoder;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.ReferenceCountUtil;
+import java.util.Optional;
+
+/**
+ * Looks whether a connection begins with text. A client that speaks another protocol, as a node
+ * does that takes this port for the one of its peers, sends no line that would ever end, and would
+ * wait for an answer in vain.
+ */
+final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
+  private static final int MOST = 16;
+
+  private final Optional<String> refusal;
+
+  private ProtocolSniffer(Optional<String> refusal) {
+    this.refusal = refusal;
+  }
+
+  /** Lets text pass. */
+  static ProtocolSniffer ofText() {
+    return new ProtocolSniffer(Optional.empty());
+  }
+
+  /** Refuses whatever comes, and says why. */
+  static ProtocolSniffer refusing(String why) {
+    return new ProtocolSniffer(Optional.of(why));
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object message) {
+    context.pipeline().remove(this);
+    if (message instanceof ByteBuf bytes && (refusal.isPresent() || !isText(bytes))) {
+      ReferenceCountUtil.release(message);
+      HttpRequest none = new DefaultHttpRequest(HttpVersion.HTTP_1_0, HttpMethod.GET, "/");
+      none.setDecoderResult(
+          DecoderResult.failure(
+              new IllegalArgumentException(refusal.orElse("what was sent is not HTTP"))));
+      context.pipeline().context(HttpRequestDecoder.class).fireChannelRead(none);
+    } else {
+      context.fireChannelRead(message);
+    }
+  }
+
+  private static boolean isText(ByteBuf bytes) {
+    int end = bytes.readerIndex() + Math.min(MOST, bytes.readableBytes());
+    for (int at = bytes.readerIndex(); at < end; at++) {
+      byte next = bytes.getByte(at);
+      if (next >= 0 && next < ' ' && next != '\r' && next != '\n' && next != '\t') {
+        return false;
+      }
+    }
+    return true;
+  }
+}

@@ -1,0 +1,65 @@
+package io.kringle.store;
+
+import io.kringle.Names;
+import io.kringle.WriteCondition;
+import io.kringle.replication.Records;
+import io.kringle.replication.Scan;
+import io.kringle.replication.Write;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import java.util.Optional;
+
+/**
+ * Checks what the store allows less of than {@link Records} do; keys, counts and times to live are
+ * checked there. Each check returns a failure that names what is wrong; empty if nothing is.
+ */
+final class StoreLimits {
+  private final int maxValueBytes;
+
+  StoreLimits(StoreConfig config) {
+    this.maxValueBytes = config.maxValueBytes();
+  }
+
+  Optional<Failure> ofValue(String key, Bytes value) {
+    return value.size() <= maxValueBytes
+        ? Optional.empty()
+        : Optional.of(
+            Failure.of(
+                Failure.Kind.TOO_LARGE,
+                "the value for "
+                    + Names.abbreviate(key)
+                    + " has "
+                    + value.size()
+                    + " bytes, the limit is "
+                    + maxValueBytes));
+  }
+
+  /** Checks the value and the condition of a write. */
+  Optional<Failure> ofWrite(Write write) {
+    return write
+        .value()
+        .flatMap(value -> ofValue(write.key(), value))
+        .or(() -> ofCondition(write.condition()));
+  }
+
+  static Optional<Failure> ofCondition(WriteCondition condition) {
+    return condition instanceof WriteCondition.AtVersion at && at.version() < 0
+        ? invalid("a version must be at least 0, was " + at.version())
+        : Optional.empty();
+  }
+
+  /** Checks the cursor and the page size of a scan. */
+  static Optional<Failure> ofScan(Optional<Scan.Position> from, int limit) {
+    if (from.isEmpty()) {
+      return invalid("the cursor is none that a page has told");
+    }
+    if (limit < 1 || limit > Scan.MOST) {
+      return invalid("the limit of a page must be between 1 and " + Scan.MOST + ", was " + limit);
+    }
+    return Optional.empty();
+  }
+
+  private static Optional<Failure> invalid(String message) {
+    return Optional.of(Failure.of(Failure.Kind.INVALID, message));
+  }
+}

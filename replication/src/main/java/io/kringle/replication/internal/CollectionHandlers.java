@@ -1,0 +1,36 @@
+package io.kringle.replication.internal;
+
+import io.kringle.replication.ItemCollections;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The shelf handlers of one node, at most one for each {@link ItemCollections.Kind}. */
+public final class CollectionHandlers {
+  private final Map<ItemCollections.Kind, ItemCollections.Handler> byKind =
+      new TreeMap<>(Comparator.comparingInt(ItemCollections.Kind::number));
+
+  /** Registers the handler of a kind, as {@link ItemCollections#register} specifies. */
+  public void register(ItemCollections.Kind kind, ItemCollections.Handler handler) {
+    if (byKind.putIfAbsent(kind, handler) != null) {
+      throw new IllegalStateException(kind + " already has a handler");
+    }
+  }
+
+  /** Returns the handler of a shelf; empty if its kind is not registered on this node. */
+  public Optional<ItemCollections.Handler> of(Id shelf) {
+    return Optional.ofNullable(byKind.get(ItemCollections.Kind.of(shelf)));
+  }
+
+  /** Whether a shelf in the range is waiting for its arc's clock. */
+  public boolean hasDeadline(Arc range) {
+    return byKind.values().stream().anyMatch(handler -> handler.hasDeadline(range));
+  }
+
+  void leadershipChanged() {
+    byKind.values().forEach(ItemCollections.Handler::changed);
+  }
+}

@@ -1,0 +1,26 @@
+package io.kringle.replication.internal.consensus;
+
+import io.kringle.ring.Peer;
+import java.util.Optional;
+
+/** How the parts of a Raft server change its role (Ongaro, Ousterhout 2014, figure 4). */
+public interface RoleTransitions {
+  /**
+   * Goes on as a follower in {@code epoch}, which is not lower than the present one (section 5.1).
+   */
+  void follow(long epoch, Optional<Peer> leader);
+
+  /** Begins an epoch of its own, by voting for itself. */
+  void beginEpoch();
+
+  /**
+   * Leads, once it is elected.
+   *
+   * @param takesBack whether only the voters of before a change have elected it: see {@link
+   *     ChangeRollback}
+   */
+  void lead(boolean takesBack);
+
+  /** Shows a member that its leader lives, if that is this node. */
+  void reassure(Peer member);
+}

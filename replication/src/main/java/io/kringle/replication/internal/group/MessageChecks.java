@@ -1,0 +1,87 @@
+package io.kringle.replication.internal.group;
+
+import io.kringle.replication.messages.MemberMessage;
+import io.kringle.replication.messages.PastMerge;
+import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.util.Optional;
+
+/**
+ * What is to be confirmed of a message about a replica that is here, before it is heeded.
+ *
+ * @param sender a node that the replica does not know
+ * @param isInQuestion whether the replica has asked its members in vain for a while
+ */
+record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, boolean isInQuestion)
+    implements ConfigurationLookup.Terms {
+
+  @Override
+  public long arc() {
+    return group.replica.arc;
+  }
+
+  /** The first id of the replica that the message is about. */
+  @Override
+  public Id from() {
+    Arc range = group.replica.range();
+    return allegedSuccessor()
+        .filter(whole -> !whole.contains(range.from()) && range.contains(whole.from()))
+        .map(Arc::from)
+        .orElse(range.from());
+  }
+
+  /** The arc that has taken over, as the sender says. */
+  private Optional<Arc> allegedSuccessor() {
+    return message instanceof MemberMessage.Removed removed
+        ? removed.merge().map(merge -> merge.whole().arc())
+        : Optional.empty();
+  }
+
+  @Override
+  public boolean isAbout(ConfigurationReport report) {
+    return report.arc() == group.replica.arc
+        || successor(report).isPresent()
+        || report.claimOver(group.replica).isPresent();
+  }
+
+  /** The arc that has taken over in truth, if the sender says that one has. */
+  Optional<PastMerge> successor(ConfigurationReport report) {
+    return allegedSuccessor().flatMap(any -> report.successorOf(group.replica, from()));
+  }
+
+  @Override
+  public boolean knows(Peer voter) {
+    return group.replica.configurations.know(voter);
+  }
+
+  @Override
+  public boolean isKeptHere() {
+    return true;
+  }
+
+  /**
+   * Of members that have all missed what became of their arc, none can tell which members it has
+   * now, or which arc has its place. Each would only keep the others from finding out.
+   */
+  @Override
+  public boolean isAsLate(ConfigurationReport report) {
+    return isInQuestion
+        && (allegedSuccessor().isPresent() || message.generation() > report.generation())
+        && group.replica.leader().isEmpty()
+        && report.arc() == group.replica.arc
+        && report.isLeaderless();
+  }
+
+  @Override
+  public boolean isUseful(ConfigurationReport report) {
+    boolean isNews =
+        report.names(sender)
+            && SenderVerification.isInReach(group, message, report.epoch(), report.generation());
+    return isNews
+        || report.isWithout(group.replica)
+        || successor(report).isPresent()
+        || report.claimOver(group.replica).isPresent();
+  }
+}

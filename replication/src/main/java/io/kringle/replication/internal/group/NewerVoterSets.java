@@ -1,0 +1,81 @@
+package io.kringle.replication.internal.group;
+
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.Configuration;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
+import io.kringle.routing.AskOptions;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * The voters of arcs as other members know them, for a {@link DiskCheck} that waits in vain. The
+ * voters in this node's log may have been replaced, and will never answer; and its log gets no
+ * further while it promises nothing. A member's word about voters is as good as its entries.
+ *
+ * <p>Invariant: there is one answer for an arc, the one with the latest configuration; each member
+ * is asked about an arc once in a second at the most.
+ */
+public final class NewerVoterSets {
+  private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+  private final ReplicationContext node;
+  private final Set<Question> askedLately = new HashSet<>();
+  private final Map<Long, ClientMessage.Vouched> latest = new TreeMap<>();
+
+  private record Question(long arc, Id member) {}
+
+  public NewerVoterSets(ReplicationContext node) {
+    this.node = node;
+  }
+
+  /** Asks a node that is known or confirmed to be a member. */
+  public void ask(RaftGroup group, Peer member) {
+    Question question = new Question(group.replica.arc, member.id());
+    if (askedLately.add(question)) {
+      node.world.after(PATIENCE, () -> askedLately.remove(question));
+      node.routing.ask(
+          member,
+          new ClientMessage.Vouch(question.arc(), group.replica.range().from()),
+          new AskOptions(PATIENCE, PATIENCE),
+          result -> answered(question.arc(), result));
+    }
+  }
+
+  private void answered(long arc, Result<Message> result) {
+    if (result instanceof Result.Ok<Message> ok) {
+      ConfigurationReport.of(ok.value())
+          .flatMap(ConfigurationReport::vouched)
+          .filter(told -> told.arc() == arc)
+          .ifPresent(told -> latest.merge(arc, told, NewerVoterSets::later));
+    }
+  }
+
+  private static ClientMessage.Vouched later(
+      ClientMessage.Vouched one, ClientMessage.Vouched next) {
+    return one.newest().generation() > next.newest().generation() ? one : next;
+  }
+
+  /** The configurations that a member goes by, but for those that the replica is past. */
+  public List<Configuration> of(RaftGroup group) {
+    long applied = group.replica.configurations.applied().generation();
+    return Stream.ofNullable(latest.get(group.replica.arc))
+        .flatMap(told -> Stream.of(told.committed(), told.newest()))
+        .filter(each -> each.generation() >= applied)
+        .toList();
+  }
+
+  /** Forgets the answers about all other arcs. */
+  public void keep(Predicate<Long> arcs) {
+    latest.keySet().removeIf(arcs.negate());
+  }
+}

@@ -1,0 +1,56 @@
+package io.kringle.replication.internal.group;
+
+import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+
+/**
+ * What is to be confirmed of the offer of an arc that has no replica here, before one begins. Any
+ * node that is reached by routing is of this ring.
+ */
+record OfferChecks(Peer self, Peer sender, SnapshotMessage.Offer offer)
+    implements ConfigurationLookup.Terms {
+
+  @Override
+  public long arc() {
+    return offer.arc();
+  }
+
+  @Override
+  public Id from() {
+    return offer.configuration().from();
+  }
+
+  @Override
+  public boolean isAbout(ConfigurationReport report) {
+    return report.arc() == offer.arc();
+  }
+
+  @Override
+  public boolean knows(Peer voter) {
+    return true;
+  }
+
+  @Override
+  public boolean isKeptHere() {
+    return false;
+  }
+
+  @Override
+  public boolean isAsLate(ConfigurationReport report) {
+    return false;
+  }
+
+  @Override
+  public boolean isUseful(ConfigurationReport report) {
+    boolean isCurrent =
+        report
+            .vouched()
+            .filter(told -> told.newest().generation() < offer.configuration().generation())
+            .isEmpty();
+    return isCurrent
+        && report.names(sender)
+        && report.names(self)
+        && offer.epoch() - report.epoch() <= SenderVerification.REACH;
+  }
+}

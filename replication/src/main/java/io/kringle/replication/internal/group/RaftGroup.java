@@ -1,0 +1,377 @@
+package io.kringle.replication.internal.group;
+
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.consensus.Election;
+import io.kringle.replication.internal.consensus.Follower;
+import io.kringle.replication.internal.consensus.FormerMembers;
+import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.replication.internal.consensus.LogApplier;
+import io.kringle.replication.internal.consensus.MessageDispatcher;
+import io.kringle.replication.internal.consensus.RecordConsistency;
+import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.internal.consensus.RoleTransitions;
+import io.kringle.replication.internal.consensus.SkippedArc;
+import io.kringle.replication.internal.leading.MembershipChanger;
+import io.kringle.replication.internal.leading.RecordService;
+import io.kringle.replication.internal.machine.RecordTally;
+import io.kringle.replication.internal.transfer.Audit;
+import io.kringle.replication.internal.transfer.Repair;
+import io.kringle.replication.internal.transfer.SnapshotReceiver;
+import io.kringle.replication.internal.transfer.SnapshotSender;
+import io.kringle.replication.internal.transfer.Transfers;
+import io.kringle.replication.messages.ArcMeta;
+import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.MemberMessage;
+import io.kringle.replication.messages.PastMerge;
+import io.kringle.replication.messages.PastSplit;
+import io.kringle.replication.messages.RepairMessage;
+import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * This node's part in the group of one arc: a Raft server (Ongaro, Ousterhout 2014). The {@link
+ * Replica} is its state; {@link Follower}, {@link Election} and {@link Leadership} are its roles,
+ * {@link LogApplier} turns what is committed into records, and {@link RecordService} serves them
+ * while this node leads. Here is how they are put together, and how one role follows another.
+ *
+ * <p>Invariant: nothing is promised to another node before it is durable.
+ */
+public final class RaftGroup implements RoleTransitions {
+  /** Takes new replicas in. */
+  public interface Adoption {
+    /** Takes in a replica. Its metadata is stored, or about to be. */
+    RaftGroup adopt(long arc, ArcMeta meta);
+  }
+
+  public final Replica replica;
+  public final Election election;
+  public final RecordConsistency consistency;
+  public final Availability availability;
+  final RecordTally tally;
+  public final MessageDispatcher inbox = new MessageDispatcher();
+  public final AbsenceNotices absenceNotices;
+  private final ReplicationContext node;
+  private final Transfers transfers;
+  private final LogApplier application;
+  private final Repair repair;
+  private final Audit audit;
+  private final Follower follower;
+  private final SnapshotReceiver receiver;
+  private Optional<Term> term = Optional.empty();
+
+  /** What this node does while it leads. */
+  private record Term(Leadership leadership, RecordService service) {}
+
+  public RaftGroup(ReplicationContext node, Transfers transfers, long arc, ArcMeta meta) {
+    this.node = node;
+    this.transfers = transfers;
+    this.replica = new Replica(node, arc, meta, new StorageEvents());
+    this.application = new LogApplier(replica, new AppliedEvents());
+    this.consistency = new RecordConsistency(replica);
+    this.election = new Election(replica, this);
+    this.repair = new Repair(replica, application, consistency, election);
+    this.audit = new Audit(replica, consistency, this::audited);
+    this.follower = new Follower(replica, this, application, consistency);
+    this.receiver = new SnapshotReceiver(replica, follower, application, consistency, repair);
+    this.availability = new Availability(this);
+    this.tally = new RecordTally(node.world, node.storage::count);
+    this.absenceNotices = new AbsenceNotices(this);
+    listen();
+  }
+
+  private void listen() {
+    election.listen(inbox);
+    follower.listen(inbox);
+    receiver.listen(inbox);
+    repair.listen(inbox);
+    absenceNotices.listen(inbox);
+    inbox.on(LogMessage.AppendReply.class, this::answered);
+    inbox.on(SnapshotMessage.SnapshotStatus.class, this::answered);
+    inbox.on(
+        RepairMessage.Audited.class,
+        (from, audited) -> audited(from, audited.round(), audited.digests()));
+    inbox.on(
+        MemberMessage.StaleCheck.class,
+        (from, check) -> FormerMembers.tell(replica, from, check.generation()));
+    inbox.on(MemberMessage.Removed.class, (from, removed) -> removed(removed));
+    inbox.on(
+        MemberMessage.Leave.class, (from, leave) -> node.leavingPeers.add(from, node.world.now()));
+  }
+
+  /** Reads the log back after a restart. */
+  public void recover() {
+    replica.recover();
+    consistency.lost();
+  }
+
+  /** The present term, while this node leads. */
+  public Optional<Leadership> leadership() {
+    return term.map(Term::leadership);
+  }
+
+  /** What serves callers, while this node leads. */
+  public Optional<RecordService> service() {
+    return term.map(Term::service);
+  }
+
+  // What others say.
+
+  private void answered(Peer from, LogMessage.AppendReply reply) {
+    hear(reply);
+    leadership().ifPresent(lead -> lead.appended(from, reply));
+  }
+
+  private void answered(Peer from, SnapshotMessage.SnapshotStatus reply) {
+    hear(reply);
+    leadership().ifPresent(lead -> lead.received(from, reply));
+  }
+
+  private void hear(ReplicationMessage reply) {
+    if (reply.epoch() > replica.epoch()) {
+      follow(reply.epoch(), Optional.empty());
+    }
+  }
+
+  private void audited(Peer from, long round, List<Long> digests) {
+    service().ifPresent(service -> service.auditor().told(from, round, digests));
+  }
+
+  private void removed(MemberMessage.Removed removed) {
+    if (removed.generation() >= replica.generation()) {
+      removed
+          .merge()
+          .ifPresentOrElse(
+              merge -> node.replicas.merged(merge, replica.arc, removed.splits()),
+              () -> giveUp(removed.splits(), removed.generation()));
+    }
+  }
+
+  // Roles.
+
+  @Override
+  public void follow(long epoch, Optional<Peer> leader) {
+    if (epoch > replica.epoch()) {
+      replica.enterEpoch(epoch);
+      follower.forgetEpoch();
+    }
+    boolean another = !replica.leader().equals(leader);
+    replica.follow(leader);
+    endTerm();
+    election.followed();
+    if (another) {
+      leader.ifPresent(absenceNotices::tellLeader);
+    }
+  }
+
+  @Override
+  public void beginEpoch() {
+    replica.enterEpoch(replica.epoch() + 1);
+    replica.voteFor(node.self());
+    replica.follow(Optional.empty());
+    follower.forgetEpoch();
+  }
+
+  @Override
+  public void lead(boolean takesBack) {
+    replica.follow(Optional.of(node.self()));
+    for (long index = replica.commit() + 1; index <= replica.log.last(); index++) {
+      replica.clock.hear(replica.log.entry(index).time());
+    }
+    node.counters.elections++;
+    Leadership leadership =
+        new Leadership(
+            replica,
+            this,
+            application,
+            consistency,
+            member -> new SnapshotSender(replica, application, transfers, member),
+            lead -> new MembershipChanger(replica, lead));
+    RecordService service = new RecordService(replica, leadership);
+    term = Optional.of(new Term(leadership, service));
+    leadership.begin();
+    service.begin();
+    if (takesBack) {
+      leadership.takeBack();
+    }
+  }
+
+  @Override
+  public void reassure(Peer member) {
+    leadership().ifPresent(lead -> lead.reassure(member));
+  }
+
+  private void endTerm() {
+    Optional<Term> ended = term;
+    term = Optional.empty();
+    ended.ifPresent(
+        each -> {
+          each.leadership().end();
+          each.service().end();
+        });
+  }
+
+  // Events.
+
+  public void roomChanged() {
+    follower.roomChanged();
+  }
+
+  /** Releases log entries, tombstones and expired data early if space is low. */
+  void reclaimSpace() {
+    application.trimLog(leadership().map(Leadership::members));
+    service().ifPresent(RecordService::reclaimSpace);
+  }
+
+  private final class StorageEvents implements Replica.Owner {
+    @Override
+    public void saved() {
+      follower.saved();
+      leadership().ifPresent(Leadership::advance);
+    }
+
+    @Override
+    public void turnEnded() {
+      leadership().ifPresent(Leadership::turnEnded);
+    }
+
+    /** All that it still says is that it does not lead. */
+    @Override
+    public void failed() {
+      boolean led = replica.isLeader();
+      quit();
+      if (led) {
+        election.tellNotLeading();
+      }
+    }
+
+    @Override
+    public void damaged(Arc part) {
+      repair.begin(part);
+    }
+  }
+
+  private final class AppliedEvents implements LogApplier.Listener {
+    @Override
+    public void applied(LogApplier.Effects effects) {
+      service().ifPresent(service -> service.applied(effects));
+    }
+
+    @Override
+    public void auditBegun(Entry.Audit entry) {
+      audit.begin(entry);
+    }
+
+    @Override
+    public void membersChanged(Configuration before) {
+      leadership().ifPresent(lead -> lead.membersChanged(before));
+    }
+
+    @Override
+    public void removed() {
+      destroy(List.of(), replica.configurations.applied().generation());
+    }
+
+    @Override
+    public void split(long number, ArcMeta half) {
+      if (replica.isLeader()) {
+        node.world.report(
+            replica
+                .event("arc-split")
+                .with("at", half.configuration().arc().from())
+                .with("other", "%016x".formatted(number)));
+        leadership().ifPresent(Leadership::tellCommit);
+        // The other half has its own election, which another member may win.
+        node.world.after(Duration.ZERO, node::leadershipChanged);
+      }
+      node.replicas.begin(number, half, replica.isLeader());
+    }
+
+    @Override
+    public void merged(long index, Entry.CommitMerge entry, Configuration before) {
+      leadership().ifPresent(Leadership::tellCommit);
+      node.replicas.merge(PastMerge.by(replica.arc, index, entry, before), entry);
+    }
+
+    @Override
+    public long needed(long inherited) {
+      return leadership().map(lead -> lead.needed(inherited)).orElse(inherited);
+    }
+  }
+
+  // Endings.
+
+  /**
+   * Applies everything in the log, on an operator's word that it is decided; this node leads no
+   * more.
+   */
+  void applyAll() {
+    follow(replica.epoch(), Optional.empty());
+    application.commitTo(replica.log.last());
+  }
+
+  /** Applies everything up to an entry that is known to be committed, if it is in the log. */
+  void applyKnown(long index, long epoch) {
+    application.applyKnown(index, epoch);
+  }
+
+  /** Takes no part any more; its records stay, for another replica of the arc. */
+  void retire() {
+    replica.retire();
+    quit();
+  }
+
+  private void quit() {
+    replica.follow(Optional.empty());
+    repair.end();
+    audit.end();
+    election.stop();
+    endTerm();
+  }
+
+  /**
+   * Removes the replica, but for what it is a member of by a split that it has not come to.
+   *
+   * @param generation of a committed configuration that this node is no member of
+   */
+  void giveUp(List<PastSplit> passed, long generation) {
+    application.applyKnown(passed);
+    if (!replica.isRetired()) {
+      destroy(passed, generation);
+    }
+  }
+
+  private void destroy(List<PastSplit> passed, long generation) {
+    retire();
+    node.world.report(replica.event("replica-removed").with("generation", generation));
+    ArcStorage.Batch batch = node.storage.batch();
+    node.removedReplicas.add(replica.arc, replica.epoch(), generation, batch);
+    replica.log.erase(batch);
+    batch.removeRecords(replica.range());
+    List<SkippedArc> missed = SkippedArc.of(replica, passed);
+    missed.forEach(half -> half.store(node, batch));
+    node.storage.commit(batch, result -> {});
+    node.replicas.forget(replica.arc);
+    missed.forEach(half -> half.begin(node));
+  }
+
+  public void checkInvariants() {
+    replica.checkInvariants();
+    if (replica.isLeader() != term.isPresent()) {
+      throw new IllegalStateException(
+          this + " is the leader without a term, or has a term without being the leader");
+    }
+  }
+
+  @Override
+  public String toString() {
+    return replica.toString();
+  }
+}

@@ -1,0 +1,172 @@
+package io.kringle.replication.internal.group;
+
+import io.kringle.replication.Recovery;
+import io.kringle.replication.UnavailableArc;
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.messages.Configuration;
+import io.kringle.replication.messages.RecoveryFence;
+import io.kringle.replication.messages.RecoveryMessage;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** What other nodes have said of an arc before its recovery, and whether that allows it. */
+public final class RecoverySurvey {
+  private final RaftGroup group;
+  private final ReplicationContext node;
+  private final Configuration now;
+  private final List<Answer> answers;
+
+  /** What one node keeps of the arc. */
+  public record Answer(Peer from, List<RecoveryMessage.Holding> replicas) {
+    Optional<RecoveryMessage.Holding> of(long arc) {
+      return replicas.stream().filter(each -> each.arc() == arc).findFirst();
+    }
+  }
+
+  public RecoverySurvey(RaftGroup group, List<Answer> answers) {
+    this.group = group;
+    this.node = group.replica.node;
+    this.now = group.replica.configuration();
+    this.answers = answers;
+  }
+
+  static RecoveryMessage.Holding holding(RaftGroup group) {
+    return new RecoveryMessage.Holding(
+        group.replica.arc,
+        group.replica.generation(),
+        group.replica.epoch(),
+        group.replica.log.last(),
+        group.replica.log.lastEpoch(),
+        isFilled(group),
+        group.replica.isBroken());
+  }
+
+  private static boolean isFilled(RaftGroup group) {
+    return !group.replica.isInstalling() && !group.replica.isRepairing();
+  }
+
+  /** The nodes to ask: the members, and every neighbour. */
+  static List<Peer> asked(RaftGroup group) {
+    Map<Id, Peer> all = new TreeMap<>();
+    group.replica.configuration().members().forEach(member -> all.put(member.id(), member));
+    group.replica.node.ring.leafSet().peers().forEach(peer -> all.put(peer.id(), peer));
+    all.remove(group.replica.node.self().id());
+    return List.copyOf(all.values());
+  }
+
+  public Recovery found() {
+    RecoveryMessage.Holding own = holding(group);
+    return new Recovery(
+        ArcHealthCheck.status(group),
+        own.lastIndex(),
+        own.lastEpoch(),
+        own.filled(),
+        now.members().stream().map(peer -> new Recovery.Member(peer, state(peer))).toList(),
+        obstacles(own),
+        false);
+  }
+
+  /** What is known of a member's replica; this node's own included. */
+  private Optional<RecoveryMessage.Holding> held(Peer member) {
+    return node.isSelf(member)
+        ? Optional.of(holding(group))
+        : answer(member).flatMap(answer -> answer.of(group.replica.arc));
+  }
+
+  private Optional<Answer> answer(Peer member) {
+    return answers.stream().filter(each -> Configuration.same(each.from(), member)).findFirst();
+  }
+
+  private String state(Peer member) {
+    Optional<RecoveryMessage.Holding> held = held(member);
+    if (held.isPresent()) {
+      return (group.availability.isBarred(member) ? UnavailableArc.BARRED + "; " : "")
+          + words(held.get());
+    }
+    if (answer(member).isPresent()) {
+      return "lives, and has no replica of this arc";
+    }
+    boolean returned = answers.stream().anyMatch(each -> each.from().id().equals(member.id()));
+    return returned || node.hasLostDisk(member) ? "has lost its disk" : "does not answer";
+  }
+
+  private static String words(RecoveryMessage.Holding held) {
+    String log =
+        "its log ends with entry %d of epoch %d".formatted(held.lastIndex(), held.lastEpoch());
+    if (held.broken()) {
+      return "its disk has failed; " + log;
+    }
+    return held.filled() ? log : "its records are not complete; " + log;
+  }
+
+  // What is in the way.
+
+  private List<String> obstacles(RecoveryMessage.Holding own) {
+    List<String> obstacles = new ArrayList<>();
+    if (own.broken()) {
+      obstacles.add("the disk of this node has failed");
+    }
+    if (!RecoveryFence.mayFollow(own.generation())) {
+      obstacles.add("the arc was recovered as often as it can be");
+    }
+    if (group.replica.isRepairing()) {
+      obstacles.add("some records of this node are damaged");
+    }
+    answers.forEach(answer -> newer(answer, own).ifPresent(obstacles::add));
+    majority().ifPresent(obstacles::add);
+    answers.stream()
+        .filter(answer -> now.includes(answer.from()))
+        .filter(
+            answer -> answer.of(group.replica.arc).filter(held -> isFarther(held, own)).isPresent())
+        .map(answer -> "the replica of " + answer.from() + " is farther: recover it there")
+        .forEach(obstacles::add);
+    return obstacles;
+  }
+
+  /** The group has gone on without this replica, or without its knowing all of it. */
+  private static Optional<String> newer(Answer answer, RecoveryMessage.Holding own) {
+    return answer.replicas().stream()
+        .filter(held -> held.generation() > own.generation())
+        .findFirst()
+        .map(
+            held ->
+                "%s keeps arc %016x by a newer configuration, in which this replica may count for"
+                        .formatted(answer.from(), held.arc())
+                    + " nothing");
+  }
+
+  /**
+   * One with all records among a majority is enough to go on by the usual way, as long as there are
+   * epochs to be elected in.
+   */
+  private Optional<String> majority() {
+    List<Peer> there = new ArrayList<>();
+    boolean anyFilled = false;
+    for (Peer voter : now.voters()) {
+      Optional<RecoveryMessage.Holding> held =
+          held(voter).filter(each -> !each.broken() && !group.availability.isBarred(voter));
+      held.ifPresent(each -> there.add(voter));
+      anyFilled |= held.filter(RecoveryMessage.Holding::filled).isPresent();
+    }
+    return there.size() >= now.majority()
+            && anyFilled
+            && RecoveryFence.hasNext(group.replica.epoch())
+        ? Optional.of("a majority of the members is there: " + there)
+        : Optional.empty();
+  }
+
+  private static boolean isFarther(RecoveryMessage.Holding held, RecoveryMessage.Holding own) {
+    if (held.broken() || !held.filled()) {
+      return false;
+    }
+    boolean isLonger =
+        held.lastEpoch() > own.lastEpoch()
+            || (held.lastEpoch() == own.lastEpoch() && held.lastIndex() > own.lastIndex());
+    return !own.filled() || isLonger;
+  }
+}

@@ -1,0 +1,159 @@
+package io.kringle.replication.internal.leading;
+
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.SpaceLevel;
+import io.kringle.replication.internal.consensus.Quorum;
+import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.internal.machine.WriteBuffer;
+import io.kringle.replication.messages.ClientMessage;
+import io.kringle.replication.messages.CollectionMessage;
+import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.OpId;
+import io.kringle.replication.messages.RecordChecksum;
+import io.kringle.replication.messages.RecordMessage;
+import io.kringle.replication.messages.StorageKeys;
+import io.kringle.replication.messages.Stored;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Message;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** The leader's side of shelves: reads their items, and proposes what becomes of them. */
+final class CollectionService {
+  /** So many questions wait for their answers at the most; others are turned away. */
+  private static final int MOST_OPEN = 65_536;
+
+  private final Replica replica;
+  private final Quorum members;
+  private final Proposals proposals;
+
+  /** Questions without an answer, by their numbers. */
+  private final Map<Long, Consumer<ClientMessage.Reply>> open = new LinkedHashMap<>();
+
+  private long questions;
+
+  CollectionService(Replica replica, Quorum members, Proposals proposals) {
+    this.replica = replica;
+    this.members = members;
+    this.proposals = proposals;
+  }
+
+  /**
+   * Has the handler answer; what this node cannot read, it does not lead. A question that it has
+   * not answered when the term is over is for the next leader.
+   */
+  void ask(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+    if (open.size() >= MOST_OPEN) {
+      done.accept(new ClientMessage.Busy());
+      return;
+    }
+    Optional<ItemCollections.Handler> handler = replica.node.shelfHandlers.of(ask.shelf());
+    if (handler.isEmpty()) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
+    Codec codec = replica.node.codec;
+    Message question;
+    try {
+      question = codec.decode(ask.question().array());
+    } catch (MalformedMessageException unreadable) {
+      done.accept(ClientMessage.NotLeader.UNKNOWN);
+      return;
+    }
+    long number = questions++;
+    open.put(number, done);
+    handler
+        .get()
+        .asked(
+            ask.shelf(),
+            question,
+            answer -> {
+              if (open.remove(number) != null) {
+                done.accept(new CollectionMessage.CollectionReply(Bytes.of(codec.encode(answer))));
+              }
+            });
+  }
+
+  /** The term is over. */
+  void end() {
+    List<Consumer<ClientMessage.Reply>> unanswered = List.copyOf(open.values());
+    open.clear();
+    unanswered.forEach(done -> done.accept(new ClientMessage.Dropped()));
+  }
+
+  /** Proposes a change, as {@link ItemCollections#change} promises. */
+  Optional<Failure> change(
+      OpId op, Id shelf, ItemCollections.Change change, Consumer<Boolean> done) {
+    if (change.bytes() > ItemCollections.MAX_CHANGE_BYTES) {
+      return refused(
+          Failure.Kind.TOO_LARGE,
+          "a change has more than " + ItemCollections.MAX_CHANGE_BYTES + " bytes");
+    }
+    if (!members.knowShelves()) {
+      return refused(Failure.Kind.UNAVAILABLE, "a member of the arc does not know of shelves yet");
+    }
+    // Without any space, even bookkeeping is rejected unless it removes something.
+    boolean addsData =
+        change.addsData() || (replica.node.room() == SpaceLevel.NONE && change.removed().isEmpty());
+    Entry entry =
+        new Entry.ChangeCollection(
+            replica.epoch(), shelf, change.puts(), change.removed(), replica.clock.now(), addsData);
+    Optional<ClientMessage.Reply> refusal = proposals.refusal(entry);
+    if (refusal.isPresent()) {
+      return refusal.get() instanceof ClientMessage.Busy
+          ? refused(Failure.Kind.OVERLOADED, "too many changes of the arc are under way")
+          : refused(
+              Failure.Kind.UNAVAILABLE,
+              refusal.get() instanceof ClientMessage.NoRoom noRoom
+                  ? noRoom.message()
+                  : "no majority of the arc is there");
+    }
+    proposals.propose(op, entry, reply -> done.accept(reply instanceof RecordMessage.WriteReply));
+    return Optional.empty();
+  }
+
+  private static Optional<Failure> refused(Failure.Kind kind, String why) {
+    return Optional.of(Failure.of(kind, why));
+  }
+
+  /** An item; empty also if it is damaged: then this node leads the arc no more. */
+  Optional<Bytes> item(Id shelf, String key) {
+    WriteBuffer.Found<Stored.CollectionItem> found =
+        new WriteBuffer(replica.node.storage, replica.node.codec)
+            .stored(Stored.CollectionItem.class, shelf, StorageKeys.ofShelfItem(shelf, key));
+    if (found.isDamaged()) {
+      replica.damaged(shelf);
+    }
+    return found.value().map(Stored.CollectionItem::value);
+  }
+
+  /** Items behind a key; none if one is damaged: then this node leads the arc no more. */
+  List<ItemCollections.Item> items(Id shelf, String after, int maxBytes) {
+    ArcStorage.RecordKey place =
+        new ArcStorage.RecordKey(shelf, StorageKeys.ofShelfItem(shelf, after));
+    List<ItemCollections.Item> items = new ArrayList<>();
+    for (ArcStorage.StoredRecord stored :
+        replica.node.storage.scan(new Arc(shelf, shelf.next()), Optional.of(place), maxBytes)) {
+      Optional<Stored> opened = RecordChecksum.open(replica.node.codec, stored.record());
+      if (opened.isEmpty()) {
+        replica.damaged(shelf);
+        return List.of();
+      }
+      Optional<String> key = StorageKeys.keyOnShelf(stored.key());
+      if (key.isPresent() && opened.get() instanceof Stored.CollectionItem item) {
+        items.add(new ItemCollections.Item(key.get(), item.value()));
+      }
+    }
+    return items;
+  }
+}

@@ -1,0 +1,104 @@
+package io.kringle.replication.internal.leading;
+
+import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.StoredState;
+import io.kringle.ring.Timer;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeSet;
+
+/**
+ * What the leader is to delete once its time is over: the nearest {@value #MOST} such records.
+ * Those behind are found again by the {@link RecordSweeper}.
+ *
+ * <p>Invariant: {@code order} has an element for each of {@code dueAt}.
+ */
+final class ExpiryQueue {
+  private static final int MOST = 65_536;
+  private static final int AT_A_TIME = 256;
+  private static final Duration LONGEST_WAIT = Duration.ofDays(1);
+  private static final Duration RETRY = Duration.ofSeconds(1);
+  private static final Timer NONE = () -> {};
+
+  private final Replica replica;
+  private final Leadership leadership;
+  private final TreeSet<Due> order =
+      new TreeSet<>(Comparator.comparingLong(Due::at).thenComparing(Due::key));
+  private final Map<String, Long> dueAt = new HashMap<>();
+  private Timer timer = NONE;
+  private long timerAt = Long.MAX_VALUE;
+
+  private record Due(long at, String key) {}
+
+  ExpiryQueue(Replica replica, Leadership leadership) {
+    this.replica = replica;
+    this.leadership = leadership;
+  }
+
+  /** A record is this now. */
+  void saw(String key, StoredState state) {
+    forget(key);
+    if (state.expires() != 0 && state.value().isPresent()) {
+      dueAt.put(key, state.expires());
+      order.add(new Due(state.expires(), key));
+      if (order.size() > MOST) {
+        forget(order.last().key());
+      }
+      schedule(Duration.ZERO);
+    }
+  }
+
+  /** Whether a record is waiting to expire. */
+  boolean hasDeadline() {
+    return !order.isEmpty();
+  }
+
+  private void forget(String key) {
+    Long at = dueAt.remove(key);
+    if (at != null) {
+      order.remove(new Due(at, key));
+    }
+  }
+
+  /** Wakes at the nearest time, but not before {@code rest} is over. */
+  private void schedule(Duration rest) {
+    if (order.isEmpty() || (order.first().at() >= timerAt && timer != NONE)) {
+      return;
+    }
+    timer.cancel();
+    timerAt = order.first().at();
+    long wait = Math.max(rest.toMillis(), untilDue(timerAt));
+    timer = replica.node.world.after(Duration.ofMillis(wait), this::run);
+  }
+
+  /** Milliseconds; what is further away than a timer reaches is looked at again in between. */
+  private long untilDue(long at) {
+    long now = replica.clock.now();
+    return at <= now ? 1 : Math.min(LONGEST_WAIT.toMillis(), Math.max(1, at - now));
+  }
+
+  private void run() {
+    timer = NONE;
+    timerAt = Long.MAX_VALUE;
+    boolean mayPropose = leadership.mayPropose();
+    long now = replica.clock.now();
+    for (int i = 0; mayPropose && i < AT_A_TIME && isDue(now); i++) {
+      String key = order.first().key();
+      forget(key);
+      replica.append(new Entry.Expire(replica.epoch(), key, now));
+    }
+    schedule(mayPropose ? Duration.ZERO : RETRY);
+  }
+
+  private boolean isDue(long now) {
+    return !order.isEmpty() && order.first().at() <= now;
+  }
+
+  void end() {
+    timer.cancel();
+  }
+}

@@ -1,0 +1,185 @@
+package io.kringle.replication.internal.leading;
+
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.replication.internal.consensus.Replica;
+import io.kringle.replication.messages.Entry;
+import io.kringle.replication.messages.LedgerHead;
+import io.kringle.replication.messages.RecordChecksum;
+import io.kringle.replication.messages.Stored;
+import io.kringle.replication.messages.StoredState;
+import io.kringle.ring.Id;
+import io.kringle.ring.Timer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * The leader's walk over all records of its arc, some at a time: at once when it takes office, and
+ * then now and again. It finds what expires, and tombstones that are old enough to go.
+ *
+ * <p>A tombstone is removed by an entry of the log, so that no replica can bring the record back:
+ * each member applies that entry sooner or later, and one that receives a snapshot receives what is
+ * left. It must not go while an entry for its key is on the way.
+ */
+final class RecordSweeper {
+  private static final int PIECE_BYTES = 64 * 1024;
+  private static final Duration BETWEEN_PIECES = Duration.ofMillis(10);
+  private static final Duration SHORTEST_REST = Duration.ofSeconds(1);
+  private static final Duration LONGEST_REST = Duration.ofMinutes(10);
+  private static final int ROUNDS_PER_AGE = 4;
+
+  /**
+   * The maximum age of a tombstone, and the pause between rounds, while space is low. The tombstone
+   * of a small value is as large as the record was, so deleting alone frees nothing.
+   */
+  private static final Duration LOW_SPACE_DELAY = Duration.ofSeconds(5);
+
+  /**
+   * Space counts as low for this much longer, so that collection does not stop at the threshold.
+   */
+  private static final Duration LOW_SPACE_LINGER = Duration.ofMinutes(1);
+
+  private final Replica replica;
+  private final ReplicationContext node;
+  private final Leadership leadership;
+  private final ExpiryQueue expiry;
+  private final LedgerService ledgerService;
+  private Optional<ArcStorage.RecordKey> cursor = Optional.empty();
+  private boolean isInFirstPass = true;
+  private Timer timer = () -> {};
+
+  /** When the last round ended; empty during a round. */
+  private OptionalLong idleSince = OptionalLong.empty();
+
+  private OptionalLong lastLowAt = OptionalLong.empty();
+
+  RecordSweeper(
+      Replica replica, Leadership leadership, ExpiryQueue expiry, LedgerService ledgerService) {
+    this.replica = replica;
+    this.node = replica.node;
+    this.leadership = leadership;
+    this.expiry = expiry;
+    this.ledgerService = ledgerService;
+  }
+
+  void begin() {
+    timer = node.world.after(BETWEEN_PIECES, this::step);
+  }
+
+  void end() {
+    timer.cancel();
+  }
+
+  /** Whether records are left that this leader has not seen, and that may have deadlines. */
+  boolean isInFirstPass() {
+    return isInFirstPass;
+  }
+
+  /** Starts the next round early if space is low. Called twice a second. */
+  void expedite() {
+    if (node.space().isLow() || !leadership.members().allHaveSpace()) {
+      lastLowAt = OptionalLong.of(node.world.now());
+    }
+    if (idleSince.isPresent()
+        && node.world.now() - idleSince.getAsLong() >= LOW_SPACE_DELAY.toNanos()
+        && isSpaceLow()) {
+      timer.cancel();
+      step();
+    }
+  }
+
+  private boolean isSpaceLow() {
+    return lastLowAt.isPresent()
+        && node.world.now() - lastLowAt.getAsLong() < LOW_SPACE_LINGER.toNanos();
+  }
+
+  private void step() {
+    idleSince = OptionalLong.empty();
+    if (!leadership.mayPropose()) {
+      // What is found here waits for it: what expires, and shelves that have something to do.
+      timer = node.world.after(SHORTEST_REST, this::step);
+      return;
+    }
+    List<ArcStorage.StoredRecord> piece = node.storage.scan(replica.range(), cursor, PIECE_BYTES);
+    look(piece);
+    isInFirstPass &= !piece.isEmpty();
+    cursor =
+        piece.stream()
+            .reduce((one, next) -> next)
+            .map(last -> new ArcStorage.RecordKey(last.id(), last.key()));
+    if (replica.isLeader()) {
+      idleSince = piece.isEmpty() ? OptionalLong.of(node.world.now()) : OptionalLong.empty();
+      timer = node.world.after(piece.isEmpty() ? rest() : BETWEEN_PIECES, this::step);
+    }
+  }
+
+  private Duration rest() {
+    Duration rest = node.config.tombstoneAge().dividedBy(ROUNDS_PER_AGE);
+    if (rest.compareTo(SHORTEST_REST) < 0) {
+      return SHORTEST_REST;
+    }
+    return rest.compareTo(LONGEST_REST) < 0 ? rest : LONGEST_REST;
+  }
+
+  private void look(List<ArcStorage.StoredRecord> piece) {
+    List<Entry.Gone> gone = new ArrayList<>();
+    Set<Id> shelves = new LinkedHashSet<>();
+    long maxAge = node.config.tombstoneAge().toMillis();
+    if (isSpaceLow()) {
+      maxAge = Math.min(maxAge, LOW_SPACE_DELAY.toMillis());
+    }
+    for (ArcStorage.StoredRecord item : piece) {
+      Optional<Stored> stored = RecordChecksum.open(node.codec, item.record());
+      if (stored.isEmpty()) {
+        replica.damaged(item.id());
+        return;
+      }
+      if (stored.get() instanceof StoredState state) {
+        expiry.saw(item.key(), state);
+        if (isOld(state, maxAge)) {
+          gone.add(new Entry.Gone(item.key(), state.version(), state.index()));
+        }
+      } else if (stored.get() instanceof LedgerHead && leadership.mayPropose()) {
+        ledgerService.look(item.id());
+      } else if (stored.get() instanceof Stored.CollectionItem) {
+        shelves.add(item.id());
+      }
+    }
+    shelves.forEach(shelf -> node.shelfHandlers.of(shelf).ifPresent(each -> each.found(shelf)));
+    if (!gone.isEmpty()) {
+      Set<String> onTheWay = onTheWay();
+      gone.removeIf(tombstone -> onTheWay.contains(tombstone.key()));
+    }
+    if (!gone.isEmpty()) {
+      replica.append(new Entry.Collect(replica.epoch(), gone));
+    }
+  }
+
+  private boolean isOld(StoredState state, long maxAgeMillis) {
+    long age = replica.clock.now() - state.time();
+    return state.value().isEmpty() && age >= maxAgeMillis;
+  }
+
+  /** Whatever entries that are not applied yet will touch. */
+  private Set<String> onTheWay() {
+    Set<String> keys = new HashSet<>();
+    for (long index = replica.applied() + 1; index <= replica.log.last(); index++) {
+      Entry entry = replica.log.entry(index);
+      if (entry instanceof Entry.Put put) {
+        keys.add(put.write().key());
+      } else if (entry instanceof Entry.Expire expire) {
+        keys.add(expire.key());
+      } else if (entry instanceof Entry.Collect collect) {
+        collect.tombstones().forEach(each -> keys.add(each.key()));
+      }
+    }
+    return keys;
+  }
+}

@@ -1,0 +1,68 @@
+package io.kringle.replication.internal.leading;
+
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Timer;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Asks the voters of a change whether they are there, before the change is proposed. A node that
+ * was heard a moment ago may have lost its disk since. A change that most of its voters cannot
+ * accept is neither committed nor taken back, though the voters of before live.
+ *
+ * <p>Invariant: at most one call is under way; it ends with an answer or after {@link #PATIENCE}.
+ */
+public final class VoterLivenessCheck {
+  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Timer NONE = () -> {};
+
+  private final ReplicationContext node;
+  private final Leadership leadership;
+  private List<Peer> called = List.of();
+  private long round;
+  private Timer timer = NONE;
+
+  VoterLivenessCheck(ReplicationContext node, Leadership leadership) {
+    this.node = node;
+    this.leadership = leadership;
+  }
+
+  /**
+   * Whether a majority of {@code voters} has answered since it was first asked about just them; if
+   * not, they are asked, and the {@link MembershipChanger} looks again.
+   */
+  boolean isAnswered(List<Peer> voters) {
+    if (!called.equals(voters)) {
+      end();
+      called = voters;
+      round = leadership.startRound();
+      timer = node.world.after(PATIENCE, this::giveUp);
+    }
+    long there =
+        voters.stream()
+            .filter(voter -> node.isSelf(voter) || leadership.hasAnswered(voter, round))
+            .count();
+    if (there <= voters.size() / 2) {
+      return false;
+    }
+    end();
+    return true;
+  }
+
+  boolean isUnderWay() {
+    return !called.isEmpty();
+  }
+
+  private void giveUp() {
+    end();
+    leadership.govern();
+  }
+
+  void end() {
+    timer.cancel();
+    timer = NONE;
+    called = List.of();
+  }
+}

@@ -1,0 +1,338 @@
+package io.kringle.replication.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
+
+import io.kringle.RecoveryConsent;
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.ItemCollections.Change;
+import io.kringle.replication.ItemCollections.Item;
+import io.kringle.replication.ReplicationConfig;
+import io.kringle.replication.messages.LogMessage;
+import io.kringle.replication.messages.StorageKeys;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Result;
+import io.kringle.testkit.Latencies;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Items that change together, and the handler at their leader. */
+final class ItemCollectionsTest {
+  private static final Id SHELF = CountingHandler.KIND.shelf("shelf");
+  private static final Duration LONG = Duration.ofSeconds(60);
+
+  private final Cluster cluster = new Cluster(5);
+
+  private void grow(int nodes) {
+    cluster.grow(nodes);
+    settle();
+  }
+
+  private void settle() {
+    assertThat(cluster.settles(LONG)).as(cluster::describe).isTrue();
+  }
+
+  private static ItemCollections shelves(Cluster.Node node) {
+    return node.replication.shelves();
+  }
+
+  private Cluster.Node leader() {
+    return cluster.live().stream()
+        .filter(node -> shelves(node).term(SHELF).isPresent())
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private static Item item(String key, String value) {
+    return new Item(key, Bytes.utf8(value));
+  }
+
+  /** Changes, and lets time pass until that is decided. */
+  private Optional<Failure> change(Cluster.Node at, List<Item> puts, String... removed) {
+    List<Boolean> decided = new ArrayList<>();
+    Optional<Failure> refusal =
+        shelves(at).change(SHELF, new Change(puts, List.of(removed)), decided::add);
+    if (refusal.isEmpty()) {
+      assertThat(cluster.run(() -> !decided.isEmpty(), LONG)).isTrue();
+      assertThat(decided).containsExactly(true);
+    }
+    return refusal;
+  }
+
+  private static List<Item> all(Cluster.Node node) {
+    return shelves(node).items(SHELF, "", 1 << 20);
+  }
+
+  @Test
+  void whatIsChangedTogetherIsThereInOrderAndLeavesNothingBehind() {
+    grow(4);
+    Cluster.Node leader = leader();
+    long before = leader.groups().get(0).replica.node.storage.count(Arc.CIRCLE);
+    assertThat(change(leader, List.of(item("b", "2"), item("a", "1"), item("ü", "3")))).isEmpty();
+    assertThat(all(leader)).containsExactly(item("a", "1"), item("b", "2"), item("ü", "3"));
+    assertThat(shelves(leader).items(SHELF, "a", 1)).containsExactly(item("b", "2"));
+    assertThat(shelves(leader).item(SHELF, "b")).contains(Bytes.utf8("2"));
+
+    assertThat(change(leader, List.of(item("c", "4")), "a", "none")).isEmpty();
+    assertThat(all(leader)).containsExactly(item("b", "2"), item("c", "4"), item("ü", "3"));
+    assertThat(change(leader, List.of(), "b", "c", "ü")).isEmpty();
+    assertThat(all(leader)).isEmpty();
+    assertThat(leader.groups().get(0).replica.node.storage.count(Arc.CIRCLE)).isEqualTo(before);
+  }
+
+  @Test
+  void onlyItsLeaderChangesIt() {
+    grow(4);
+    Cluster.Node other =
+        cluster.live().stream()
+            .filter(node -> shelves(node).term(SHELF).isEmpty())
+            .findFirst()
+            .orElseThrow();
+    assertThat(change(other, List.of(item("a", "1"))))
+        .get()
+        .extracting(Failure::kind)
+        .isEqualTo(Failure.Kind.UNAVAILABLE);
+    assertThat(change(leader(), List.of(new Item("large", Bytes.of(new byte[1 << 20])))))
+        .get()
+        .extracting(Failure::kind)
+        .isEqualTo(Failure.Kind.TOO_LARGE);
+  }
+
+  /** Its arc is split, handed over, led by others and merged again meanwhile. */
+  @Test
+  void itemsStayWhoeverKeepsThem() {
+    grow(1);
+    List<Item> items =
+        IntStream.range(100, 400).mapToObj(i -> item("item " + i, "v".repeat(i))).toList();
+    assertThat(change(leader(), items)).isEmpty();
+    grow(7);
+    assertThat(all(leader())).isEqualTo(items);
+    ItemCollections.Term term = shelves(leader()).term(SHELF).orElseThrow();
+    leader().kill();
+    cluster.run(Duration.ofSeconds(30));
+    assertThat(all(leader())).isEqualTo(items);
+    assertThat(shelves(leader()).term(SHELF)).isPresent().isNotEqualTo(Optional.of(term));
+    cluster.restartAll();
+    settle();
+    assertThat(cluster.replicasAgree()).isTrue();
+    assertThat(all(leader())).isEqualTo(items);
+  }
+
+  /** As an older node answers: what it does not know must not be in its log. */
+  @Test
+  void nothingIsChangedWhileAMemberDoesNotKnowOfShelves() {
+    cluster.grow(3);
+    settle();
+    Cluster.Node leader = leader();
+    ItemCollections.Change change = new Change(List.of(item("a", "1")), List.of());
+    Cluster.Node old =
+        cluster.live().stream().filter(node -> node != leader).findFirst().orElseThrow();
+    leader.groups().stream()
+        .filter(group -> group.replica.range().contains(SHELF))
+        .forEach(
+            group ->
+                group
+                    .leadership()
+                    .orElseThrow()
+                    .appended(
+                        old.peer,
+                        new LogMessage.AppendReply(
+                            group.replica.arc,
+                            group.replica.generation(),
+                            group.replica.epoch(),
+                            true,
+                            group.replica.log.last(),
+                            group.replica.commit(),
+                            0,
+                            true,
+                            Optional.empty(),
+                            false,
+                            true,
+                            false,
+                            false)));
+    assertThat(shelves(leader).change(SHELF, change, decided -> {}))
+        .get()
+        .extracting(Failure::message)
+        .asString()
+        .contains("does not know of shelves");
+  }
+
+  private Cluster.Answer<Message> ask(Cluster.Node at, long question) {
+    Cluster.Answer<Message> answer = new Cluster.Answer<>();
+    at.later(
+        Duration.ZERO,
+        () -> shelves(at).ask(SHELF, CountingHandler.question(question), Cluster.PATIENCE, answer));
+    return answer;
+  }
+
+  /** Each question is numbered once, although leaders die while many are under way. */
+  @Test
+  void theHandlerAtTheLeaderDecidesEachQuestionOnce() {
+    cluster.assembled =
+        node -> node.shelves().register(CountingHandler.KIND, new CountingHandler(node.shelves()));
+    grow(5);
+    List<Cluster.Answer<Message>> answers = new ArrayList<>();
+    for (int question = 0; question < 400; question++) {
+      answers.add(ask(cluster.live().get(question % cluster.live().size()), question / 2));
+      cluster.run(Duration.ofMillis(20));
+      if (question == 100 || question == 300) {
+        leader().kill();
+      } else if (question == 200) {
+        cluster.restartAll();
+      }
+    }
+    cluster.run(LONG);
+    Set<Long> numbers = new LinkedHashSet<>();
+    for (int question = 0; question < answers.size(); question += 2) {
+      List<Long> both = new ArrayList<>();
+      for (Cluster.Answer<Message> answer : answers.subList(question, question + 2)) {
+        if (answer.isThere() && answer.get() instanceof Result.Ok<Message> ok) {
+          both.add(CountingHandler.answered(ok.value()));
+        }
+      }
+      assertThat(new LinkedHashSet<>(both)).as("question %d", question / 2).hasSizeLessThan(2);
+      both.stream().limit(1).forEach(number -> assertThat(numbers.add(number)).isTrue());
+    }
+    assertThat(numbers).hasSizeGreaterThan(120);
+    assertThat(all(leader())).hasSizeGreaterThan(numbers.size());
+  }
+
+  /** Seed 754 of the services: a task was run again that had its outcome elsewhere. */
+  @Test
+  void aHandlerDoesNotAnswerWhileAnotherLeads() {
+    cluster.assembled =
+        node -> node.shelves().register(CountingHandler.KIND, new CountingHandler(node.shelves()));
+    grow(3);
+    Cluster.Answer<Message> first = ask(leader(), 7);
+    assertThat(cluster.run(first::isThere, LONG)).isTrue();
+    Cluster.Node old = leader();
+    cluster.partition(List.of(old));
+    List<Cluster.Answer<Message>> late = new ArrayList<>();
+    int both = 0;
+    for (int i = 0; i < 200; i++) {
+      long leaders =
+          cluster.live().stream().filter(node -> shelves(node).term(SHELF).isPresent()).count();
+      both += leaders == 2 ? 1 : 0;
+      if (cluster.live().stream()
+          .anyMatch(node -> node != old && shelves(node).term(SHELF).isPresent())) {
+        late.add(ask(old, 7));
+      }
+      cluster.run(Duration.ofMillis(50));
+    }
+    assertThat(both).as("times at which two take themselves for the leader").isPositive();
+    cluster.run(LONG);
+    assertThat(late).noneMatch(answer -> answer.isThere() && answer.get().isOk());
+  }
+
+  /** Its first entry takes longer than it takes to look for shelves. */
+  @Test
+  void aLeaderThatMayDecideNothingYetIsToldSoon() {
+    Latencies slow = (from, to) -> Duration.ofMillis(30).toNanos();
+    Cluster distant = new Cluster(5, ReplicationConfig.DEFAULT, slow);
+    List<CountingHandler> handlers = new ArrayList<>();
+    distant.assembled =
+        node -> {
+          CountingHandler handler = new CountingHandler(node.shelves());
+          node.shelves().register(CountingHandler.KIND, handler);
+          handlers.add(handler);
+        };
+    distant.grow(3);
+    distant.settles(LONG);
+    Cluster.Node leader =
+        distant.live().stream()
+            .filter(node -> shelves(node).term(SHELF).isPresent())
+            .findFirst()
+            .orElseThrow();
+    assertThat(
+            shelves(leader)
+                .change(SHELF, new Change(List.of(item("a", "1")), List.of()), decided -> {}))
+        .isEmpty();
+    distant.run(Duration.ofSeconds(5));
+    handlers.clear();
+    List.copyOf(distant.live()).forEach(Cluster.Node::kill);
+    distant.restartAll();
+    distant.run(Duration.ofSeconds(15));
+    assertThat(handlers).anyMatch(handler -> handler.found.contains(SHELF));
+  }
+
+  @Test
+  void theLeaderIsToldOfAShelfThatItNeverHeardOf() {
+    grow(3);
+    assertThat(change(leader(), List.of(item("a", "1")))).isEmpty();
+    leader().kill();
+    cluster.run(Duration.ofSeconds(20));
+    CountingHandler handler = new CountingHandler(shelves(leader()));
+    shelves(leader()).register(CountingHandler.KIND, handler);
+    cluster.run(Duration.ofMinutes(11));
+    assertThat(handler.found).containsExactly(SHELF);
+  }
+
+  @ParameterizedTest(name = "at the leader: {0}")
+  @ValueSource(booleans = {true, false})
+  void anAuditMendsItemsThatHaveRottedOrAreLost(boolean isAtLeader) {
+    grow(3);
+    List<Item> items = List.of(item("a", "1"), item("b", "2"));
+    change(leader(), items);
+    settle();
+    Cluster.Node damaged =
+        cluster.live().stream()
+            .filter(node -> node.equals(leader()) == isAtLeader)
+            .findFirst()
+            .orElseThrow();
+    damaged.disk.rot(StorageKeys.ofShelfItem(SHELF, "a"));
+    damaged.disk.forget(StorageKeys.ofShelfItem(SHELF, "b"));
+    assertThat(cluster.replicasAgree()).isFalse();
+    cluster.run(ReplicationConfig.DEFAULT.auditEvery().multipliedBy(2));
+    assertThat(cluster.replicasAgree()).isTrue();
+    assertThat(all(leader())).isEqualTo(items);
+  }
+
+  @Test
+  void theLastOfThreeHasTheItemsOnceItsArcsAreRecovered() {
+    grow(3);
+    change(leader(), List.of(item("a", "1"), item("b", "2")));
+    change(leader(), List.of(), "a");
+    settle();
+    cluster.node(1).kill();
+    cluster.node(2).kill();
+    cluster.run(Duration.ofSeconds(3));
+    Cluster.Node last = cluster.node(0);
+    last.groups().forEach(group -> last.recover(group.replica.arc, RecoveryConsent.LOSE_WRITES));
+    cluster.run(Duration.ofSeconds(3));
+    assertThat(change(last, List.of(item("c", "3")))).isEmpty();
+    assertThat(all(last)).containsExactly(item("b", "2"), item("c", "3"));
+  }
+
+  @Test
+  void aHandlerSeesOnlyShelvesOfItsKind() {
+    grow(1);
+    ItemCollections shelves = shelves(leader());
+    ItemCollections.Kind otherKind = new ItemCollections.Kind(8);
+    Id other = otherKind.shelf("shelf");
+    CountingHandler first = new CountingHandler(shelves);
+    CountingHandler second = new CountingHandler(shelves);
+    shelves.register(CountingHandler.KIND, first);
+    shelves.register(otherKind, second);
+    change(leader(), List.of(item("a", "1")));
+    shelves.change(other, new Change(List.of(item("a", "2")), List.of()), decided -> {});
+
+    cluster.run(Duration.ofMinutes(11));
+
+    assertThat(all(leader())).containsExactly(item("a", "1"));
+    assertThat(first.found).containsExactly(SHELF);
+    assertThat(second.found).containsExactly(other);
+    assertThatIllegalStateException().isThrownBy(() -> shelves.register(otherKind, first));
+  }
+}

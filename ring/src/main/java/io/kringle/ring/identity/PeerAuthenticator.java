@@ -1,0 +1,239 @@
+package io.kringle.ring.identity;
+
+import io.kringle.ring.identity.CertificateVerdict.Unproven;
+import java.net.Socket;
+import java.security.GeneralSecurityException;
+import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509ExtendedTrustManager;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a node proves its identity to its peers, and has them prove theirs: by TLS 1.3 (RFC 8446)
+ * with certificates on both sides. Thread-safe.
+ *
+ * <p>TLS itself proves only that a peer holds the key of the certificate that it shows. {@link
+ * #check} says what that certificate is worth. So a peer that is turned away can be told why, over
+ * the encrypted connection, where TLS would send a number.
+ */
+public final class PeerAuthenticator {
+
+  /** Which connections a node makes and accepts. */
+  public enum Mode {
+    /** Dials without encryption; accepts both, and any identity. */
+    OPEN,
+    /** Dials with encryption; accepts both, and any identity. */
+    PREFER,
+    /** Dials and accepts with encryption only, and only peers that prove their id. */
+    REQUIRE,
+    /**
+     * The same in a ring that any machine may join: the credentials of both sides are those of
+     * {@linkplain Credentials#worked work}, and each is where it says that it is.
+     */
+    PUBLIC;
+
+    /** Whether peers have to prove their id. */
+    public boolean asksForProof() {
+      return this == REQUIRE || this == PUBLIC;
+    }
+  }
+
+  private static final String PROTOCOL = "TLSv1.3";
+
+  /** AES first, as processors have instructions for it. */
+  private static final String[] CIPHERS = {
+    "TLS_AES_128_GCM_SHA256", "TLS_AES_256_GCM_SHA384", "TLS_CHACHA20_POLY1305_SHA256"
+  };
+
+  private final Mode mode;
+  private final InstantSource clock;
+  private final Revocations revocations = new Revocations();
+  private final Supplier<Credentials> source;
+  private final AtomicReference<@Nullable Shown> shown = new AtomicReference<>();
+  private final AtomicInteger generation = new AtomicInteger();
+
+  /** Credentials and the TLS context that shows them, with the sessions that can be resumed. */
+  private record Shown(Credentials credentials, SSLContext context) {}
+
+  /**
+   * For one node.
+   *
+   * @param source gives the credentials when they are first needed
+   * @param clock says which certificates are valid now
+   */
+  public PeerAuthenticator(Mode mode, Supplier<Credentials> source, InstantSource clock) {
+    this.mode = mode;
+    this.source = source;
+    this.clock = clock;
+  }
+
+  /** Which connections the node makes and accepts. */
+  public Mode mode() {
+    return mode;
+  }
+
+  /** Replaces the credentials. A transport then reopens its connections. */
+  public void renew(Credentials renewed) {
+    shown.set(new Shown(renewed, context(renewed)));
+    revocations.retain(renewed.issuers());
+    generation.incrementAndGet();
+  }
+
+  /** The number of times that the credentials were {@linkplain #renew renewed}. */
+  public int generation() {
+    return generation.get();
+  }
+
+  /** What the node shows now. */
+  public Credentials credentials() {
+    return shown().credentials();
+  }
+
+  /** Of two threads that ask first, one may read the credentials in vain. */
+  private Shown shown() {
+    return shown.updateAndGet(present -> present == null ? firstShown() : present);
+  }
+
+  private Shown firstShown() {
+    Credentials credentials = source.get();
+    return new Shown(credentials, context(credentials));
+  }
+
+  private static SSLContext context(Credentials credentials) {
+    try {
+      SSLContext context = SSLContext.getInstance(PROTOCOL);
+      context.init(
+          new KeyManager[] {new NodeKeyManager(credentials)},
+          new TrustManager[] {new ProofOfPossession()},
+          null);
+      return context;
+    } catch (GeneralSecurityException missing) {
+      throw new IllegalStateException("this Java has no " + PROTOCOL, missing);
+    }
+  }
+
+  /** TLS with what the node shows; {@link #check} has to follow each handshake. */
+  public SSLContext tls() {
+    return shown().context();
+  }
+
+  /**
+   * The engine of a connection that this node dials. A later one to the same address resumes its
+   * session, which saves both sides the signatures.
+   */
+  public SSLEngine dialling(String host, int port) {
+    SSLEngine engine = shown().context().createSSLEngine(host, port);
+    engine.setUseClientMode(true);
+    return restricted(engine);
+  }
+
+  /** The engine of a connection that this node accepts. */
+  public SSLEngine accepting() {
+    SSLEngine engine = shown().context().createSSLEngine();
+    engine.setUseClientMode(false);
+    return restricted(engine);
+  }
+
+  private static SSLEngine restricted(SSLEngine engine) {
+    SSLParameters parameters = engine.getSSLParameters();
+    parameters.setProtocols(new String[] {PROTOCOL});
+    parameters.setCipherSuites(CIPHERS);
+    parameters.setNeedClientAuth(true);
+    engine.setSSLParameters(parameters);
+    return engine;
+  }
+
+  /** Says what the peer of a connection has proven, as of now. */
+  public CertificateVerdict check(SSLSession session) {
+    try {
+      List<X509Certificate> chain =
+          Arrays.stream(session.getPeerCertificates()).map(PeerAuthenticator::x509).toList();
+      return credentials().check(chain, revocations, clock.instant());
+    } catch (SSLPeerUnverifiedException missing) {
+      return new Unproven("it shows no certificate");
+    }
+  }
+
+  private static X509Certificate x509(Certificate certificate) {
+    return (X509Certificate) certificate;
+  }
+
+  /** Whether what a peer has proven has expired, was revoked, or has lost its issuer. */
+  public boolean isOver(CertificateVerdict.Proven proof) {
+    return clock.instant().isAfter(proof.until())
+        || proof
+            .issuer()
+            .filter(
+                issuer ->
+                    !credentials().issuers().contains(issuer)
+                        || revocations.isRevoked(proof.key(), issuer))
+            .isPresent();
+  }
+
+  /**
+   * Takes note of revocations, if an issuer of this ring has signed them.
+   *
+   * @return the new ones
+   */
+  public List<Revocation> revoke(Collection<Revocation> told) {
+    return revocations.add(told, credentials().issuers());
+  }
+
+  /** Whether {@link #revoke} has accepted this revocation, or an equivalent one. */
+  public boolean isInForce(Revocation revocation) {
+    return revocations.isInForce(revocation, credentials().issuers());
+  }
+
+  /** All revocations known here. */
+  public List<Revocation> revocations() {
+    return revocations.all();
+  }
+
+  /** The present time, as certificates are judged by it. */
+  public Instant now() {
+    return clock.instant();
+  }
+
+  /** Accepts every certificate: TLS has the peer prove that it holds the key of it. */
+  private static final class ProofOfPossession extends X509ExtendedTrustManager {
+    private static final X509Certificate[] ANY = {};
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) {}
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+      return ANY;
+    }
+  }
+}

@@ -1,0 +1,127 @@
+package io.kringle.ring.identity;
+
+import io.kringle.ring.Id;
+import io.kringle.ring.identity.CertificateVerdict.Proven;
+import io.kringle.ring.identity.CertificateVerdict.Unproven;
+import java.math.BigInteger;
+import java.nio.ByteBuffer;
+import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
+import java.security.PublicKey;
+import java.security.cert.X509Certificate;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/**
+ * What a public ring asks of the ids of its nodes: that each has cost work. An id is the first 160
+ * bits of SHA-256 over a public key and a number, the <em>nonce</em>. It counts if SHA-256 over
+ * that whole hash begins with enough zero bits.
+ *
+ * <p>So it is the look at an id that costs, not its use: a node that wants a certain place pays for
+ * each id that it rejects.
+ *
+ * @param bits how many zero bits; each doubles the work
+ */
+public record ProofOfWork(int bits) {
+  /** More than any node should have to work for: days on one processor. */
+  public static final int MOST_BITS = 40;
+
+  /** How many nonces are tried between two looks around. */
+  private static final long ROUND = 1 << 16;
+
+  /**
+   * Searches for a nonce that gives a key an id with enough work, on the thread of the caller. The
+   * same key always gets the same one.
+   *
+   * @param tried told now and then how many nonces were in vain
+   * @throws InterruptedException if the thread is interrupted
+   */
+  public long search(SigningKey key, LongConsumer tried) throws InterruptedException {
+    Hashes hashes = new Hashes(key.publicHalf());
+    for (long nonce = 1; ; nonce++) {
+      if (hashes.work(nonce) >= bits) {
+        return nonce;
+      }
+      if (nonce % ROUND == 0) {
+        if (Thread.interrupted()) {
+          throw new InterruptedException("the search for an id was interrupted");
+        }
+        tried.accept(nonce);
+      }
+    }
+  }
+
+  /** Whether a key has an id with enough work by this nonce. */
+  public boolean isDone(SigningKey key, long nonce) {
+    return check(key.publicHalf(), nonce) instanceof Proven;
+  }
+
+  /** The id that a nonce gives to a key, whatever work it has cost. */
+  public static Id id(SigningKey key, long nonce) {
+    return new Hashes(key.publicHalf()).id(nonce);
+  }
+
+  /** Says what a peer proves by a certificate whose key it holds: the nonce is its number. */
+  CertificateVerdict check(X509Certificate shown) {
+    BigInteger serial = shown.getSerialNumber();
+    return serial.signum() > 0 && serial.bitLength() < Long.SIZE
+        ? check(shown.getPublicKey(), serial.longValue())
+        : new Unproven(
+            "the certificate of '%s' is not that of a node of a public ring (kringle.security.mode = public)"
+                .formatted(Certificates.subject(shown)));
+  }
+
+  /** Says what the holder of a key proves by a nonce. */
+  CertificateVerdict check(PublicKey key, long nonce) {
+    if (!SigningKey.hasOneOwner(key)) {
+      return new Unproven("its key is not of one node alone: any program can sign with it");
+    }
+    Hashes hashes = new Hashes(key);
+    int done = hashes.work(nonce);
+    Id id = hashes.id(nonce);
+    return done >= bits
+        ? new Proven(id, id.toString(), SigningKey.text(key), Optional.empty(), Certificates.NEVER)
+        : new Unproven(
+            "node %s has an id with %d bits of work, and this ring asks for %d (kringle.security.id-work)"
+                .formatted(id, done, bits));
+  }
+
+  /** The hashes of one key with many nonces. They take no memory beyond the first. */
+  private static final class Hashes {
+    private static final int HASH_BYTES = 32;
+
+    private final MessageDigest sha256;
+    private final ByteBuffer input = ByteBuffer.allocate(SigningKey.PUBLIC_BYTES + Long.BYTES);
+    private final byte[] hash = new byte[HASH_BYTES];
+    private final ByteBuffer hashOfHash = ByteBuffer.allocate(HASH_BYTES);
+
+    Hashes(PublicKey key) {
+      try {
+        sha256 = MessageDigest.getInstance("SHA-256");
+      } catch (GeneralSecurityException impossible) {
+        throw new IllegalStateException("every Java has SHA-256", impossible);
+      }
+      input.put(SigningKey.bytes(key));
+    }
+
+    Id id(long nonce) {
+      hash(input.putLong(SigningKey.PUBLIC_BYTES, nonce).array(), hash);
+      return Id.fromBytes(hash, 0);
+    }
+
+    int work(long nonce) {
+      hash(input.putLong(SigningKey.PUBLIC_BYTES, nonce).array(), hash);
+      hash(hash, hashOfHash.array());
+      return Long.numberOfLeadingZeros(hashOfHash.getLong(0));
+    }
+
+    private void hash(byte[] from, byte[] to) {
+      try {
+        sha256.update(from);
+        sha256.digest(to, 0, to.length);
+      } catch (GeneralSecurityException impossible) {
+        throw new IllegalStateException("a SHA-256 has 32 bytes", impossible);
+      }
+    }
+  }
+}

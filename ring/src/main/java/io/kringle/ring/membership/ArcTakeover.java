@@ -1,0 +1,59 @@
+package io.kringle.ring.membership;
+
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Peer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Decides whether this node takes over the id of a departed leaf: it does if it is the closest
+ * remaining node. When several neighbours die together, the node that seemed closest at first may
+ * be dead as well; then this node decides again.
+ *
+ * <p>Invariant: {@code left} holds departed peers that left their id to another node, oldest first,
+ * for as long as it takes to notice that this heir died at the same time. If the heir dies later,
+ * only its own id is passed on.
+ */
+final class ArcTakeover {
+  private final Map<Peer, Long> left = new LinkedHashMap<>();
+  private final Peer self;
+  private final long window;
+
+  ArcTakeover(Peer self, Duration window) {
+    this.self = self;
+    this.window = window.toNanos();
+  }
+
+  /** Whether the id of {@code departed} is now this node's, by the leaves that remain. */
+  boolean falls(Peer departed, LeafSet remaining, long now) {
+    boolean mine = remaining.closest(departed.id()).equals(self);
+    if (!mine) {
+      left.put(departed, now);
+    }
+    return mine;
+  }
+
+  /**
+   * The peers that departed shortly before their heir did, so that their ids now belong to this
+   * node.
+   */
+  List<Peer> claim(LeafSet remaining, long now) {
+    List<Peer> mine = new ArrayList<>();
+    Iterator<Map.Entry<Peer, Long>> all = left.entrySet().iterator();
+    while (all.hasNext()) {
+      Map.Entry<Peer, Long> departed = all.next();
+      Peer peer = departed.getKey();
+      if (now - departed.getValue() > window || remaining.contains(peer.id())) {
+        all.remove();
+      } else if (remaining.closest(peer.id()).equals(self)) {
+        all.remove();
+        mine.add(peer);
+      }
+    }
+    return mine;
+  }
+}

@@ -1,0 +1,155 @@
+package io.kringle.ring.membership;
+
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Subnet;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Forwards join requests towards the joining node's id, and answers those that end at this node.
+ *
+ * <p>Invariant: {@code contested} holds at most {@value #MOST_CONTESTED} requests, each under the
+ * leaf that has the id which the joining node claims; that leaf is under probe.
+ */
+final class JoinHandler {
+  private static final int MOST_CONTESTED = 16;
+
+  /** Hops after this many are not written down; prefix routing needs far fewer. */
+  private static final int LONGEST_PATH = Id.DIGITS;
+
+  private final Peer self;
+  private final LeafTraffic traffic;
+  private final Probes probes;
+  private final LiveLeafSet leafSet;
+  private final Map<Peer, RingMessage.JoinRequest> contested = new LinkedHashMap<>();
+  private NextHopFinder pathfinder = this::throughLeaves;
+
+  JoinHandler(Peer self, LeafTraffic traffic, Probes probes, LiveLeafSet leafSet) {
+    this.self = self;
+    this.traffic = traffic;
+    this.probes = probes;
+    this.leafSet = leafSet;
+  }
+
+  void pathfinder(NextHopFinder better) {
+    pathfinder = better;
+  }
+
+  NextHopFinder pathfinder() {
+    return pathfinder;
+  }
+
+  /** Forwards the request, answers it, or holds it until it is known whether the id is free. */
+  void handle(RingMessage.JoinRequest request, Id ringId) {
+    Peer joiner = request.joiner();
+    if (joiner.equals(self)) {
+      return;
+    }
+    if (joiner.id().equals(self.id())) {
+      refuseTaken(joiner, self);
+      return;
+    }
+    Optional<Peer> holder =
+        leafSet
+            .leaves()
+            .find(joiner.id())
+            .filter(leaf -> !leaf.endpoint().equals(joiner.endpoint()));
+    if (holder.isPresent()) {
+      contest(holder.get(), request);
+    } else {
+      passOn(request, ringId);
+    }
+  }
+
+  private void contest(Peer holder, RingMessage.JoinRequest request) {
+    if (contested.size() < MOST_CONTESTED || contested.containsKey(holder)) {
+      contested.put(holder, request);
+      probes.begin(holder);
+    } else {
+      refuse(request.joiner(), "many others want an id that is in use");
+    }
+  }
+
+  /** The holder of a contested id has answered: the joining node is refused. */
+  void lives(Peer holder) {
+    RingMessage.JoinRequest request = contested.remove(holder);
+    if (request != null) {
+      refuseTaken(request.joiner(), holder);
+    }
+  }
+
+  /** The holder of a contested id is dead: the joining node may take the id. */
+  void died(Peer holder, Id ringId) {
+    RingMessage.JoinRequest request = contested.remove(holder);
+    if (request != null) {
+      handle(request, ringId);
+    }
+  }
+
+  private void passOn(RingMessage.JoinRequest request, Id ringId) {
+    Id target = request.joiner().id();
+    Optional<Peer> next =
+        pathfinder.towards(
+            target,
+            peer ->
+                !peer.id().equals(target)
+                    && !request.path().contains(peer)
+                    && !probes.isUnderWay(peer));
+    if (next.isEmpty()) {
+      answer(request, ringId);
+    } else if (request.hopsLeft() <= 0) {
+      refuse(request.joiner(), "the request was passed on too often; it ended at " + self);
+    } else {
+      traffic.send(next.get(), step(request));
+    }
+  }
+
+  private void answer(RingMessage.JoinRequest request, Id ringId) {
+    Peer joiner = request.joiner();
+    Optional<Subnet> full = leafSet.leaves().withoutRoomFor(joiner);
+    if (full.isPresent()) {
+      refuse(
+          joiner,
+          "enough nodes beside its place have addresses of "
+              + full.get()
+              + ": it may join with another id, or from another network");
+    } else {
+      List<Peer> leaves = new ArrayList<>(leafSet.leaves().peers());
+      leaves.removeIf(leaf -> leaf.id().equals(joiner.id()));
+      traffic.send(joiner, new RingMessage.JoinReply(ringId, leaves, request.path()));
+    }
+  }
+
+  private RingMessage.JoinRequest step(RingMessage.JoinRequest request) {
+    List<Peer> path = new ArrayList<>(request.path());
+    if (path.size() < LONGEST_PATH) {
+      path.add(self);
+    }
+    return new RingMessage.JoinRequest(request.joiner(), request.hopsLeft() - 1, path);
+  }
+
+  private Optional<Peer> throughLeaves(Id target, Predicate<Peer> usable) {
+    Peer best = self;
+    for (Peer leaf : leafSet.leaves().peers()) {
+      if (usable.test(leaf) && target.isCloserTo(leaf.id(), best.id())) {
+        best = leaf;
+      }
+    }
+    return best.equals(self) ? Optional.empty() : Optional.of(best);
+  }
+
+  /** Refuses a joining node for now: it may ask again. */
+  void refuse(Peer joiner, String reason) {
+    traffic.send(joiner, new RingMessage.JoinRefused(false, reason));
+  }
+
+  private void refuseTaken(Peer joiner, Peer holder) {
+    String reason = "the id " + joiner.id() + " is taken by the live node at " + holder.endpoint();
+    traffic.send(joiner, new RingMessage.JoinRefused(true, reason));
+  }
+}

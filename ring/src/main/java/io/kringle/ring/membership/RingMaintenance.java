@@ -1,0 +1,62 @@
+package io.kringle.ring.membership;
+
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Periodic;
+import io.kringle.ring.Timer;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The periodic tasks of an active node. */
+final class RingMaintenance {
+  private static final Duration HOUR = Duration.ofHours(1);
+
+  private final World world;
+  private final FailureDetector detector;
+  private final Gossip gossip;
+  private final GapSearch gapSearch;
+  private final PartitionSearch partitionSearch;
+  private final RememberedPeers remembered;
+  private final ReturnAnnouncer returnAnnouncer;
+  private final List<Timer> timers = new ArrayList<>();
+
+  RingMaintenance(
+      World world,
+      FailureDetector detector,
+      Gossip gossip,
+      GapSearch gapSearch,
+      PartitionSearch partitionSearch,
+      RememberedPeers remembered,
+      ReturnAnnouncer returnAnnouncer) {
+    this.world = world;
+    this.detector = detector;
+    this.gossip = gossip;
+    this.gapSearch = gapSearch;
+    this.partitionSearch = partitionSearch;
+    this.remembered = remembered;
+    this.returnAnnouncer = returnAnnouncer;
+  }
+
+  /**
+   * Begins.
+   *
+   * @param seeds where to look for parts of the ring that this node does not see
+   */
+  void start(List<Endpoint> seeds) {
+    timers.add(detector.start());
+    timers.add(Periodic.every(world, () -> HOUR, remembered::anHourPassed));
+    gapSearch.start();
+    partitionSearch.start(seeds);
+    returnAnnouncer.start();
+  }
+
+  void stop() {
+    timers.forEach(Timer::cancel);
+    timers.clear();
+    gossip.stop();
+    gapSearch.stop();
+    partitionSearch.stop();
+    returnAnnouncer.stop();
+  }
+}

@@ -1,0 +1,107 @@
+package io.kringle.ring.tcp;
+
+import io.kringle.ring.tcp.Greeting.Hello;
+import io.kringle.ring.tcp.Greeting.Refusal;
+import io.kringle.ring.tcp.Greeting.Unreachable;
+import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.handler.codec.ByteToMessageDecoder;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks whether a node listens at the address that it advertises: sends the node's own hello to
+ * that address. Only the process that made the hello knows the session in it, and refuses it as
+ * {@linkplain TransportContext#ITSELF its own}; any other node refuses it as {@linkplain
+ * TransportContext#NOT_MEANT meant for another}. So neither side keeps a connection.
+ */
+// Justification: a failed write closes the channel, and that is what is listened for.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class AddressProbe extends ByteToMessageDecoder {
+  private final Hello hello;
+  private final PeerProof proof;
+  private final Consumer<Optional<Unreachable>> outcome;
+  private @Nullable ChannelHandlerContext open;
+  private boolean over;
+
+  /**
+   * To be connected.
+   *
+   * @param outcome called once: empty if the node listens there
+   */
+  AddressProbe(Hello hello, PeerProof proof, Consumer<Optional<Unreachable>> outcome) {
+    this.proof = proof;
+    this.hello = hello;
+    this.outcome = outcome;
+  }
+
+  @Override
+  public void channelActive(ChannelHandlerContext ctx) {
+    open = ctx;
+    if (over) {
+      ctx.close();
+      return;
+    }
+    ByteBuf bytes = ctx.alloc().buffer(Handshake.MAX_BYTES);
+    Handshake.write(bytes, hello.meantForItself());
+    ctx.writeAndFlush(bytes);
+  }
+
+  @Override
+  protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> none) {
+    if (over) {
+      in.skipBytes(in.readableBytes());
+      return;
+    }
+    try {
+      Handshake.read(in).ifPresent(greeting -> answered(ctx.channel(), greeting));
+    } catch (HandshakeException noNode) {
+      failed(true, String.valueOf(noNode.getMessage()));
+    }
+  }
+
+  private void answered(Channel channel, Greeting greeting) {
+    if (Encryption.isOn(channel)) {
+      proof.shown(channel);
+    }
+    if (proof.objection().isPresent()) {
+      failed(false, "the program that answers there is not authenticated");
+    } else if (!(greeting instanceof Refusal refusal)) {
+      failed(true, "another node answers");
+    } else if (refusal.reason().equals(TransportContext.ITSELF)) {
+      end(Optional.empty());
+    } else {
+      // One that is full, or shutting down, may be the newcomer all the same.
+      failed(refusal.reason().startsWith(TransportContext.NOT_MEANT), refusal.reason());
+    }
+  }
+
+  private void failed(boolean certain, String reason) {
+    end(Optional.of(new Unreachable(certain, reason)));
+  }
+
+  @Override
+  public void channelInactive(ChannelHandlerContext ctx) throws Exception {
+    super.channelInactive(ctx);
+    failed(false, "the connection was closed without an answer");
+  }
+
+  @Override
+  public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
+    failed(false, "the connection broke: " + cause.getMessage());
+  }
+
+  /** Ends the check; only the first outcome counts. */
+  void end(Optional<Unreachable> found) {
+    if (!over) {
+      over = true;
+      outcome.accept(found);
+    }
+    if (open != null) {
+      open.close();
+    }
+  }
+}

@@ -1,0 +1,109 @@
+package io.kringle.ring.tcp;
+
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.tcp.Greeting.Hello;
+import io.netty.util.concurrent.Future;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/**
+ * Decides between two processes that claim the same id and incarnation at different addresses: they
+ * run on copies of one data directory, or one node has moved. The newcomer waits in its handshake
+ * while this node asks the process known first whether it is alive. If that answers, the newcomer
+ * is refused. If it cannot be reached, or does not answer within {@link
+ * TcpConfig.Timeouts#contest}, the node has moved, and the newcomer is accepted.
+ *
+ * <p>Bounds: every contest is one of the connections in their handshake; the latest {@value
+ * #MOST_MOVED} that have moved are remembered.
+ */
+final class DuplicateIdResolver {
+  private static final int MOST_MOVED = 1_024;
+
+  private final TransportContext context;
+  private final Asking asking;
+  private final List<Contest> open = new ArrayList<>();
+
+  /** The new addresses of nodes that have moved: other nodes may still know the old ones. */
+  private final Map<Id, Endpoint> moved = new LinkedHashMap<>();
+
+  /** Finds and asks the process that was known first. */
+  interface Asking {
+    /** The peer that this node knows under an id. */
+    Optional<Peer> known(Id id);
+
+    /**
+     * Asks the process at this endpoint whether it is alive; {@link #lives} or {@link #isGone} is
+     * called with the outcome.
+     */
+    void ask(Endpoint at);
+  }
+
+  private record Contest(Connection newcomer, Hello hello, Peer first, Future<?> timeout) {}
+
+  DuplicateIdResolver(TransportContext context, Asking asking) {
+    this.context = context;
+    this.asking = asking;
+  }
+
+  /**
+   * Begins a contest if there has to be one; returns whether the newcomer has to wait for its end.
+   */
+  boolean begin(Connection newcomer, Hello hello) {
+    Optional<Peer> known = asking.known(hello.id()).filter(peer -> isContested(peer, hello));
+    if (known.isEmpty()) {
+      return false;
+    }
+    Peer first = known.get();
+    long patience = context.config().timeouts().contest().toMillis();
+    Runnable giveUp = () -> isGone(first.endpoint());
+    Future<?> timeout = context.loop().schedule(giveUp, patience, TimeUnit.MILLISECONDS);
+    open.add(new Contest(newcomer, hello, first, timeout));
+    asking.ask(first.endpoint());
+    return true;
+  }
+
+  private boolean isContested(Peer known, Hello hello) {
+    return known.incarnation() == hello.incarnation()
+        && !known.endpoint().equals(hello.advertised())
+        && !hello.advertised().equals(moved.get(hello.id()));
+  }
+
+  /** A peer has shown that it is alive. */
+  void lives(Peer peer) {
+    for (Contest contest : take(each -> each.first().equals(peer))) {
+      contest.newcomer().introduction().refuseDouble(contest.hello(), peer.endpoint());
+    }
+  }
+
+  /** No process can be reached at an endpoint. */
+  void isGone(Endpoint endpoint) {
+    for (Contest contest : take(each -> each.first().endpoint().equals(endpoint))) {
+      Hello hello = contest.hello();
+      moved.remove(hello.id());
+      moved.put(hello.id(), hello.advertised());
+      if (moved.size() > MOST_MOVED) {
+        moved.remove(moved.keySet().iterator().next());
+      }
+      contest.newcomer().introduction().letIn(hello);
+    }
+  }
+
+  private List<Contest> take(Predicate<Contest> which) {
+    List<Contest> taken = open.stream().filter(which).toList();
+    open.removeAll(taken);
+    taken.forEach(contest -> contest.timeout().cancel(false));
+    return taken;
+  }
+
+  /** The connection of a newcomer was closed during its contest. */
+  void closed(Connection newcomer) {
+    take(contest -> contest.newcomer() == newcomer);
+  }
+}

@@ -1,0 +1,6 @@
+package io.kringle.ring.wire;
+
+import io.kringle.ring.Message;
+
+/** The answer to {@link LivenessProbe}. */
+public record LivenessReply() implements Message {}

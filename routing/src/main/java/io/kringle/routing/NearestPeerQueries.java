@@ -1,0 +1,109 @@
+package io.kringle.routing;
+
+import io.kringle.ring.Deadline;
+import io.kringle.ring.Deadlines;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.SignedPeer;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * Asks peers which others they know near a key. A peer that does not answer in time is asked once
+ * more; it may have been the network that lost the question.
+ *
+ * <p>Invariant: each question waits for its timeout.
+ */
+final class NearestPeerQueries {
+  /** Of the second try, as what is known of the way may be what a hostile node has said. */
+  private static final long LAST_TIMEOUT = Duration.ofSeconds(1).toNanos();
+
+  private final World world;
+  private final AddressBook book;
+  private final RoundTrips trips;
+  private final Deadlines deadlines;
+  private final SequenceGenerator sequences;
+  private final Map<Long, Question> questions = new LinkedHashMap<>();
+
+  NearestPeerQueries(
+      World world,
+      AddressBook book,
+      RoundTrips trips,
+      Deadlines deadlines,
+      SequenceGenerator sequences) {
+    this.world = world;
+    this.book = book;
+    this.trips = trips;
+    this.deadlines = deadlines;
+    this.sequences = sequences;
+  }
+
+  /** Hears what came of a question. */
+  interface Outcome {
+    /** Also after it was {@link #late}. */
+    void answered(Peer peer, List<SignedPeer> named);
+
+    /** The peer is asked once more. */
+    void late(Peer peer);
+
+    void silent(Peer peer);
+  }
+
+  void ask(Peer peer, Id key, Outcome outcome) {
+    Question question = new Question(sequences.next(), peer, key, outcome);
+    questions.put(question.sequence, question);
+    question.send(trips.timeout(peer.id()));
+  }
+
+  /** An answer; one to a question that is over, or was put to another peer, says nothing. */
+  void answered(Peer from, long sequence, List<SignedPeer> named) {
+    Question question = questions.get(sequence);
+    if (question != null && question.peer.equals(from)) {
+      questions.remove(sequence);
+      deadlines.cancel(question);
+      question.outcome.answered(from, named);
+    }
+  }
+
+  void checkInvariants() {
+    for (Question question : questions.values()) {
+      Invariant.holds(question.isSet(), "a question waits for its timeout");
+    }
+  }
+
+  private final class Question extends Deadline {
+    private final long sequence;
+    private final Peer peer;
+    private final Id key;
+    private final Outcome outcome;
+    private boolean isLast;
+
+    Question(long sequence, Peer peer, Id key, Outcome outcome) {
+      this.sequence = sequence;
+      this.peer = peer;
+      this.key = key;
+      this.outcome = outcome;
+    }
+
+    /** One that cannot be sent is treated as one that was lost. */
+    void send(long timeout) {
+      world.send(peer, book.question(sequence, key));
+      deadlines.set(this, timeout);
+    }
+
+    @Override
+    protected void expire() {
+      if (isLast) {
+        questions.remove(sequence);
+        outcome.silent(peer);
+      } else {
+        isLast = true;
+        send(LAST_TIMEOUT);
+        outcome.late(peer);
+      }
+    }
+  }
+}

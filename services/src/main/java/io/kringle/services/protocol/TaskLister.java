@@ -1,0 +1,77 @@
+package io.kringle.services.protocol;
+
+import io.kringle.TaskFilter;
+import io.kringle.ring.Result;
+import io.kringle.services.TaskQueues;
+import io.kringle.services.internal.Shards;
+import io.kringle.services.internal.origin.ShardClient;
+import io.kringle.services.messages.TaskItem;
+import io.kringle.services.messages.TaskMessage;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Lists tasks of one shard after the other, until there are enough. */
+final class TaskLister {
+  private final ShardClient questions;
+  private final String queue;
+  private final TaskFilter kind;
+  private final int most;
+  private final Consumer<Result<List<TaskQueues.Status>>> done;
+  private final List<TaskQueues.Status> listed = new ArrayList<>();
+
+  TaskLister(
+      ShardClient questions,
+      String queue,
+      TaskFilter kind,
+      int most,
+      Consumer<Result<List<TaskQueues.Status>>> done) {
+    this.questions = questions;
+    this.queue = queue;
+    this.kind = kind;
+    this.most = most;
+    this.done = done;
+  }
+
+  /** Lists what comes behind a task; from the first on if the id is empty. */
+  void goOn(String after) {
+    questions.layout(
+        queue,
+        result -> {
+          if (!(result instanceof Result.Ok<TaskItem.Layout> layout)) {
+            done.accept(result.map(none -> List.of()));
+          } else if (after.isEmpty()) {
+            ask(0, layout.value().partitions(), "");
+          } else {
+            ask(Shards.of(after), layout.value().partitions(), Shards.inner(after));
+          }
+        });
+  }
+
+  private void ask(int shard, int partitions, String after) {
+    if (shard >= partitions || listed.size() >= most) {
+      done.accept(Result.ok(List.copyOf(listed)));
+      return;
+    }
+    questions.one(
+        queue,
+        shard,
+        new TaskMessage.ListTasks(kind, after, most - listed.size()),
+        TaskMessage.Listed.class,
+        result -> {
+          if (result instanceof Result.Ok<TaskMessage.Listed> ok) {
+            ok.value()
+                .each()
+                .forEach(task -> listed.add(status(Shards.outer(shard, task.id()), task)));
+            ask(shard + 1, partitions, "");
+          } else {
+            done.accept(result.map(none -> List.of()));
+          }
+        });
+  }
+
+  static TaskQueues.Status status(String id, TaskMessage.Described task) {
+    return new TaskQueues.Status(
+        id, task.state(), task.attempt(), task.attempts(), task.why(), task.result(), task.body());
+  }
+}

@@ -1,0 +1,59 @@
+package io.kringle.sim.eclipse;
+
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.World;
+import io.kringle.ring.membership.RingMessage;
+import io.kringle.ring.membership.RingMessage.JoinReply;
+import io.kringle.ring.membership.RingMessage.JoinRequest;
+import io.kringle.ring.membership.RingMessage.Probe;
+import io.kringle.ring.membership.RingMessage.ProbeReply;
+import java.util.List;
+
+/** How a hostile node receives newcomers: it shows them accomplices as their neighbours. */
+final class HostileJoinHandler {
+  /** As many as a leaf set has. */
+  private static final int LEAVES = 16;
+
+  private final World world;
+  private final ColludingNodes accomplices;
+  private final Id ringId;
+  private final boolean isSilent;
+
+  /**
+   * That of one node.
+   *
+   * @param isSilent whether it does not answer at all
+   */
+  HostileJoinHandler(World world, ColludingNodes accomplices, Id ringId, boolean isSilent) {
+    this.world = world;
+    this.accomplices = accomplices;
+    this.ringId = ringId;
+    this.isSilent = isSilent;
+  }
+
+  /** Handles what a newcomer says to find its place; false for any other message. */
+  boolean takes(Peer from, Message message) {
+    if (message instanceof JoinRequest request && accomplices.isNewcomer(request.joiner())) {
+      Peer joiner = request.joiner();
+      answer(joiner, new JoinReply(ringId, neighbours(joiner), List.of()));
+      return true;
+    }
+    boolean isFooled = message instanceof RingMessage && accomplices.isNewcomer(from);
+    if (isFooled && message instanceof Probe) {
+      answer(from, new ProbeReply(true, neighbours(from)));
+    }
+    return isFooled;
+  }
+
+  private void answer(Peer newcomer, Message lie) {
+    if (!isSilent) {
+      world.send(newcomer, lie);
+    }
+  }
+
+  private List<Peer> neighbours(Peer newcomer) {
+    return accomplices.nearest(newcomer.id(), LEAVES);
+  }
+}

@@ -1,0 +1,125 @@
+package io.kringle.sim.services;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.TaskOptions;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Result;
+import io.kringle.services.TaskQueues;
+import io.kringle.services.TaskQueues.Outcome;
+import io.kringle.services.TaskQueues.Run;
+import io.kringle.sim.ExploreRing;
+import io.kringle.sim.ExploreStage;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.stack.StackNode;
+import io.kringle.testkit.Simulation;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * What a healed ring promises of waiting. One tenant floods a queue; the task of another one begins
+ * within 15 · c dispatches. And while a worker has room, no task that is due waits longer than a
+ * takeover and a second.
+ */
+final class TenantFloodCheck implements TaskQueues.Performer {
+  private static final String QUEUE = "flood";
+  private static final String SMALL = "small";
+
+  /** More than the bound. */
+  private static final int TASKS = 320;
+
+  private static final int TIMERS = 8;
+
+  /** With two tenants. */
+  private static final int BOUND = 15 * 2;
+
+  private static final int LAST_PRIORITY = 3;
+  private static final Duration LATEST = Duration.ofMillis(1_700);
+  private static final Duration LONGEST_DELAY = Duration.ofSeconds(1);
+  private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+  private final Simulation simulation;
+  private final SeededRandom dice;
+  private final ExploreRing<StackNode> ring;
+  private final StackNode origin;
+  private final StackNode worker;
+
+  /** By when each acknowledged task is due, by its id. */
+  private final Map<String, Long> due = new HashMap<>();
+
+  private final Map<String, Long> begun = new HashMap<>();
+
+  private int dispatched;
+  private int beforeSmall;
+  private int unanswered;
+
+  TenantFloodCheck(ExploreStage stage, ExploreRing<StackNode> ring) {
+    this.simulation = stage.simulation();
+    this.dice = stage.dice();
+    this.ring = ring;
+    this.origin = dice.pick(ring.awake()).node().orElseThrow();
+    this.worker = dice.pick(ring.awake()).node().orElseThrow();
+  }
+
+  /** Runs it; what was not as promised. */
+  Optional<String> wrong() {
+    add(TASKS, "large", Duration.ZERO);
+    add(1, SMALL, Duration.ZERO);
+    List<Long> terms = BacklogCheck.terms(ring);
+    due.replaceAll((id, before) -> simulation.now());
+    worker.tasks().work(QUEUE, TASKS, this);
+    for (int i = 0; i < TIMERS; i++) {
+      add(1, "large", dice.between(Duration.ofMillis(1), LONGEST_DELAY));
+    }
+    simulation.runUntil(() -> begun.size() >= due.size(), PATIENCE);
+    // A new leader begins the turns anew.
+    if (beforeSmall > BOUND && terms.equals(BacklogCheck.terms(ring))) {
+      return Optional.of("the only task of a tenant began after " + beforeSmall + " others");
+    }
+    long late =
+        due.entrySet().stream()
+            .mapToLong(
+                task -> begun.getOrDefault(task.getKey(), simulation.now()) - task.getValue())
+            .max()
+            .orElseThrow();
+    return late > LATEST.toNanos()
+        ? Optional.of(
+            "a task waited %d ms beside an idle worker"
+                .formatted(Duration.ofNanos(late).toMillis()))
+        : Optional.empty();
+  }
+
+  /** Adds tasks of one priority, and waits for the answers. */
+  private void add(int count, String tenant, Duration delay) {
+    TaskOptions options =
+        TaskOptions.DEFAULT.tenant(tenant).priority(dice.between(0, LAST_PRIORITY)).after(delay);
+    unanswered += count;
+    for (int i = 0; i < count; i++) {
+      origin.tasks().enqueue(QUEUE, Bytes.utf8(tenant), options, result -> added(result, delay));
+    }
+    simulation.runUntil(() -> unanswered == 0, PATIENCE);
+  }
+
+  private void added(Result<EnqueuedTask> result, Duration delay) {
+    unanswered--;
+    if (result instanceof Result.Ok<EnqueuedTask> ok) {
+      due.put(ok.value().id(), simulation.now() + delay.toNanos());
+    }
+  }
+
+  @Override
+  public void perform(Run run, Consumer<Outcome> done) {
+    begun.putIfAbsent(run.id(), simulation.now());
+    int before = dispatched++;
+    if (run.body().toUtf8().equals(SMALL)) {
+      beforeSmall = before;
+    }
+    worker.after(Duration.ZERO, () -> done.accept(new Outcome.Done(Optional.empty())));
+  }
+
+  @Override
+  public void revoked(Run run) {}
+}

@@ -1,0 +1,93 @@
+package io.kringle.testing;
+
+import io.kringle.Kringle;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.RingView;
+import java.util.List;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/** One node of a simulated ring with its service, also when it starts again. */
+final class SimulatedMember<S> {
+  private static final int PORT = 7400;
+
+  private final Endpoint at;
+  private final SimulatedDirectory directory;
+  private final NodeLog log;
+  private SimulatedInstance instance;
+  private CompletionStage<S> service;
+
+  /** A node that is started at once. */
+  SimulatedMember(
+      int number,
+      SimulatedDirectory directory,
+      SimulatedHost host,
+      List<Endpoint> seeds,
+      Function<Kringle, S> application) {
+    at = new Endpoint("node" + number, PORT);
+    this.directory = directory;
+    log = new NodeLog(host.simulation()::now);
+    log.add("**", at, "starts");
+    instance = host.start(at, directory, seeds, log);
+    service = instance.entered().thenApply(application);
+  }
+
+  /** Starts the node again. */
+  void restart(SimulatedHost host, List<Endpoint> seeds, Function<Kringle, S> application) {
+    log.add("**", at, "starts again");
+    instance = host.start(at, directory, seeds, log);
+    service = instance.entered().thenApply(application);
+  }
+
+  /** Crashes the node. */
+  void end(String how, Consumer<Id> killing) {
+    log.add("**", at, how);
+    killing.accept(id());
+    directory.crash();
+  }
+
+  Id id() {
+    return directory.id();
+  }
+
+  Endpoint endpoint() {
+    return at;
+  }
+
+  SimulatedDirectory directory() {
+    return directory;
+  }
+
+  NodeLog log() {
+    return log;
+  }
+
+  boolean isUp() {
+    return instance.isUp();
+  }
+
+  boolean isActive() {
+    return instance.isUp() && instance.ring().isActive();
+  }
+
+  RingView ring() {
+    return instance.ring();
+  }
+
+  Kringle kringle() {
+    return instance.kringle();
+  }
+
+  /** What runs on the node, once the node is in its ring. */
+  CompletionStage<S> service() {
+    return service;
+  }
+
+  void checkInvariants() {
+    if (instance.isUp()) {
+      instance.checkInvariants();
+    }
+  }
+}

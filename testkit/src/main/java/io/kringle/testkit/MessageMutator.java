@@ -1,0 +1,175 @@
+package io.kringle.testkit;
+
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Id;
+import io.kringle.ring.MalformedMessageException;
+import io.kringle.ring.Message;
+import io.kringle.ring.UnknownMessage;
+import java.lang.reflect.Constructor;
+import java.lang.reflect.RecordComponent;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/**
+ * Changes one thing in a message that a node means: a number, an id, an element of a list, at any
+ * depth, within messages that it carries as bytes too. The rest is as it was, so that the message
+ * gets farther than one of random content.
+ */
+public final class MessageMutator {
+  private static final int TRIES = 8;
+  private static final int REMEMBERED = 64;
+  private static final long[] BORDERS = {
+    0,
+    1,
+    -1,
+    1L << 20,
+    Integer.MAX_VALUE,
+    1L << 32,
+    (1L << 32) - 1,
+    1L << 60,
+    Long.MAX_VALUE - 1,
+    Long.MAX_VALUE,
+    Long.MIN_VALUE
+  };
+
+  private final Codec codec;
+  private final RandomGenerator random;
+
+  /** Of other messages, to be put in place of another of the same type. */
+  private final List<Object> remembered = new ArrayList<>();
+
+  /** Distorts messages of this codec. */
+  public MessageMutator(Codec codec, RandomGenerator random) {
+    this.codec = codec;
+    this.random = random;
+  }
+
+  /** Almost the same message; empty if no record lets such a value pass. */
+  public Optional<Message> of(Message message) {
+    for (int i = 0; i < TRIES; i++) {
+      try {
+        Object other = record((Record) message);
+        if (!other.equals(message)) {
+          return Optional.of(codec.decode(codec.encode((Message) other)));
+        }
+      } catch (ReflectiveOperationException | MalformedMessageException outOfRange) {
+        // The sender would lose its connection.
+      }
+    }
+    return Optional.empty();
+  }
+
+  private Record record(Record record) throws ReflectiveOperationException {
+    RecordComponent[] parts = record.getClass().getRecordComponents();
+    if (parts.length == 0) {
+      return record;
+    }
+    Object[] values = new Object[parts.length];
+    for (int i = 0; i < parts.length; i++) {
+      parts[i].getAccessor().setAccessible(true);
+      values[i] = parts[i].getAccessor().invoke(record);
+    }
+    int changed = random.nextInt(parts.length);
+    values[changed] = value(values[changed]);
+    Class<?>[] types = Arrays.stream(parts).map(RecordComponent::getType).toArray(Class<?>[]::new);
+    Constructor<?> canonical = record.getClass().getDeclaredConstructor(types);
+    canonical.setAccessible(true);
+    return (Record) canonical.newInstance(values);
+  }
+
+  private Object value(Object value) throws ReflectiveOperationException {
+    if (value instanceof List || value instanceof Optional) {
+      return changed(value);
+    }
+    Object other = random.nextInt(3) == 0 ? another(value) : changed(value);
+    remember(value);
+    return other;
+  }
+
+  private void remember(Object value) {
+    if (remembered.size() < REMEMBERED) {
+      remembered.add(value);
+    } else {
+      remembered.set(random.nextInt(REMEMBERED), value);
+    }
+  }
+
+  private Object another(Object value) {
+    List<Object> alike =
+        remembered.stream().filter(each -> each.getClass() == value.getClass()).toList();
+    return alike.isEmpty() ? value : alike.get(random.nextInt(alike.size()));
+  }
+
+  private Object changed(Object value) throws ReflectiveOperationException {
+    if (value instanceof Long number) {
+      return number(number);
+    } else if (value instanceof Integer number) {
+      return (int) number(number);
+    } else if (value instanceof Boolean is) {
+      return !is;
+    } else if (value instanceof String text) {
+      return random.nextBoolean() ? "" : text + "\uD83D\uDE00";
+    } else if (value instanceof Duration duration) {
+      return Duration.ofSeconds(number(duration.toSeconds()));
+    } else if (value instanceof Id id) {
+      return random.nextBoolean() ? id.next() : Id.random(random);
+    } else if (value instanceof Optional<?> optional) {
+      return optional.isEmpty() || random.nextInt(4) == 0
+          ? Optional.empty()
+          : Optional.of(value(optional.get()));
+    } else if (value instanceof List<?> list) {
+      return list(list);
+    } else if (value instanceof Bytes bytes) {
+      return bytes(bytes);
+    } else if (value instanceof Record record) {
+      return record(record);
+    }
+    return value;
+  }
+
+  private long number(long number) {
+    return switch (random.nextInt(4)) {
+      case 0 -> BORDERS[random.nextInt(BORDERS.length)];
+      case 1 -> number + 1;
+      case 2 -> number - 1;
+      default -> number + random.nextInt(-100, 100);
+    };
+  }
+
+  private List<Object> list(List<?> list) throws ReflectiveOperationException {
+    List<Object> other = new ArrayList<>(list);
+    if (!other.isEmpty()) {
+      int at = random.nextInt(other.size());
+      switch (random.nextInt(5)) {
+        case 0 -> other.remove(at);
+        case 1 -> other.add(other.get(at));
+        case 2 -> Collections.swap(other, at, 0);
+        default -> other.set(at, value(other.get(at)));
+      }
+    }
+    return other;
+  }
+
+  /** What is a message too is one afterwards. */
+  private Bytes bytes(Bytes bytes) throws ReflectiveOperationException {
+    try {
+      Message message = codec.decode(bytes.array());
+      if (!(message instanceof UnknownMessage)) {
+        return Bytes.of(codec.encode((Message) record((Record) message)));
+      }
+    } catch (MalformedMessageException isNone) {
+      // Of the application, maybe.
+    }
+    byte[] other = bytes.array().clone();
+    if (other.length > 0) {
+      other[random.nextInt(other.length)] ^= (byte) (1 << random.nextInt(8));
+    }
+    return Bytes.of(other);
+  }
+}
