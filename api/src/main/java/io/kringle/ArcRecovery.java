@@ -9,7 +9,7 @@ import java.util.List;
  * @param arc the arc, as the replica of this node knows it
  * @param lastIndex the index of the last entry in the replica's log. A recovery loses all later
  *     entries
- * @param lastEpoch the epoch of that entry
+ * @param lastTerm the term of that entry
  * @param caughtUp whether the replica has all records up to that entry
  * @param members the state of each member, this node included
  * @param obstacles why the replica must not be recovered, one line each; empty if it can be
@@ -18,7 +18,7 @@ import java.util.List;
 public record ArcRecovery(
     NodeInfo.Replica arc,
     long lastIndex,
-    long lastEpoch,
+    long lastTerm,
     boolean caughtUp,
     List<Member> members,
     List<String> obstacles,

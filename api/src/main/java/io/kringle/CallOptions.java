@@ -17,7 +17,7 @@ public record CallOptions(Duration timeout, Optional<String> idempotencyKey, int
   public static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
   private static final int MAX_NAME = 256;
-  private static final int LEAST_URGENT = 3;
+  private static final int MIN_URGENT = 3;
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
   /** Checks the range. */
@@ -26,7 +26,7 @@ public record CallOptions(Duration timeout, Optional<String> idempotencyKey, int
       throw new IllegalArgumentException(
           "timeout must be 1 ms to 1 h, was " + DurationText.of(timeout));
     }
-    if (priority < 0 || priority > LEAST_URGENT) {
+    if (priority < 0 || priority > MIN_URGENT) {
       throw new IllegalArgumentException("priority is 0 to 3, was " + priority);
     }
     if (idempotencyKey.filter(name -> name.isEmpty() || name.length() > MAX_NAME).isPresent()) {

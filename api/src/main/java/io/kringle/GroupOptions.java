@@ -43,7 +43,7 @@ public record GroupOptions(
   public static final int MAX_CONCURRENCY = 1_000;
 
   /** The largest number of {@link #maxAttempts}. */
-  public static final int MOST_ATTEMPTS = 1_000;
+  public static final int MAX_ATTEMPTS = 1_000;
 
   /** Checks the ranges. */
   public GroupOptions {
@@ -55,9 +55,9 @@ public record GroupOptions(
       throw new IllegalArgumentException(
           "acknowledgeWithin must be between 1 s and 24 h, was " + DurationText.of(ackTimeout));
     }
-    if (maxAttempts < 1 || maxAttempts > MOST_ATTEMPTS) {
+    if (maxAttempts < 1 || maxAttempts > MAX_ATTEMPTS) {
       throw new IllegalArgumentException(
-          "attempts must be between 1 and " + MOST_ATTEMPTS + ", was " + maxAttempts);
+          "attempts must be between 1 and " + MAX_ATTEMPTS + ", was " + maxAttempts);
     }
     if (retryDelay.compareTo(MIN_RETRY_DELAY) < 0 || retryDelay.compareTo(MAX_RETRY_DELAY) > 0) {
       throw new IllegalArgumentException(

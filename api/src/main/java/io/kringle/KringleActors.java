@@ -92,8 +92,8 @@ public final class KringleActors {
     }
 
     @Override
-    public void ended(KringleException why) {
-      actor.tell(new TopicDelivery.Ended(why));
+    public void ended(KringleException reason) {
+      actor.tell(new TopicDelivery.Ended(reason));
     }
   }
 

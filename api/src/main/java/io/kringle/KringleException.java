@@ -36,7 +36,7 @@ public final class KringleException extends RuntimeException {
     /** An update met a conflict in each of its attempts. Nothing was written. */
     RETRIES_EXHAUSTED,
     /** No subscriber accepted the anycast. */
-    NO_TAKER,
+    NO_ACCEPTOR,
     /** A queue is full. The operation had no effect; try again, more slowly. */
     OVERLOADED,
     /** The node is closed, or is being closed. */

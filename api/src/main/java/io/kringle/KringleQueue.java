@@ -99,16 +99,16 @@ public interface KringleQueue<T> {
    * @param handler may block. The attempt has succeeded when it returns, and has failed if it
    *     throws; it is interrupted if it takes longer than {@link TaskOptions#timeout}, or if the
    *     task is cancelled
-   * @param atOnce how many tasks this node runs at a time; positive
+   * @param concurrency how many tasks this node runs at a time; positive
    * @return takes no more tasks when closed; those that have begun go on
    */
-  default Registration work(BiConsumer<T, TaskContext> handler, int atOnce) {
+  default Registration work(BiConsumer<T, TaskContext> handler, int concurrency) {
     return workWithResult(
         (task, run) -> {
           handler.accept(task, run);
           return Optional.empty();
         },
-        atOnce);
+        concurrency);
   }
 
   /**
@@ -117,7 +117,7 @@ public interface KringleQueue<T> {
    * @param handler returns a result, which {@link #find} tells while the outcome is kept. One of
    *     more than {@link #MAX_RESULT_BYTES} is left out: the task is done all the same
    */
-  Registration workWithResult(BiFunction<T, TaskContext, Optional<?>> handler, int atOnce);
+  Registration workWithResult(BiFunction<T, TaskContext, Optional<?>> handler, int concurrency);
 
   /**
    * Works as above, with handlers that end later.
@@ -128,7 +128,7 @@ public interface KringleQueue<T> {
    *     complete when cancelled counts towards {@code atOnce} until it does
    */
   Registration workAsync(
-      BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int atOnce);
+      BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int concurrency);
 
   /**
    * Finds out about a task. Outcomes are kept for seven days, up to the last 10 000 of each

@@ -154,7 +154,7 @@ public interface KringleTopics {
    *
    * @return the reply of the subscriber that accepted. Fails with
    *     <ul>
-   *       <li>{@code NO_TAKER} if all subscribers refused, or if there are none;
+   *       <li>{@code NO_ACCEPTOR} if all subscribers refused, or if there are none;
    *       <li>{@code OUTCOME_UNKNOWN} if a subscriber was asked and then failed, fell silent or did
    *           not decide in time: it may have handled the message;
    *       <li>{@code TIMEOUT} if no subscriber accepted in time;
@@ -167,12 +167,12 @@ public interface KringleTopics {
    * Sends a message to several subscribers that accept it, as {@link #anycast(String, byte[],
    * AnycastOptions)} does to one.
    *
-   * @param takers how many subscribers are to accept, 1 to 1 024; fails with {@code INVALID}
+   * @param acceptors how many subscribers are to accept, 1 to 1 024; fails with {@code INVALID}
    *     otherwise
    * @return the replies, also if fewer subscribers accepted. Fails only if no subscriber was asked
    */
   CompletionStage<ManycastReplies> manycast(
-      String topic, byte[] payload, int takers, AnycastOptions options);
+      String topic, byte[] payload, int acceptors, AnycastOptions options);
 
   /**
    * Returns a topic as a reactive stream. Each subscriber of the stream has a subscription of its

@@ -17,7 +17,7 @@ import java.time.Duration;
 public record NearCacheOptions(
     String prefix, long maxEntries, long maxBytes, Duration maxAge, Duration maxStaleness) {
 
-  private static final Duration LEAST_STALENESS = Duration.ofSeconds(5);
+  private static final Duration MIN_STALENESS = Duration.ofSeconds(5);
 
   /** All keys, 10 000 entries, 16 MiB, an age of ten minutes, a staleness of ten seconds. */
   public static final NearCacheOptions DEFAULT =
@@ -35,7 +35,7 @@ public record NearCacheOptions(
     if (maxAge.isNegative() || maxAge.isZero()) {
       throw new IllegalArgumentException("maxAge must be positive, was " + DurationText.of(maxAge));
     }
-    if (maxStaleness.compareTo(LEAST_STALENESS) < 0) {
+    if (maxStaleness.compareTo(MIN_STALENESS) < 0) {
       throw new IllegalArgumentException(
           "maxStaleness must be at least 5 s, was " + DurationText.of(maxStaleness));
     }

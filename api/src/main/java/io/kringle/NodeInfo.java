@@ -56,7 +56,7 @@ public record NodeInfo(
    * @param to the first id after the arc
    * @param generation the number of the newest list of members that the replica knows. It only
    *     grows
-   * @param epoch the number of the latest election. It only grows
+   * @param term the number of the latest election. It only grows
    * @param leader the id of the leader of the replica group, the node that orders the writes; empty
    *     if it is not known. Commands and HTTP call the leader <em>daddy</em>
    * @param members the nodes that vote
@@ -73,7 +73,7 @@ public record NodeInfo(
       String from,
       String to,
       long generation,
-      long epoch,
+      long term,
       Optional<String> leader,
       List<Member> members,
       List<Member> learners,

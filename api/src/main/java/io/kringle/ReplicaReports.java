@@ -22,7 +22,7 @@ final class ReplicaReports {
   private static final Comparator<Report> BY_RELIABILITY =
       Comparator.<Report>comparingLong(report -> report.replica().generation())
           .thenComparing(Report::isOfLeader)
-          .thenComparingLong(report -> report.replica().epoch())
+          .thenComparingLong(report -> report.replica().term())
           .thenComparing(Report::isOfVoter)
           .thenComparingLong(report -> report.replica().applied());
 
@@ -119,7 +119,7 @@ final class ReplicaReports {
         replica.from(),
         replica.to(),
         replica.generation(),
-        replica.epoch(),
+        replica.term(),
         leader,
         replica.members(),
         replica.learners(),

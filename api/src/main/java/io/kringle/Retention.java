@@ -13,7 +13,7 @@ import java.time.Duration;
  *     more, and are deleted from the disks some minutes later
  */
 public record Retention(int items, long bytes, Duration age) {
-  private static final int MOST_ITEMS = 1_000_000;
+  private static final int MAX_ITEMS = 1_000_000;
 
   /** The smallest age of messages, and the smallest time to live of a record. */
   public static final Duration MIN_AGE = Duration.ofMillis(1);
@@ -26,9 +26,9 @@ public record Retention(int items, long bytes, Duration age) {
 
   /** Checks the ranges. */
   public Retention {
-    if (items < 1 || items > MOST_ITEMS) {
+    if (items < 1 || items > MAX_ITEMS) {
       throw new IllegalArgumentException(
-          "items must be between 1 and " + MOST_ITEMS + ", was " + items);
+          "items must be between 1 and " + MAX_ITEMS + ", was " + items);
     }
     if (bytes < 1) {
       throw new IllegalArgumentException("bytes must be at least 1, was " + bytes);

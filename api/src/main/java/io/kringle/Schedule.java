@@ -51,8 +51,8 @@ public record Schedule(String times, int missed, boolean overlaps) {
   }
 
   /** Makes up for so many missed times. */
-  public Schedule missed(int most) {
-    return new Schedule(times, most, overlaps);
+  public Schedule missed(int max) {
+    return new Schedule(times, max, overlaps);
   }
 
   /** Adds a task also if the one before it has no outcome yet. */

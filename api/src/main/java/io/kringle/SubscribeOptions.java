@@ -26,7 +26,7 @@ public record SubscribeOptions(
   /** The largest number of a message. */
   public static final long MAX_SEQUENCE = 1L << 60;
 
-  private static final int MOST_MESSAGES = 100_000;
+  private static final int MAX_MESSAGES = 100_000;
 
   /** From now on, not durable, {@link WhenSlow#BLOCK}, 64 messages or 256 KiB. */
   public static final SubscribeOptions DEFAULT =
@@ -34,7 +34,7 @@ public record SubscribeOptions(
 
   /** Checks the ranges. */
   public SubscribeOptions {
-    check(bufferMessages >= 1 && bufferMessages <= MOST_MESSAGES, "bufferMessages", bufferMessages);
+    check(bufferMessages >= 1 && bufferMessages <= MAX_MESSAGES, "bufferMessages", bufferMessages);
     check(bufferBytes >= 1, "bufferBytes", bufferBytes);
     durable.ifPresent(SubscribeOptions::checkName);
   }

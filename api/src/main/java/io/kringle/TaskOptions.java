@@ -83,12 +83,12 @@ public record TaskOptions(
         name + " has 1 to " + MAX_NAME + " characters");
   }
 
-  private static void check(String name, Duration time, Duration least) {
+  private static void check(String name, Duration time, Duration min) {
     require(
-        time.compareTo(least) >= 0 && time.compareTo(MAX_TIME) <= 0,
+        time.compareTo(min) >= 0 && time.compareTo(MAX_TIME) <= 0,
         name
             + " is "
-            + DurationText.of(least)
+            + DurationText.of(min)
             + " to "
             + DurationText.of(MAX_TIME)
             + ", was "

@@ -34,11 +34,11 @@ public interface TopicHandler {
   /**
    * Tells that the subscription has ended without being cancelled.
    *
-   * @param why {@code OVERLOADED} if this subscriber was too slow, and its options end it then;
+   * @param reason {@code OVERLOADED} if this subscriber was too slow, and its options end it then;
    *     {@code REFUSED} if its durable subscription was deleted or has a new subscriber; otherwise
    *     what went wrong
    */
-  default void ended(KringleException why) {}
+  default void ended(KringleException reason) {}
 
   /**
    * Accepts or refuses an anycast. The default refuses all. Other subscribers are not asked before

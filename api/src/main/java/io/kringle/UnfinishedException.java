@@ -9,8 +9,8 @@ public final class UnfinishedException extends RuntimeException {
 
   private final boolean hasStarted;
 
-  private UnfinishedException(String why, boolean hasBegun) {
-    super(why);
+  private UnfinishedException(String reason, boolean hasBegun) {
+    super(reason);
     this.hasStarted = hasBegun;
   }
 
@@ -19,16 +19,16 @@ public final class UnfinishedException extends RuntimeException {
    * remembered. A task costs no attempt and is handed out again at once, so the handler closes its
    * {@link Registration} first.
    */
-  public static UnfinishedException notStarted(String why) {
-    return new UnfinishedException(why, false);
+  public static UnfinishedException notStarted(String reason) {
+    return new UnfinishedException(reason, false);
   }
 
   /**
    * The work may have had its effect. A caller gets {@code OUTCOME_UNKNOWN}, which is remembered
    * unless the service is idempotent. An attempt at a task has failed.
    */
-  public static UnfinishedException lost(String why) {
-    return new UnfinishedException(why, true);
+  public static UnfinishedException lost(String reason) {
+    return new UnfinishedException(reason, true);
   }
 
   /** Returns whether the work may have had an effect. */

@@ -23,18 +23,18 @@ class ReplicaReportsTest {
   }
 
   private static NodeInfo.Replica arc(
-      String number, String from, long epoch, String leader, String health, String... problems) {
+      String number, String from, long term, String leader, String health, String... problems) {
     return new NodeInfo.Replica(
         number,
         from,
         "ff",
         1,
-        epoch,
+        term,
         Optional.of(leader).filter(known -> !known.isEmpty()),
         List.of(),
         List.of(),
         1,
-        epoch,
+        term,
         List.of(),
         health,
         List.of(problems));
@@ -110,7 +110,7 @@ class ReplicaReportsTest {
   }
 
   @Test
-  void theLeaderOfTheHighestEpochIsBelievedAndTheOthersAddWhatTheyKnowOfThemselves() {
+  void theLeaderOfTheHighestTermIsBelievedAndTheOthersAddWhatTheyKnowOfThemselves() {
     List<NodeInfo.Replica> arcs =
         new RingNodes(
                 List.of(

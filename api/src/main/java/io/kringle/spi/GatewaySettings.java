@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
  * @param reservedConnections how many connections there may be besides; at least 1
  * @param queueShare the part of the heap that bodies of requests may take, and as much again what
  *     waits for slow subscribers; more than 0, at most 0.25
- * @param anycastTimeout how long an anycast may look for a taker; 1 ms to 365 d
+ * @param anycastTimeout how long an anycast may look for an acceptor; 1 ms to 365 d
  * @param walkTimeout how long walking the ring, or a broadcast, may take; 1 ms to 365 d
  * @param allowedHosts names that the node is called by in {@code Host}; {@code *}: any
  * @param allowedOrigins origins of the web pages that may use the node, such as {@code
@@ -37,7 +37,7 @@ public record GatewaySettings(
     List<String> allowedOrigins,
     Optional<String> access,
     Tls tls) {
-  private static final double MOST_SHARE = 0.25;
+  private static final double MAX_SHARE = 0.25;
   private static final Duration SHORTEST = Duration.ofMillis(1);
   private static final Duration LONGEST = Duration.ofDays(365);
   private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/?#\\s]+");
@@ -71,7 +71,7 @@ public record GatewaySettings(
         "reserved-connections",
         "must be at least 1",
         reservedConnections);
-    boolean inRange = queueShare > 0 && queueShare <= MOST_SHARE;
+    boolean inRange = queueShare > 0 && queueShare <= MAX_SHARE;
     require(inRange, "queue-share", "must be more than 0 and at most 0.25", queueShare);
     requireTime("anycast-timeout", anycastTimeout);
     requireTime("walk-timeout", walkTimeout);

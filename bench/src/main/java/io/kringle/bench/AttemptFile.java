@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class AttemptFile {
   private static final String PREFIX = "attempts-";
-  private static final int MOST = 1 << 22;
+  private static final int MAX_SIZE = 1 << 22;
 
   /** The task and the attempt, when it began, and when it ended. */
   private static final int RECORD = Integer.BYTES + Integer.BYTES + Long.BYTES + Long.BYTES;
@@ -43,7 +43,8 @@ final class AttemptFile {
     this.path = path;
     try (FileChannel file =
         FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
-      MappedByteBuffer mapped = file.map(FileChannel.MapMode.READ_WRITE, 0, (long) MOST * RECORD);
+      MappedByteBuffer mapped =
+          file.map(FileChannel.MapMode.READ_WRITE, 0, (long) MAX_SIZE * RECORD);
       this.records = mapped.order(ByteOrder.nativeOrder());
     }
   }
@@ -113,7 +114,7 @@ final class AttemptFile {
 
   /** Reads all attempts so far, in about the order in which they began. */
   void read(Reader reader) {
-    for (int at = 0; at < MOST * RECORD; at += RECORD) {
+    for (int at = 0; at < MAX_SIZE * RECORD; at += RECORD) {
       long ended = (long) TIMES.getVolatile(records, at + ENDED);
       long begun = (long) TIMES.getVolatile(records, at + BEGUN);
       if (begun == 0) {

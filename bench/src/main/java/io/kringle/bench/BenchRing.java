@@ -28,7 +28,7 @@ final class BenchRing implements AutoCloseable {
   private static final String OPEN = "open";
 
   /** Each look asks for many places, so it is not to be what a measurement measures. */
-  private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
   private static final String ZEROS = "0".repeat(38);
 
@@ -202,7 +202,7 @@ final class BenchRing implements AutoCloseable {
       if (System.nanoTime() - begin > limit.toNanos()) {
         throw new IllegalStateException("the ring is not whole after " + limit);
       }
-      Pause.of(LOOK_EVERY);
+      Pause.of(POLL_INTERVAL);
     }
   }
 

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
  * it serves, and ends when its input does.
  */
 final class OtherProcess implements AutoCloseable {
-  private static final long PATIENCE_SECONDS = 10;
+  private static final long TIMEOUT_SECONDS = 10;
 
   /** How this process was told to log: the other one logs alike. */
   private static final String LOGGING = "logback.configurationFile";
@@ -71,7 +71,7 @@ final class OtherProcess implements AutoCloseable {
   public void close() throws IOException {
     process.getOutputStream().close();
     try {
-      if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         process.destroyForcibly();
       }
     } catch (InterruptedException wanted) {

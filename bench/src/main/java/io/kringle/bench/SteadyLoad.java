@@ -89,7 +89,7 @@ final class SteadyLoad implements AutoCloseable {
   }
 
   /** Some time of it. */
-  record Window(int operations, int failed, double medianMillis, double p99Millis, double most) {
+  record Window(int operations, int failed, double medianMillis, double p99Millis, double max) {
     @Override
     public String toString() {
       return String.format(
@@ -99,7 +99,7 @@ final class SteadyLoad implements AutoCloseable {
           failed,
           medianMillis,
           p99Millis,
-          most);
+          max);
     }
   }
 

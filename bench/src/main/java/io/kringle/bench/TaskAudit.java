@@ -29,7 +29,7 @@ final class TaskAudit {
   /** An outcome is told by then, unless its process is killed. */
   private static final long TOLD_NANOS = Duration.ofMillis(200).toNanos();
 
-  private static final Duration ASK_EVERY = Duration.ofMillis(10);
+  private static final Duration ASK_INTERVAL = Duration.ofMillis(10);
   private static final long ASK_NANOS = Duration.ofSeconds(5).toNanos();
 
   private final TaskSource source;
@@ -82,7 +82,7 @@ final class TaskAudit {
       open.removeAll(asked);
       CompletableFuture.allOf(asked.stream().map(this::ask).toArray(CompletableFuture<?>[]::new))
           .join();
-      Pause.of(ASK_EVERY);
+      Pause.of(ASK_INTERVAL);
     }
   }
 

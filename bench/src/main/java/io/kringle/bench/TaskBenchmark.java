@@ -30,9 +30,9 @@ import java.util.function.Function;
 public final class TaskBenchmark {
   private static final int WARM_UP_IN_FLIGHT = 64;
   private static final int KEYS = 10_000;
-  private static final int AT_ONCE = 256;
+  private static final int CONCURRENCY = 256;
   private static final Duration SETTLE = Duration.ofSeconds(60);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(2);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(2);
   private static final String TOPIC = "topic";
   private static final String QUEUE = "queue";
   private static final String YARDSTICKS = "yardsticks";
@@ -114,7 +114,7 @@ public final class TaskBenchmark {
               arrivals.came(task, 0);
               return done;
             },
-            AT_ONCE);
+            CONCURRENCY);
   }
 
   /**
@@ -199,7 +199,7 @@ public final class TaskBenchmark {
     long count = 0;
     List<long[]> latencies = new ArrayList<>();
     while (count < expected) {
-      Pause.of(LOOK_EVERY);
+      Pause.of(POLL_INTERVAL);
       for (String id : nodes) {
         Arrivals.Heard heard = Arrivals.take(ring.node(), id, QUEUE);
         count += heard.count();
@@ -209,7 +209,7 @@ public final class TaskBenchmark {
       }
     }
     while (!isDone(last)) {
-      Pause.of(LOOK_EVERY);
+      Pause.of(POLL_INTERVAL);
     }
     long nanos = System.nanoTime() - begin;
     long[] sorted = latencies.stream().flatMapToLong(java.util.Arrays::stream).sorted().toArray();

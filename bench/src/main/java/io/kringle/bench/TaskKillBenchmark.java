@@ -30,7 +30,7 @@ public final class TaskKillBenchmark {
   static final String QUEUE = "rolls";
 
   /** Enough for the rate; a dead node is handed so many at the most, and they wait for it. */
-  private static final int AT_ONCE = 64;
+  private static final int CONCURRENCY = 64;
 
   private static final Duration WARM_UP = Duration.ofSeconds(15);
   private static final Duration SETTLE = Duration.ofMinutes(2);
@@ -38,7 +38,7 @@ public final class TaskKillBenchmark {
   /** A queue keeps up if none of its tasks has been due for longer. */
   private static final Duration LITTLE = Duration.ofMillis(50);
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   /** A node that was killed is started again after this time: by then its tasks run elsewhere. */
   private static final Duration GONE = Duration.ofSeconds(6);
@@ -111,7 +111,7 @@ public final class TaskKillBenchmark {
         .queue(QUEUE, byte[].class)
         .work(
             (task, run) -> attempts.ended(attempts.begun(TaskSource.number(task), run.attempt())),
-            AT_ONCE);
+            CONCURRENCY);
   }
 
   private boolean measure() throws InterruptedException, IOException {
@@ -182,7 +182,7 @@ public final class TaskKillBenchmark {
       if (System.nanoTime() - begin > SETTLE.toNanos()) {
         throw new IllegalStateException("after " + SETTLE + " there is still " + status);
       }
-      Pause.of(LOOK_EVERY);
+      Pause.of(POLL_INTERVAL);
       status = queue.status().toCompletableFuture().join();
     }
   }

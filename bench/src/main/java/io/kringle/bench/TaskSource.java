@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class TaskSource {
   private static final long BEAT_MICROS = 2_000;
-  private static final int MOST_IN_FLIGHT = 256;
-  private static final Duration LOOK_EVERY = Duration.ofMillis(50);
+  private static final int MAX_IN_FLIGHT = 256;
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
   /** Besides those of timers, the ids of the last so many tasks are known. */
   private static final int RECENT = 1 << 15;
@@ -66,7 +66,7 @@ final class TaskSource {
 
   /** Adds the tasks with a time: the first is due after {@code from}, the last after {@code to}. */
   void addTimers(Duration from, Duration to) throws InterruptedException {
-    Semaphore inFlight = new Semaphore(MOST_IN_FLIGHT);
+    Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
     for (int i = 0; i < dueFrom.length; i++) {
       int timer = i;
       Duration delay = from.plus(to.minus(from).multipliedBy(i).dividedBy(dueFrom.length));
@@ -79,17 +79,17 @@ final class TaskSource {
             inFlight.release();
           });
     }
-    inFlight.acquire(MOST_IN_FLIGHT);
+    inFlight.acquire(MAX_IN_FLIGHT);
   }
 
   /** Adds so many tasks, as fast as they are acknowledged. */
   void add(int count) throws InterruptedException {
-    Semaphore inFlight = new Semaphore(MOST_IN_FLIGHT);
+    Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
     for (int i = 0; i < count; i++) {
       inFlight.acquire();
       add(TaskOptions.DEFAULT, inFlight::release);
     }
-    inFlight.acquire(MOST_IN_FLIGHT);
+    inFlight.acquire(MAX_IN_FLIGHT);
   }
 
   /** Adds so many tasks a second from now on. */
@@ -142,7 +142,7 @@ final class TaskSource {
     beats.cancel(false);
     clock.shutdown();
     while (!isAnswered()) {
-      Pause.of(LOOK_EVERY);
+      Pause.of(POLL_INTERVAL);
     }
   }
 

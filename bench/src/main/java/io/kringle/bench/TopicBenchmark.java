@@ -27,7 +27,7 @@ public final class TopicBenchmark {
   private static final int WARM_UP_IN_FLIGHT = 64;
   private static final int KEYS = 64;
   private static final Duration SETTLE = Duration.ofSeconds(60);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   /** The ids are what they always are: this is led by the second. */
   private static final String TOPIC = "topic";
@@ -145,7 +145,7 @@ public final class TopicBenchmark {
     Load.Measured publish = new Load(inFlight, length).drive(ring.node(), this::publish);
     while (subscribers.stream()
         .anyMatch(id -> Arrivals.heard(ring.node(), id, TOPIC) < published)) {
-      Pause.of(LOOK_EVERY);
+      Pause.of(POLL_INTERVAL);
     }
     long processorNanos = ProcessorTime.nanos() - processorBegin;
     List<Arrivals.Heard> heard =

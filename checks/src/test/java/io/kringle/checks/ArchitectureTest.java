@@ -38,7 +38,7 @@ final class ArchitectureTest {
   private static final Map<String, List<String>> LAYERS = layers();
 
   /** More classes of one package than this, each of which needs each other, are a knot. */
-  private static final int MOST_IN_A_CYCLE = 5;
+  private static final int MAX_IN_A_CYCLE = 5;
 
   private static final ArchRule DOWNWARDS = downwards();
 
@@ -189,7 +189,7 @@ final class ArchitectureTest {
   @Test
   void noClassesFormAKnot() {
     assertThat(Cycles.ofClasses(KRINGLE))
-        .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(MOST_IN_A_CYCLE));
+        .allSatisfy(cycle -> assertThat(cycle).hasSizeLessThanOrEqualTo(MAX_IN_A_CYCLE));
   }
 
   @Test
@@ -199,7 +199,7 @@ final class ArchitectureTest {
     assertThat(Cycles.ofPackages(knots))
         .containsExactly(Set.of("io.kringle.checks.knot.left", "io.kringle.checks.knot.right"));
     assertThat(Cycles.ofClasses(knots))
-        .anySatisfy(cycle -> assertThat(cycle).hasSizeGreaterThan(MOST_IN_A_CYCLE));
+        .anySatisfy(cycle -> assertThat(cycle).hasSizeGreaterThan(MAX_IN_A_CYCLE));
   }
 
   @Test

@@ -42,13 +42,13 @@ final class AnycastCommand implements Callable<Integer> {
       names = "--timeout",
       paramLabel = "TIME",
       converter = DurationOption.class,
-      description = "How long takers are looked for, such as 500ms or 5s (the default).")
+      description = "How long acceptors are looked for, such as 500ms or 5s (the default).")
   private Duration timeout = Duration.ofSeconds(5);
 
   @Option(
       names = "--idempotent",
       description =
-          "It does no harm if it is handled twice: it is offered on when a taker dies or is"
+          "It does no harm if it is handled twice: it is offered on when an acceptor dies or is"
               + " silent.")
   private boolean idempotent;
 
@@ -56,7 +56,7 @@ final class AnycastCommand implements Callable<Integer> {
       names = "--acceptors",
       paramLabel = "N",
       description = "To the first N that accept; a line for each reply, exit 3 if they are fewer.")
-  private Optional<Integer> takers = Optional.empty();
+  private Optional<Integer> acceptors = Optional.empty();
 
   @Override
   public Integer call() throws InterruptedException {
@@ -64,7 +64,7 @@ final class AnycastCommand implements Callable<Integer> {
     if (!ORDERS.contains(order)) {
       throw CommandFailure.usage("--order must be near, random or in-turn, was '" + order + "'");
     }
-    takers.ifPresent(count -> ArgumentChecks.atLeast(1, "--acceptors", count));
+    acceptors.ifPresent(count -> ArgumentChecks.atLeast(1, "--acceptors", count));
     HttpNode http = node.connect();
     HttpRequest request =
         http.request(HttpNode.topic(topic) + "/anycast" + query())
@@ -72,8 +72,8 @@ final class AnycastCommand implements Callable<Integer> {
             .POST(HttpRequest.BodyPublishers.ofByteArray(message.getBytes(StandardCharsets.UTF_8)))
             .build();
     HttpResponse<byte[]> reply = HttpNode.expect(http.send(request), 200);
-    if (takers.isPresent()) {
-      return replies(HttpNode.json(reply), takers.get());
+    if (acceptors.isPresent()) {
+      return replies(HttpNode.json(reply), acceptors.get());
     } else if (node.json()) {
       ObjectNode object = CommandJson.MAPPER.createObjectNode().put("topic", topic);
       Output.putValue(object, reply.body());
@@ -91,7 +91,7 @@ final class AnycastCommand implements Callable<Integer> {
         + timeout.toMillis()
         + "ms"
         + (idempotent ? "&idempotent" : "")
-        + takers.map(count -> "&acceptors=" + count).orElse("");
+        + acceptors.map(count -> "&acceptors=" + count).orElse("");
   }
 
   private int replies(JsonNode answer, int wanted) {

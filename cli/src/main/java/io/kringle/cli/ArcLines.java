@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Arcs as text: the number, range, epoch and leader of each; its members by the beginning of their
+ * Arcs as text: the number, range, term and leader of each; its members by the beginning of their
  * id, with how many log entries they are behind; and how it is. Wrapped to 80 columns.
  */
 final class ArcLines {
@@ -28,7 +28,7 @@ final class ArcLines {
         List.of(
             arc.path("number").asText(),
             brief(arc.path("from")) + " to " + brief(arc.path("to")),
-            "epoch " + arc.path("epoch").asLong(),
+            "term " + arc.path("term").asLong(),
             "leader " + (arc.has("leader") ? brief(arc.path("leader")) : "unknown"));
     List<String> members = new ArrayList<>();
     arc.path("members").forEach(member -> members.add(member(member)));

@@ -67,7 +67,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
     text.append("records  about ").append(found.path("records").asLong()).append('\n');
     text.append("last     entry ")
         .append(found.path("lastIndex").asLong())
-        .append(" of epoch ")
+        .append(" of term ")
         .append(found.path("lastEpoch").asLong())
         .append('\n');
     String first = "members  ";

@@ -40,9 +40,9 @@ final class ArgumentChecks {
   }
 
   /** A count that is at least so much. */
-  static long atLeast(long least, String option, long count) {
-    if (count < least) {
-      throw CommandFailure.usage(option + " must be at least " + least + ", was " + count);
+  static long atLeast(long min, String option, long count) {
+    if (count < min) {
+      throw CommandFailure.usage(option + " must be at least " + min + ", was " + count);
     }
     return count;
   }

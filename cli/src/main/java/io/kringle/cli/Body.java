@@ -21,29 +21,25 @@ final class Body {
     return of(argument, "task", KringleQueue.MAX_TASK_BYTES);
   }
 
-  private static byte[] of(Optional<String> argument, String what, int most) {
+  private static byte[] of(Optional<String> argument, String what, int max) {
     return argument
         .map(text -> text.getBytes(StandardCharsets.UTF_8))
-        .orElseGet(() -> limited(System.in, what, most));
+        .orElseGet(() -> limited(System.in, what, max));
   }
 
   /** All of it, but no more than a node could take: the input may be without end. */
-  private static byte[] limited(InputStream in, String what, int most) {
+  private static byte[] limited(InputStream in, String what, int max) {
     byte[] bytes;
     try {
-      bytes = in.readNBytes(most + 1);
+      bytes = in.readNBytes(max + 1);
     } catch (IOException unreadable) {
       throw new CommandFailure(
           Exit.FAILED, "cannot read standard input: " + unreadable.getMessage());
     }
-    if (bytes.length > most) {
+    if (bytes.length > max) {
       throw new CommandFailure(
           Exit.FAILED,
-          "standard input is larger than "
-              + most
-              + " bytes, the most that a "
-              + what
-              + " can have");
+          "standard input is larger than " + max + " bytes, the most that a " + what + " can have");
     }
     return bytes;
   }

@@ -30,10 +30,10 @@ final class BroadcastCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    hops.ifPresent(most -> ArgumentChecks.atLeast(1, "--flood", most));
+    hops.ifPresent(max -> ArgumentChecks.atLeast(1, "--flood", max));
     HttpNode http = node.connect();
     HttpRequest request =
-        http.request("/v1/broadcast" + hops.map(most -> "?flood=" + most).orElse(""))
+        http.request("/v1/broadcast" + hops.map(max -> "?flood=" + max).orElse(""))
             .POST(HttpRequest.BodyPublishers.ofByteArray(message.getBytes(StandardCharsets.UTF_8)))
             .build();
     JsonNode answer = HttpNode.json(HttpNode.expect(http.send(request), 200, 202));
@@ -45,7 +45,7 @@ final class BroadcastCommand implements Callable<Integer> {
     if (hops.isPresent()) {
       return "sent to " + answer.path("neighbours").asInt() + " neighbours";
     }
-    String least = answer.path("exact").asBoolean() ? "" : "at least ";
-    return "heard by " + least + answer.path("nodes").asInt() + " nodes";
+    String min = answer.path("exact").asBoolean() ? "" : "at least ";
+    return "heard by " + min + answer.path("nodes").asInt() + " nodes";
   }
 }

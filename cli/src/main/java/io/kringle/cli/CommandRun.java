@@ -64,15 +64,15 @@ final class CommandRun {
   /**
    * Runs the command to its end.
    *
-   * @param most how many bytes of its output are wanted
+   * @param max how many bytes of its output are wanted
    * @return what it has printed; empty if that is more
    * @throws FailedException if it cannot be started, exits with another code than 0, or is killed
    */
-  Optional<byte[]> run(int most) throws FailedException, InterruptedException {
+  Optional<byte[]> run(int max) throws FailedException, InterruptedException {
     Process begun = begin();
     try {
       feed(begun, input);
-      CommandOutput output = CommandOutput.collect(begun, most);
+      CommandOutput output = CommandOutput.collect(begun, max);
       if (begun.exitValue() != 0) {
         throw new FailedException(
             "the command exited with " + begun.exitValue(), output.errorTail());

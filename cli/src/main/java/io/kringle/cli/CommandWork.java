@@ -40,7 +40,7 @@ final class CommandWork {
   private final List<String> command;
   private final Function<JsonNode, Map<String, String>> environment;
   private final ExecutorService runs;
-  private final int atOnce;
+  private final int concurrency;
 
   /** Has a permit for each slot in which no command runs. */
   private final Semaphore slots;
@@ -64,10 +64,10 @@ final class CommandWork {
     /** They run tasks: those are done, whatever becomes of the output. */
     WORKING_ON(KringleQueue.MAX_RESULT_BYTES);
 
-    private final int mostOutput;
+    private final int maxOutput;
 
-    Kind(int mostOutput) {
-      this.mostOutput = mostOutput;
+    Kind(int maxOutput) {
+      this.maxOutput = maxOutput;
     }
   }
 
@@ -75,14 +75,14 @@ final class CommandWork {
    * Work for a node.
    *
    * @param name of the service or the queue
-   * @param atOnce how many commands run at a time; one that is still ending counts
+   * @param concurrency how many commands run at a time; one that is still ending counts
    * @param environment of the command, by what the node says of a piece of work
    */
   CommandWork(
       HttpNode http,
       Kind kind,
       String name,
-      int atOnce,
+      int concurrency,
       List<String> command,
       Function<JsonNode, Map<String, String>> environment) {
     this.http = http;
@@ -90,11 +90,11 @@ final class CommandWork {
     this.name = name;
     this.command = command;
     this.environment = environment;
-    this.atOnce = atOnce;
-    this.slots = new Semaphore(atOnce);
+    this.concurrency = concurrency;
+    this.slots = new Semaphore(concurrency);
     this.runs =
         Executors.newFixedThreadPool(
-            atOnce,
+            concurrency,
             run -> {
               Thread thread = new Thread(run, "command");
               thread.setDaemon(true);
@@ -108,7 +108,7 @@ final class CommandWork {
    * @param grace how long the commands that run then may go on
    */
   int forever(String path, Query query, Duration grace) throws InterruptedException {
-    query.add("concurrency", Optional.of(atOnce));
+    query.add("concurrency", Optional.of(concurrency));
     query.add("confirm", Optional.of(true));
     Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(grace), "kringle-finish"));
     try {
@@ -117,8 +117,8 @@ final class CommandWork {
               () -> {
                 endCommands();
                 // The next stream starts with all slots free.
-                slots.acquireUninterruptibly(atOnce);
-                slots.release(atOnce);
+                slots.acquireUninterruptibly(concurrency);
+                slots.release(concurrency);
                 return !isStopping;
               });
     } finally {
@@ -189,7 +189,7 @@ final class CommandWork {
     }
     slots.acquireUninterruptibly();
     try {
-      run.run(kind.mostOutput)
+      run.run(kind.maxOutput)
           .ifPresentOrElse(output -> send(answer, output), () -> tooMuch(answer));
     } catch (CommandRun.FailedException failed) {
       // The command's standard error has been printed already.
@@ -208,18 +208,18 @@ final class CommandWork {
   }
 
   private void tooMuch(String answer) {
-    String why = "the command printed more than " + kind.mostOutput + " bytes";
+    String reason = "the command printed more than " + kind.maxOutput + " bytes";
     if (kind == Kind.SERVING) {
-      System.err.println("kringle: " + why);
-      sendFailure(answer, why);
+      System.err.println("kringle: " + reason);
+      sendFailure(answer, reason);
     } else {
-      System.err.println("kringle: " + why + ": its task is done, without a result");
+      System.err.println("kringle: " + reason + ": its task is done, without a result");
       send(answer, new byte[0]);
     }
   }
 
-  private void sendFailure(String answer, String why) {
-    send(answer + "?failed", why.getBytes(StandardCharsets.UTF_8));
+  private void sendFailure(String answer, String reason) {
+    send(answer + "?failed", reason.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
@@ -247,10 +247,10 @@ final class CommandWork {
 
   /** An answer that the node does not accept, such as one above its size limit, is a failure. */
   private void rejected(String path, String problem) {
-    String why = "the node rejected the answer of the command: " + problem;
-    System.err.println("kringle: " + why);
+    String reason = "the node rejected the answer of the command: " + problem;
+    System.err.println("kringle: " + reason);
     if (!path.contains("?")) {
-      sendFailure(path, why);
+      sendFailure(path, reason);
     }
   }
 }

@@ -64,8 +64,8 @@ final class DemoCounter {
   }
 
   private static Executor backOff(int attempt) {
-    long most = Math.min(MAX_BACK_OFF_MILLIS, 40L << Math.min(attempt, 10));
-    long millis = ThreadLocalRandom.current().nextLong(most) + 1;
+    long max = Math.min(MAX_BACK_OFF_MILLIS, 40L << Math.min(attempt, 10));
+    long millis = ThreadLocalRandom.current().nextLong(max) + 1;
     return CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run);
   }
 

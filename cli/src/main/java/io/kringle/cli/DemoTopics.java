@@ -75,24 +75,24 @@ final class DemoTopics {
     offers.await();
     await(
         () -> names.stream().mapToInt(name -> subscribers.anycasts(name).size()).sum() >= ANYCASTS,
-        "an anycast was answered but not seen by its taker");
+        "an anycast was answered but not seen by its acceptor");
     tell(subscribers, replies.size());
   }
 
   private void tell(DemoSubscribers subscribers, int replies) {
-    Map<String, Integer> takers = new TreeMap<>();
+    Map<String, Integer> acceptors = new TreeMap<>();
     List<String> jobs = new ArrayList<>();
     for (String name : names) {
-      takers.put(name, subscribers.anycasts(name).size());
+      acceptors.put(name, subscribers.anycasts(name).size());
       jobs.addAll(subscribers.anycasts(name));
     }
-    out.println("  anycasts taken: " + takers);
+    out.println("  anycasts taken: " + acceptors);
     DemoFailure.unless(replies == ANYCASTS, replies + " replies to " + ANYCASTS + " anycasts");
     DemoFailure.unless(
         jobs.size() == ANYCASTS && jobs.stream().distinct().count() == ANYCASTS,
         "an anycast was handled twice");
     DemoFailure.unless(
-        takers.values().stream().allMatch(taken -> taken > 0), "a subscriber was never asked");
+        acceptors.values().stream().allMatch(taken -> taken > 0), "a subscriber was never asked");
   }
 
   private static void await(BooleanSupplier condition, String otherwise)

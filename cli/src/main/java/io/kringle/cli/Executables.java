@@ -25,9 +25,9 @@ final class Executables {
     }
   }
 
-  private static void requireAny(Stream<File> files, String program, String why) {
+  private static void requireAny(Stream<File> files, String program, String reason) {
     if (files.noneMatch(file -> file.isFile() && file.canExecute())) {
-      throw CommandFailure.usage("cannot run '" + program + "': " + why);
+      throw CommandFailure.usage("cannot run '" + program + "': " + reason);
     }
   }
 }

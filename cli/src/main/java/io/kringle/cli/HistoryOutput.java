@@ -44,8 +44,8 @@ final class HistoryOutput implements AutoCloseable {
     }
   }
 
-  private CommandFailure broken(IOException why) {
-    return new CommandFailure(Exit.FAILED, "cannot write the history to '" + file + "': " + why);
+  private CommandFailure broken(IOException reason) {
+    return new CommandFailure(Exit.FAILED, "cannot write the history to '" + file + "': " + reason);
   }
 
   @Override

@@ -136,13 +136,13 @@ final class HttpNode {
   /**
    * The same. (A request's own timeout would cover all of the stream in newer JDKs.)
    *
-   * @param patience how long it may take to begin
+   * @param timeout how long it may take to begin
    */
-  HttpResponse<InputStream> stream(HttpRequest request, Duration patience)
+  HttpResponse<InputStream> stream(HttpRequest request, Duration timeout)
       throws InterruptedException, IOException {
     var answer = client.sendAsync(request, HttpResponse.BodyHandlers.ofInputStream());
     try {
-      return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+      return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
       answer.cancel(true);
       throw new HttpTimeoutException("no answer");

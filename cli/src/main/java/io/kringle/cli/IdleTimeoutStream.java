@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
  * that hangs, or has lost its machine, leaves its connections open.
  */
 final class IdleTimeoutStream extends FilterInputStream {
-  private final Duration patience;
+  private final Duration timeout;
 
-  IdleTimeoutStream(InputStream in, Duration patience) {
+  IdleTimeoutStream(InputStream in, Duration timeout) {
     super(in);
-    this.patience = patience;
+    this.timeout = timeout;
   }
 
   @Override
@@ -24,7 +24,7 @@ final class IdleTimeoutStream extends FilterInputStream {
     CompletableFuture<Boolean> heard = new CompletableFuture<>();
     var unused =
         heard
-            .orTimeout(patience.toMillis(), TimeUnit.MILLISECONDS)
+            .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
             .whenComplete((in, silence) -> hangUpIf(silence != null));
     try {
       return super.read(bytes, offset, length);

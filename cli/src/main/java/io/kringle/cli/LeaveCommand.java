@@ -22,7 +22,7 @@ import picocli.CommandLine.Option;
     },
     mixinStandardHelpOptions = true)
 final class LeaveCommand implements Callable<Integer> {
-  private static final Duration LOOK_EVERY = Duration.ofMillis(300);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
   @Mixin private final NodeAddress node = new NodeAddress();
 
@@ -71,7 +71,7 @@ final class LeaveCommand implements Callable<Integer> {
     JsonNode now = begun;
     while (now.path("state").asText().equals("draining")) {
       progress.accept(all - now.path("arcs").asInt());
-      Pause.of(LOOK_EVERY);
+      Pause.of(POLL_INTERVAL);
       now = http.getJson("/v1/leave");
     }
     progress.finish();
@@ -89,7 +89,7 @@ final class LeaveCommand implements Callable<Integer> {
     while (answers) {
       try {
         http.getJson("/v1/leave");
-        Pause.of(LOOK_EVERY);
+        Pause.of(POLL_INTERVAL);
       } catch (CommandFailure gone) {
         answers = false;
       }

@@ -24,20 +24,20 @@ final class LineWrapper {
    * @param margin of the lines that follow, in blanks
    * @param between two pieces of a line
    */
-  static String lines(String first, int margin, String between, List<String> pieces) {
+  static String lines(String first, int margin, String between, List<String> chunks) {
     StringBuilder text = new StringBuilder(first);
     int column = first.length();
     boolean begins = true;
-    for (String piece : pieces) {
-      boolean fits = column + between.length() + piece.length() <= WIDTH;
+    for (String chunk : chunks) {
+      boolean fits = column + between.length() + chunk.length() <= WIDTH;
       if (!fits && !begins) {
         text.append('\n').append(" ".repeat(margin));
         column = margin;
         begins = true;
       }
       String before = begins ? "" : between;
-      text.append(before).append(piece);
-      column += before.length() + piece.length();
+      text.append(before).append(chunk);
+      column += before.length() + chunk.length();
       begins = false;
     }
     return text.append('\n').toString();

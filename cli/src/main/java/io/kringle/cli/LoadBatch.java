@@ -22,7 +22,7 @@ final class LoadBatch {
   /** With the pauses between them, and up to five seconds of each try, about a minute. */
   private static final int TRIES = 9;
 
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
   private final HttpNode node;
   private final Target target;
@@ -153,8 +153,8 @@ final class LoadBatch {
    * Twice as long after each try, and by chance up to half as long again, lest all come at once.
    */
   private Executor pause(int attempt) {
-    long most = Math.min(LONGEST_PAUSE.toMillis(), firstPause.toMillis() << (attempt - 1));
-    long millis = most + ThreadLocalRandom.current().nextLong(most / 2 + 1);
+    long max = Math.min(MAX_PAUSE.toMillis(), firstPause.toMillis() << (attempt - 1));
+    long millis = max + ThreadLocalRandom.current().nextLong(max / 2 + 1);
     return CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run);
   }
 }

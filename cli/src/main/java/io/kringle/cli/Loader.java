@@ -26,12 +26,12 @@ final class Loader implements LoadBatch.Settled {
   /** Batches in flight. */
   private static final int PLACES = 6;
 
-  private static final int MOST_ROWS = 500;
+  private static final int MAX_ROWS = 500;
 
   /** Larger, since a single batch has to keep the node busy. */
   private static final int MAX_ORDERED_ROWS = 4_096;
 
-  private static final int MOST_BYTES = 1 << 20;
+  private static final int MAX_BYTES = 1 << 20;
 
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final int REMEMBERED_REFUSALS = 1_000;
@@ -81,9 +81,9 @@ final class Loader implements LoadBatch.Settled {
   /** Takes a value as soon as there is room; throws if an earlier one could not be stored. */
   void put(long line, String key, Bytes value) throws InterruptedException {
     counts.take();
-    int maxRows = target.isOrdered() ? MAX_ORDERED_ROWS : MOST_ROWS;
+    int maxRows = target.isOrdered() ? MAX_ORDERED_ROWS : MAX_ROWS;
     synchronized (this) {
-      while (broken == null && (waiting.size() >= maxRows || waitingBytes >= MOST_BYTES)) {
+      while (broken == null && (waiting.size() >= maxRows || waitingBytes >= MAX_BYTES)) {
         wait();
       }
       rethrow();

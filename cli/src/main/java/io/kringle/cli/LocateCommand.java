@@ -37,7 +37,7 @@ final class LocateCommand implements Callable<Integer> {
     text.append("key      ").append(TerminalEscapes.text(key)).append('\n');
     text.append("id       ").append(place.path("id").asText()).append('\n');
     text.append(line("arc      ", ArcLines.range(place.path("arc"))));
-    text.append("epoch    ").append(place.path("epoch").asLong()).append('\n');
+    text.append("term    ").append(place.path("term").asLong()).append('\n');
     text.append(line("daddy    ", ArcLines.peer(place.path("leader"))));
     String first = "members  ";
     for (JsonNode member : place.path("members")) {

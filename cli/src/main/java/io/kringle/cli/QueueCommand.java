@@ -54,7 +54,7 @@ final class QueueCommand implements Runnable {
     }
 
     private static String line(JsonNode queue) {
-      String why = queue.path("reason").asText();
+      String reason = queue.path("reason").asText();
       int partitions = queue.path("partitions").asInt();
       return "%s: %d waiting, %d running, %d dead, %s%s%s"
           .formatted(
@@ -64,7 +64,7 @@ final class QueueCommand implements Runnable {
               queue.path("dead").asLong(),
               Plural.of(queue.path("nodes").asLong(), "node"),
               partitions > 1 ? ", " + partitions + " partitions" : "",
-              why.isEmpty() ? "" : "; " + why);
+              reason.isEmpty() ? "" : "; " + reason);
     }
   }
 

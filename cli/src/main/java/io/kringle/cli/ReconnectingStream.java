@@ -16,7 +16,7 @@ import java.util.function.Function;
 /** Listens to a stream of a node's events until interrupted, also across a restart of the node. */
 final class ReconnectingStream {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(250);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(8);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(8);
 
   /** Four times what a node lets pass between signs of life, unless it is told otherwise. */
   private static final Duration SILENCE = Duration.ofMinutes(1);
@@ -59,7 +59,7 @@ final class ReconnectingStream {
       do {
         Pause.of(pause);
         pause = pause.multipliedBy(2);
-        pause = pause.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : pause;
+        pause = pause.compareTo(MAX_PAUSE) > 0 ? MAX_PAUSE : pause;
       } while (listen().isPresent());
     }
     return Exit.DONE;
@@ -101,8 +101,8 @@ final class ReconnectingStream {
   /** What the node says against it: later it may say otherwise, unless the request is at fault. */
   private CommandFailure refusal(HttpResponse<InputStream> response) throws IOException {
     try (InputStream body = response.body()) {
-      String why = HttpNode.problem(response.statusCode(), response.uri(), body.readAllBytes());
-      String line = "the node at " + http.base() + " refused: " + why;
+      String reason = HttpNode.problem(response.statusCode(), response.uri(), body.readAllBytes());
+      String line = "the node at " + http.base() + " refused: " + reason;
       if (response.statusCode() >= 400 && response.statusCode() < 500) {
         throw new CommandFailure(HttpNode.exit(response.statusCode()), line);
       }

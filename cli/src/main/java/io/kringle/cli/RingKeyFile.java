@@ -146,11 +146,11 @@ final class RingKeyFile {
     }
   }
 
-  private static CommandFailure failure(String what, Path path, Exception why) {
+  private static CommandFailure failure(String what, Path path, Exception reason) {
     return new CommandFailure(
         Exit.FAILED,
-        why instanceof FileAlreadyExistsException
+        reason instanceof FileAlreadyExistsException
             ? what + path + ": there is one already, and nodes may depend on it"
-            : what + path + ": " + why.getClass().getSimpleName() + ": " + why.getMessage());
+            : what + path + ": " + reason.getClass().getSimpleName() + ": " + reason.getMessage());
   }
 }

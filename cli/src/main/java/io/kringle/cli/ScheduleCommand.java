@@ -53,7 +53,7 @@ final class ScheduleCommand implements Runnable {
   /** A schedule in a line. */
   static String line(JsonNode schedule) {
     String next = schedule.path("next").asText();
-    String why = schedule.path("reason").asText();
+    String reason = schedule.path("reason").asText();
     long leftOut = schedule.path("skipped").asLong();
     return "%s: %s, %s, %s so far%s%s"
         .formatted(
@@ -64,7 +64,7 @@ final class ScheduleCommand implements Runnable {
                 : next.isEmpty() ? "never again" : "next at " + next,
             Plural.of(schedule.path("added").asLong(), "task"),
             leftOut == 0 ? "" : ", " + Plural.of(leftOut, "time") + " left out",
-            why.isEmpty() ? "" : "; " + TerminalEscapes.text(why));
+            reason.isEmpty() ? "" : "; " + TerminalEscapes.text(reason));
   }
 
   /** {@code schedule list}. */

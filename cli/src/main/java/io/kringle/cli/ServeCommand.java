@@ -42,7 +42,7 @@ final class ServeCommand implements Callable<Integer> {
       names = "--concurrency",
       paramLabel = "N",
       description = "So many requests are handled at a time. Default: as many as processors.")
-  private int atOnce = Runtime.getRuntime().availableProcessors();
+  private int concurrency = Runtime.getRuntime().availableProcessors();
 
   @Option(
       names = "--deduplicate",
@@ -72,7 +72,7 @@ final class ServeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("service", service);
-    ArgumentChecks.atLeast(1, "--concurrency", atOnce);
+    ArgumentChecks.atLeast(1, "--concurrency", concurrency);
     Query query = new Query();
     query.add("deduplicate", remembered);
     query.add("idempotent", Optional.of(isIdempotent).filter(is -> is));
@@ -83,7 +83,7 @@ final class ServeCommand implements Callable<Integer> {
             node.connect(),
             CommandWork.Kind.SERVING,
             service,
-            atOnce,
+            concurrency,
             command,
             request ->
                 Map.of(

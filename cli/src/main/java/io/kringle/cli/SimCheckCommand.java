@@ -42,7 +42,7 @@ final class SimCheckCommand implements Callable<Integer> {
   private static final int DEFAULT_STEPS = 5_000_000;
 
   /** Of those that no order goes on with. */
-  private static final int MOST_SHOWN = 3;
+  private static final int MAX_SHOWN = 3;
 
   @Spec private CommandSpec spec;
 
@@ -166,7 +166,7 @@ final class SimCheckCommand implements Callable<Integer> {
       lines.add("  " + line(seed, reached.get(reached.size() - 1)));
     }
     lines.add("none goes on with any of:");
-    left.stream().limit(MOST_SHOWN).forEach(next -> lines.add("  " + line(seed, next)));
+    left.stream().limit(MAX_SHOWN).forEach(next -> lines.add("  " + line(seed, next)));
     return String.join(System.lineSeparator(), lines);
   }
 

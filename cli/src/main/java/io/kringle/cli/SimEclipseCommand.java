@@ -102,7 +102,7 @@ final class SimEclipseCommand implements Callable<Integer> {
         description =
             "With --public: in how many networks (/24 or /48) the hostile nodes are; each in its"
                 + " own by default.")
-    private int networks = PublicRing.MOST_NETWORKS;
+    private int networks = PublicRing.MAX_NETWORKS;
 
     private PublicRing ring() {
       return new PublicRing(power, networks);

@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 final class SimExploreCommand implements Callable<Integer> {
   private static final int DEFAULT_MINUTES = 3;
-  private static final int MOST_MINUTES = 24 * 60;
+  private static final int MAX_MINUTES = 24 * 60;
 
   @Spec private CommandSpec spec;
 
@@ -99,9 +99,9 @@ final class SimExploreCommand implements Callable<Integer> {
 
   private ExplorePlan plan() {
     SeedRange range = SeedRange.of(seeds);
-    if (minutes < 1 || minutes > MOST_MINUTES) {
+    if (minutes < 1 || minutes > MAX_MINUTES) {
       throw CommandFailure.usage(
-          "--minutes must be between 1 and " + MOST_MINUTES + ", was " + minutes);
+          "--minutes must be between 1 and " + MAX_MINUTES + ", was " + minutes);
     }
     try {
       ExplorePlan plan =

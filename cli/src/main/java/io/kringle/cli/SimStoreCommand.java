@@ -28,7 +28,7 @@ final class SimStoreCommand extends SeedsCommand<StoreReport> {
   private static final int DEFAULT_KEYS = 3;
 
   /** Makes up to some hundred megabytes. */
-  private static final int MOST_HISTORIES = 1_000;
+  private static final int MAX_HISTORIES = 1_000;
 
   @Option(
       names = "--clients",
@@ -53,8 +53,8 @@ final class SimStoreCommand extends SeedsCommand<StoreReport> {
   @Override
   Function<SeedProgress, StoreReport> prepare(SeedPlan seeds) {
     StorePlan plan = new StorePlan(seeds, clients, keys);
-    if (history != null && seeds.count() > MOST_HISTORIES) {
-      throw CommandFailure.usage("--history is for at most " + MOST_HISTORIES + " seeds");
+    if (history != null && seeds.count() > MAX_HISTORIES) {
+      throw CommandFailure.usage("--history is for at most " + MAX_HISTORIES + " seeds");
     }
     return progress -> run(plan, progress);
   }

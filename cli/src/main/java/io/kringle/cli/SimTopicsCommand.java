@@ -74,14 +74,14 @@ final class SimTopicsCommand extends SeedsCommand<TopicsReport> {
         .put("beyond_retention", counts.beyond())
         .put("anycasts", counts.anycasts())
         .put("handled_twice", counts.handledTwice())
-        .put("no_taker", counts.noTaker())
+        .put("no_acceptor", counts.noAcceptor())
         .put("group_handled", counts.handled())
         .put("group_handled_again", counts.handledAgain())
         .put("group_dead_letters", counts.deadLetters())
         .put("delivery_ms_p50", report.deliveryMillis(50))
         .put("delivery_ms_p99", report.deliveryMillis(99))
         .put("tree_depth_max", report.deepest())
-        .put("fanout_max", report.mostChildren())
+        .put("fanout_max", report.maxChildren())
         .put("violations", report.failures().size())
         .put("wall_s", wallSeconds);
   }
@@ -110,9 +110,9 @@ final class SimTopicsCommand extends SeedsCommand<TopicsReport> {
         line(
             "groups     %,d handled, %,d of them again, %,d given up",
             counts.handled(), counts.handledAgain(), counts.deadLetters()),
-        line("anycasts   %,d, %,d without a taker", counts.anycasts(), counts.noTaker()),
+        line("anycasts   %,d, %,d without an acceptor", counts.anycasts(), counts.noAcceptor()),
         line(
             "trees      up to %d deep, up to %d children; all that took %.1f s",
-            report.deepest(), report.mostChildren(), wallSeconds));
+            report.deepest(), report.maxChildren(), wallSeconds));
   }
 }

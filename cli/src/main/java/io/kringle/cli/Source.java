@@ -23,11 +23,11 @@ final class Source extends FilterInputStream {
     }
     Path path = Path.of(file);
     if (!Files.isReadable(path) || Files.isDirectory(path)) {
-      String why =
+      String reason =
           Files.isDirectory(path)
               ? "it is a directory"
               : Files.exists(path) ? "permission denied" : "there is none";
-      throw CommandFailure.usage("cannot read the file '" + file + "': " + why);
+      throw CommandFailure.usage("cannot read the file '" + file + "': " + reason);
     }
     return new Source(Files.newInputStream(path), Files.isRegularFile(path) ? Files.size(path) : 0);
   }

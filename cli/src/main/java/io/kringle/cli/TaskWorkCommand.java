@@ -40,7 +40,7 @@ final class TaskWorkCommand implements Callable<Integer> {
       names = "--concurrency",
       paramLabel = "N",
       description = "So many tasks are run at a time. Default: as many as processors.")
-  private int atOnce = Runtime.getRuntime().availableProcessors();
+  private int concurrency = Runtime.getRuntime().availableProcessors();
 
   @Option(
       names = "--needs",
@@ -51,7 +51,7 @@ final class TaskWorkCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("queue", queue);
-    ArgumentChecks.atLeast(1, "--concurrency", atOnce);
+    ArgumentChecks.atLeast(1, "--concurrency", concurrency);
     Query query = new Query();
     query.add("needs", needs);
     Executables.require(command.get(0));
@@ -59,7 +59,7 @@ final class TaskWorkCommand implements Callable<Integer> {
             node.connect(),
             CommandWork.Kind.WORKING_ON,
             queue,
-            atOnce,
+            concurrency,
             command,
             task ->
                 Map.of(

@@ -32,8 +32,8 @@ class LoaderTest {
   private final Map<String, String> stored = new ConcurrentHashMap<>();
   private final List<String> order = new CopyOnWriteArrayList<>();
   private final AtomicInteger rows = new AtomicInteger();
-  private final AtomicInteger underWay = new AtomicInteger();
-  private final AtomicInteger mostUnderWay = new AtomicInteger();
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private final AtomicInteger maxInFlight = new AtomicInteger();
   private final ExecutorService threads = Executors.newFixedThreadPool(8);
   private final LoadCounts counts = new LoadCounts();
 
@@ -66,7 +66,7 @@ class LoaderTest {
   }
 
   private void answer(HttpExchange exchange) throws IOException {
-    mostUnderWay.accumulateAndGet(underWay.incrementAndGet(), Math::max);
+    maxInFlight.accumulateAndGet(inFlight.incrementAndGet(), Math::max);
     ArrayNode results = CommandJson.MAPPER.createArrayNode();
     boolean isAnswered = true;
     for (JsonNode put : CommandJson.MAPPER.readTree(exchange.getRequestBody()).path("operations")) {
@@ -78,7 +78,7 @@ class LoaderTest {
       isAnswered &= verdict != 0;
       results.addObject().put("status", verdict).put("detail", "as the test says");
     }
-    underWay.decrementAndGet();
+    inFlight.decrementAndGet();
     if (isAnswered) {
       byte[] answer =
           CommandJson.bytes(CommandJson.MAPPER.createObjectNode().set("results", results));
@@ -96,7 +96,7 @@ class LoaderTest {
     loader.finish();
 
     assertThat(stored).isEqualTo(Map.of("k0", "1000", "k1", "999"));
-    assertThat(mostUnderWay).hasValueLessThanOrEqualTo(2);
+    assertThat(maxInFlight).hasValueLessThanOrEqualTo(2);
     assertThat(counts.stored()).isEqualTo(1_000);
     assertThat(counts.share()).isEqualTo(1.0);
   }

@@ -25,7 +25,7 @@ import net.jqwik.api.lifecycle.BeforeContainer;
 
 /** One name is one key, and one topic, to Java, to HTTP and to the command line's client. */
 class NamesOnEverySurfaceTest {
-  private static final int MOST = 60;
+  private static final int MAX_SIZE = 60;
 
   private static Kringle node;
   private static HttpNode http;
@@ -48,7 +48,7 @@ class NamesOnEverySurfaceTest {
         Arbitraries.strings()
             .all()
             .ofMinLength(1)
-            .ofMaxLength(MOST)
+            .ofMaxLength(MAX_SIZE)
             .map(NamesOnEverySurfaceTest::utf8);
     Arbitrary<String> paths =
         Arbitraries.strings().withChars("./%+?#&=; \\\0\n2eEfF").ofMinLength(1).ofMaxLength(8);

@@ -46,7 +46,7 @@ class RingPictureTest {
                   {"number": "00000000000000ff",
                    "from": "2000000000000000000000000000000000000000",
                    "to": "8000000000000000000000000000000000000000",
-                   "epoch": 7, "leader": "4000000000000000000000000000000000000000",
+                   "term": 7, "leader": "4000000000000000000000000000000000000000",
                    "members": [{"id": "4000000000000000000000000000000000000000", "endpoint": "a:1"},
                      {"id": "c000000000000000000000000000000000000000", "endpoint": "b:2",
                       "lag": 12}],
@@ -59,7 +59,7 @@ class RingPictureTest {
         .endsWith(
             """
             0 nodes
-              00000000000000ff  20000000 to 80000000  epoch 7  leader 40000000
+              00000000000000ff  20000000 to 80000000  term 7  leader 40000000
                   members 40000000 c0000000-12 (d0000000)
                   degraded: d0000000 is being filled; and more\
             """);
@@ -87,7 +87,7 @@ class RingPictureTest {
             """);
     ObjectNode arc = ((ObjectNode) ring).putArray("arcs").addObject();
     arc.put("number", "fffffffffffffffe").put("from", "8".repeat(40)).put("to", "a".repeat(40));
-    arc.put("epoch", Long.MAX_VALUE).put("leader", "c".repeat(40)).put("health", "degraded");
+    arc.put("term", Long.MAX_VALUE).put("leader", "c".repeat(40)).put("health", "degraded");
     ArrayNode members = arc.putArray("members");
     for (int i = 0; i < 9; i++) {
       members.addObject().put("id", String.valueOf(i).repeat(40)).put("lag", 1_000_000L * i);
@@ -118,7 +118,7 @@ class RingPictureTest {
         CommandJson.MAPPER.readTree(
             "{\"id\": \"ff\", \"arc\": {"
                 + bounds
-                + "}, \"epoch\": 7, \"health\": \"unavailable\", \"problems\": [\"no leader, and"
+                + "}, \"term\": 7, \"health\": \"unavailable\", \"problems\": [\"no leader, and"
                 + " most of its members have not been heard of for longer than an election"
                 + " takes\"],"
                 + members

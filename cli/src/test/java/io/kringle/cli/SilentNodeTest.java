@@ -17,14 +17,14 @@ import org.junit.jupiter.api.Timeout;
 /** A node that hangs takes connections, and says nothing on them. */
 @Timeout(60)
 class SilentNodeTest {
-  private static final Duration PATIENCE = Duration.ofMillis(50);
+  private static final Duration TIMEOUT = Duration.ofMillis(50);
 
   @Test
   void aStreamThatDoesNotBeginIsGivenUp() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       HttpNode node = new HttpNode(URI.create("http://127.0.0.1:" + silent.getLocalPort()));
 
-      assertThatThrownBy(() -> node.stream(node.request("/v1/watch").build(), PATIENCE))
+      assertThatThrownBy(() -> node.stream(node.request("/v1/watch").build(), TIMEOUT))
           .isInstanceOf(HttpTimeoutException.class);
     }
   }
@@ -55,8 +55,7 @@ class SilentNodeTest {
           }
         };
 
-    try (EventStreamReader events =
-        new EventStreamReader(new IdleTimeoutStream(silent, PATIENCE))) {
+    try (EventStreamReader events = new EventStreamReader(new IdleTimeoutStream(silent, TIMEOUT))) {
       assertThat(events.next()).isEmpty();
     }
   }

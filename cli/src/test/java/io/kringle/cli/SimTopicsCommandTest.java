@@ -39,7 +39,7 @@ class SimTopicsCommandTest {
             "beyond_retention",
             "anycasts",
             "handled_twice",
-            "no_taker",
+            "no_acceptor",
             "group_handled",
             "group_handled_again",
             "group_dead_letters",

@@ -88,11 +88,11 @@ final class AccessCheck {
       throw Problem.Refusal.until(
           429, "too many wrong tokens have come from this address", many.pause());
     }
-    throw unauthorized(((Verdict.Refused) verdict).why());
+    throw unauthorized(((Verdict.Refused) verdict).reason());
   }
 
-  private static Problem.Refusal unauthorized(String why) {
-    return new Problem.Refusal(401, why, "WWW-Authenticate", "Bearer");
+  private static Problem.Refusal unauthorized(String reason) {
+    return new Problem.Refusal(401, reason, "WWW-Authenticate", "Bearer");
   }
 
   private static CompletionStage<Response> enter(

@@ -7,12 +7,12 @@ import java.util.OptionalInt;
 
 /**
  * The options in the query of an anycast: {@code order=near|random|in-turn}, {@code timeout=2s},
- * {@code idempotent}, {@code takers=3}.
+ * {@code idempotent}, {@code acceptors=3}.
  *
- * @param takers how many subscribers are to take the message; empty: one, and the answer is its
+ * @param acceptors how many subscribers are to take the message; empty: one, and the answer is its
  *     reply
  */
-record AnycastRequest(AnycastOptions options, OptionalInt takers) {
+record AnycastRequest(AnycastOptions options, OptionalInt acceptors) {
 
   /**
    * Reads the query.
@@ -26,9 +26,9 @@ record AnycastRequest(AnycastOptions options, OptionalInt takers) {
             order(query.text("order").orElse("near")),
             query.time("timeout").map(time -> inRange(time, longest)).orElse(usualTimeout),
             query.flag("idempotent"));
-    Optional<Integer> takers = query.count("acceptors");
+    Optional<Integer> acceptors = query.count("acceptors");
     return new AnycastRequest(
-        options, takers.isPresent() ? OptionalInt.of(takers.get()) : OptionalInt.empty());
+        options, acceptors.isPresent() ? OptionalInt.of(acceptors.get()) : OptionalInt.empty());
   }
 
   private static AnycastOptions.Order order(String text) {

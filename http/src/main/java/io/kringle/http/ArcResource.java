@@ -55,21 +55,21 @@ final class ArcResource {
     if (found.recovered() || consent == RecoveryConsent.DRY_RUN) {
       return Json.response(200, json(found));
     }
-    String why =
+    String reason =
         found.obstacles().isEmpty()
             ? "this replica does not have all records; halfFilled lets it go on with those it has"
             : String.join("; ", found.obstacles());
-    return Problem.of(409, why).response();
+    return Problem.of(409, reason).response();
   }
 
   private static ObjectNode json(ArcRecovery found) {
     ObjectNode json = Json.object().put("number", found.arc().number());
     json.put("from", found.arc().from())
         .put("to", found.arc().to())
-        .put("epoch", found.arc().epoch())
+        .put("term", found.arc().term())
         .put("records", found.arc().records())
         .put("lastIndex", found.lastIndex())
-        .put("lastEpoch", found.lastEpoch())
+        .put("lastEpoch", found.lastTerm())
         .put("filled", found.caughtUp());
     ArrayNode members = json.putArray("members");
     for (ArcRecovery.Member member : found.members()) {

@@ -94,7 +94,7 @@ final class BatchFields {
             });
   }
 
-  Problem.Refusal refusal(String why) {
-    return new Problem.Refusal(400, part + ": " + why);
+  Problem.Refusal refusal(String reason) {
+    return new Problem.Refusal(400, part + ": " + reason);
   }
 }

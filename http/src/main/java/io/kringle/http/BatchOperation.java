@@ -15,7 +15,7 @@ import java.util.Set;
 /** One operation of a batch: {@code get}, {@code put} or {@code delete} names its key. */
 sealed interface BatchOperation {
   /** Of one batch, reads and writes together. */
-  int MOST = 4_096;
+  int MAX_SIZE = 4_096;
 
   /** Reads a record. */
   record Read(String key) implements BatchOperation {}
@@ -42,9 +42,9 @@ sealed interface BatchOperation {
     if (!listed.isArray() || body.size() != 1) {
       throw new Problem.Refusal(400, "the body has one field, the list 'operations'");
     }
-    if (listed.size() > MOST) {
+    if (listed.size() > MAX_SIZE) {
       throw new Problem.Refusal(
-          400, "a batch has up to " + MOST + " operations, this has " + listed.size());
+          400, "a batch has up to " + MAX_SIZE + " operations, this has " + listed.size());
     }
     List<BatchOperation> operations = new ArrayList<>();
     Set<String> keys = new HashSet<>();

@@ -33,8 +33,8 @@ final class ClientWork {
    * How many events may wait for a client that has so many requests at a time: each of them, and
    * the news that those before them are over.
    */
-  static int mostEvents(int atOnce) {
-    return 2 * atOnce;
+  static int maxEvents(int concurrency) {
+    return 2 * concurrency;
   }
 
   /** The answer to a request. A caller that gives up cancels it. */
@@ -77,7 +77,7 @@ final class ClientWork {
       asked = new Asked(last, event, answer);
       waiting.add(asked);
     }
-    handOut();
+    dispatch();
     unlessAnswered(asked, toBegin, () -> expire(asked));
     unlessAnswered(
         asked,
@@ -122,7 +122,7 @@ final class ClientWork {
     synchronized (this) {
       offers.add(offer);
     }
-    handOut();
+    dispatch();
   }
 
   /**
@@ -146,7 +146,7 @@ final class ClientWork {
   }
 
   /** Gives requests that wait to clients with room. Those that their callers gave up are left. */
-  void handOut() {
+  void dispatch() {
     Optional<Runnable> next = next();
     while (next.isPresent()) {
       next.get().run();
@@ -173,7 +173,7 @@ final class ClientWork {
   /** What a client has to answer over one stream. */
   final class Offer {
     private final EventQueue events;
-    private final int atOnce;
+    private final int concurrency;
     private final boolean confirms;
 
     /** Guarded by the work. */
@@ -182,17 +182,17 @@ final class ClientWork {
     /**
      * A client that answers up to {@code atOnce} requests at a time.
      *
-     * @param events takes {@link #mostEvents} at least
+     * @param events takes {@link #maxEvents} at least
      * @param confirms whether a request that is over occupies its slot until the client answers it
      */
-    Offer(EventQueue events, int atOnce, boolean confirms) {
+    Offer(EventQueue events, int concurrency, boolean confirms) {
       this.confirms = confirms;
       this.events = events;
-      this.atOnce = atOnce;
+      this.concurrency = concurrency;
     }
 
     private int room() {
-      return atOnce - unanswered.size();
+      return concurrency - unanswered.size();
     }
 
     private void hand(Asked asked) {
@@ -243,7 +243,7 @@ final class ClientWork {
     /** Frees the slot of a request; returns whether {@code complete} has decided its outcome. */
     private boolean settle(long request, Predicate<Answer> complete) {
       Optional<Answer> taken = remove(request);
-      handOut();
+      dispatch();
       boolean isCompleted = taken.filter(complete).isPresent();
       taken.ifPresent(answer -> answer.released.complete(null));
       endIfDone();

@@ -8,7 +8,7 @@ import java.util.Optional;
  * The events that wait for the client of a stream. One that is closed takes no more. Thread-safe.
  */
 final class EventQueue {
-  private final int most;
+  private final int max;
 
   /** Guarded by this, as all that follows. */
   private final Deque<QueuedEvent> waiting = new ArrayDeque<>();
@@ -17,8 +17,8 @@ final class EventQueue {
   private boolean isClosed;
 
   /** An empty queue in which so many events may wait. */
-  EventQueue(int most) {
-    this.most = most;
+  EventQueue(int max) {
+    this.max = max;
   }
 
   /** Calls this, on any thread, whenever there is an event again, or the end. */
@@ -30,7 +30,7 @@ final class EventQueue {
   boolean offer(QueuedEvent event) {
     Runnable told;
     synchronized (this) {
-      if (isClosed || waiting.size() == most) {
+      if (isClosed || waiting.size() == max) {
         return false;
       }
       waiting.add(event);

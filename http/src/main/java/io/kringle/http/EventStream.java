@@ -13,7 +13,7 @@ final class EventStream implements ResponseStream {
   private final Duration heartbeat;
   private final Runnable release;
   private QueuedEvent current;
-  private Iterator<byte[]> pieces;
+  private Iterator<byte[]> chunks;
 
   private EventStream(byte[] greeting, EventQueue events, Duration heartbeat, Runnable release) {
     this.events = events;
@@ -21,7 +21,7 @@ final class EventStream implements ResponseStream {
     this.release = release;
     current = QueuedEvent.of(greeting);
     // Most clients tell their users of a stream as soon as anything of it has come.
-    pieces = List.of(EventText.heartbeat(), greeting).iterator();
+    chunks = List.of(EventText.heartbeat(), greeting).iterator();
   }
 
   /**
@@ -49,18 +49,18 @@ final class EventStream implements ResponseStream {
 
   @Override
   public Optional<Part> next() {
-    if (!pieces.hasNext()) {
+    if (!chunks.hasNext()) {
       Optional<QueuedEvent> event = events.poll();
       if (event.isEmpty()) {
         return Optional.empty();
       }
       current = event.get();
-      pieces = current.text().iterator();
+      chunks = current.text().iterator();
     }
     QueuedEvent event = current;
-    byte[] piece = pieces.next();
-    boolean isLast = !pieces.hasNext();
-    return Optional.of(new Part(piece, () -> sent(event, isLast)));
+    byte[] chunk = chunks.next();
+    boolean isLast = !chunks.hasNext();
+    return Optional.of(new Part(chunk, () -> sent(event, isLast)));
   }
 
   private static void sent(QueuedEvent event, boolean isWhole) {
@@ -71,7 +71,7 @@ final class EventStream implements ResponseStream {
 
   @Override
   public boolean isOver() {
-    return !pieces.hasNext() && events.isOver();
+    return !chunks.hasNext() && events.isOver();
   }
 
   @Override

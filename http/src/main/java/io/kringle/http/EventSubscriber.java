@@ -91,8 +91,8 @@ final class EventSubscriber implements TopicHandler {
   }
 
   @Override
-  public void ended(KringleException why) {
-    put(QueuedEvent.of(EventText.ended(String.valueOf(why.getMessage()))));
+  public void ended(KringleException reason) {
+    put(QueuedEvent.of(EventText.ended(String.valueOf(reason.getMessage()))));
     events.end();
   }
 

@@ -67,8 +67,8 @@ final class EventText {
   }
 
   /** The last event of a subscription that the node has ended. */
-  static byte[] ended(String why) {
-    return json("", "ended", Json.object().put("reason", why));
+  static byte[] ended(String reason) {
+    return json("", "ended", Json.object().put("reason", reason));
   }
 
   /**

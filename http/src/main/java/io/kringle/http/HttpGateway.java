@@ -162,8 +162,8 @@ final class HttpGateway implements RequestHandler {
   }
 
   @Override
-  public Response refuse(int status, String why) {
-    return BrowserRules.harden(Problem.of(status, why).response());
+  public Response refuse(int status, String reason) {
+    return BrowserRules.harden(Problem.of(status, reason).response());
   }
 
   @Override

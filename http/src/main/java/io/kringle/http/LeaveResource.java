@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/leave}: the node leaves its ring for good. */
 final class LeaveResource {
-  private static final Duration USUAL_TIME = Duration.ofMinutes(10);
+  private static final Duration DEFAULT_TIME = Duration.ofMinutes(10);
 
   private final Kringle node;
   private final BodyReader bodies;
@@ -58,7 +58,7 @@ final class LeaveResource {
             .orElseThrow(
                 () ->
                     new Problem.Refusal(400, "within is a positive time, " + DurationText.EXAMPLES))
-        : USUAL_TIME;
+        : DEFAULT_TIME;
   }
 
   private static ObjectNode json(LeaveProgress now) {

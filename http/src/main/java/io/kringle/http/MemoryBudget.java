@@ -7,12 +7,12 @@ import java.util.concurrent.atomic.AtomicLong;
  * many they send, how large, and how slowly. Thread-safe.
  */
 final class MemoryBudget {
-  private final long most;
+  private final long max;
   private final AtomicLong reserved = new AtomicLong();
 
   /** A budget of so many bytes. */
-  MemoryBudget(long most) {
-    this.most = most;
+  MemoryBudget(long max) {
+    this.max = max;
   }
 
   /**
@@ -22,7 +22,7 @@ final class MemoryBudget {
    */
   boolean reserve(long bytes) {
     long now = reserved.addAndGet(bytes);
-    boolean isReserved = now <= most || now == bytes;
+    boolean isReserved = now <= max || now == bytes;
     if (!isReserved) {
       release(bytes);
     }

@@ -89,15 +89,15 @@ final class Parameters {
   }
 
   /** The same, from {@code least} to {@code most}. */
-  Optional<Duration> time(String name, Duration least, Duration most) {
+  Optional<Duration> time(String name, Duration min, Duration max) {
     Optional<Duration> time = time(name);
     boolean isOut =
-        time.filter(given -> given.compareTo(least) < 0 || given.compareTo(most) > 0).isPresent();
+        time.filter(given -> given.compareTo(min) < 0 || given.compareTo(max) > 0).isPresent();
     if (isOut) {
       throw new Problem.Refusal(
           400,
           "%s is %s to %s, not '%s'"
-              .formatted(name, DurationText.of(least), DurationText.of(most), values.get(name)));
+              .formatted(name, DurationText.of(min), DurationText.of(max), values.get(name)));
     }
     return time;
   }

@@ -13,7 +13,7 @@ import java.util.NoSuchElementException;
  */
 final class PayloadText implements Iterable<byte[]> {
   /** The bytes of the payload in one piece; a multiple of three, the unit of Base64. */
-  static final int PIECE = 3 << 13;
+  static final int CHUNK = 3 << 13;
 
   private static final byte[] NEXT_LINE = "\ndata: ".getBytes(StandardCharsets.UTF_8);
   private static final byte[] END = "\n\n".getBytes(StandardCharsets.UTF_8);
@@ -51,39 +51,39 @@ final class PayloadText implements Iterable<byte[]> {
           throw new NoSuchElementException();
         }
         int from = at;
-        at = Math.min(payload.length, from + PIECE);
+        at = Math.min(payload.length, from + CHUNK);
         isOver = at == payload.length;
-        return piece(from, at);
+        return chunk(from, at);
       }
     };
   }
 
-  private byte[] piece(int from, int to) {
-    ByteArrayOutputStream piece = new ByteArrayOutputStream(2 * (to - from) + head.length());
+  private byte[] chunk(int from, int to) {
+    ByteArrayOutputStream chunk = new ByteArrayOutputStream(2 * (to - from) + head.length());
     if (from == 0) {
-      piece.writeBytes((head + "data: ").getBytes(StandardCharsets.UTF_8));
+      chunk.writeBytes((head + "data: ").getBytes(StandardCharsets.UTF_8));
     }
     if (isText) {
-      writeLines(piece, from, to);
+      writeLines(chunk, from, to);
     } else {
-      piece.writeBytes(Base64.getEncoder().encode(Arrays.copyOfRange(payload, from, to)));
+      chunk.writeBytes(Base64.getEncoder().encode(Arrays.copyOfRange(payload, from, to)));
     }
     if (to == payload.length) {
-      piece.writeBytes(END);
+      chunk.writeBytes(END);
     }
-    return piece.toByteArray();
+    return chunk.toByteArray();
   }
 
   /** Splits lines byte by byte: in UTF-8, the byte of a line feed is part of no other character. */
-  private void writeLines(ByteArrayOutputStream piece, int from, int to) {
+  private void writeLines(ByteArrayOutputStream chunk, int from, int to) {
     int begin = from;
     for (int i = from; i < to; i++) {
       if (payload[i] == '\n') {
-        piece.write(payload, begin, i - begin);
-        piece.writeBytes(NEXT_LINE);
+        chunk.write(payload, begin, i - begin);
+        chunk.writeBytes(NEXT_LINE);
         begin = i + 1;
       }
     }
-    piece.write(payload, begin, to - begin);
+    chunk.write(payload, begin, to - begin);
   }
 }

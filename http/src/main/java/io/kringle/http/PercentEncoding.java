@@ -38,28 +38,28 @@ public final class PercentEncoding {
   }
 
   /** Decodes a segment of a path; a refusal, 400, if it is malformed or not UTF-8. */
-  static String decodePath(String piece) {
-    return decode(piece, false);
+  static String decodePath(String chunk) {
+    return decode(chunk, false);
   }
 
   /** Decodes a name or a value of a query, where a plus is a blank; a refusal as above. */
-  static String decodeQuery(String piece) {
-    return decode(piece, true);
+  static String decodeQuery(String chunk) {
+    return decode(chunk, true);
   }
 
-  private static String decode(String piece, boolean isQuery) {
-    if (piece.chars().anyMatch(next -> next > ASCII)) {
+  private static String decode(String chunk, boolean isQuery) {
+    if (chunk.chars().anyMatch(next -> next > ASCII)) {
       throw new Problem.Refusal(
           400, "only ASCII can go without percent signs in a path or a query");
     }
-    if (piece.indexOf('%') < 0 && !(isQuery && piece.indexOf('+') >= 0)) {
-      return piece;
+    if (chunk.indexOf('%') < 0 && !(isQuery && chunk.indexOf('+') >= 0)) {
+      return chunk;
     }
-    ByteArrayOutputStream octets = new ByteArrayOutputStream(piece.length());
-    for (int at = 0; at < piece.length(); at++) {
-      char next = piece.charAt(at);
+    ByteArrayOutputStream octets = new ByteArrayOutputStream(chunk.length());
+    for (int at = 0; at < chunk.length(); at++) {
+      char next = chunk.charAt(at);
       if (next == '%') {
-        octets.write(octet(piece, at));
+        octets.write(octet(chunk, at));
         at += 2;
       } else if (next == '+' && isQuery) {
         octets.write(' ');
@@ -71,13 +71,13 @@ public final class PercentEncoding {
         .orElseThrow(
             () ->
                 new Problem.Refusal(
-                    400, (isQuery ? "the query" : "the path") + " is not UTF-8: " + piece));
+                    400, (isQuery ? "the query" : "the path") + " is not UTF-8: " + chunk));
   }
 
-  private static int octet(String piece, int at) {
-    boolean isWhole = at + 2 < piece.length();
-    int high = isWhole ? Character.digit(piece.charAt(at + 1), HEX) : -1;
-    int low = isWhole ? Character.digit(piece.charAt(at + 2), HEX) : -1;
+  private static int octet(String chunk, int at) {
+    boolean isWhole = at + 2 < chunk.length();
+    int high = isWhole ? Character.digit(chunk.charAt(at + 1), HEX) : -1;
+    int low = isWhole ? Character.digit(chunk.charAt(at + 2), HEX) : -1;
     if (high < 0 || low < 0) {
       throw new Problem.Refusal(
           400, "two hexadecimal digits follow a percent sign; %25 is the sign itself");

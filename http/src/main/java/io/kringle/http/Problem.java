@@ -65,7 +65,7 @@ record Problem(int status, String type, String detail) {
   private static int status(KringleException.Kind kind) {
     return switch (kind) {
       case INVALID -> 400;
-      case NO_TAKER, NO_SERVICE -> 404;
+      case NO_ACCEPTOR, NO_SERVICE -> 404;
       case TOO_LARGE -> 413;
       case REFUSED -> 502;
       // Not 503, whose Retry-After would have a client publish or charge a second time.

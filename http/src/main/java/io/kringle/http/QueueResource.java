@@ -100,12 +100,12 @@ final class QueueResource {
           case "dead" -> TaskFilter.DEAD;
           default -> throw new Problem.Refusal(400, "kind is open, ended or dead");
         };
-    int most = query.count("limit").orElse(KringleQueue.MAX_PAGE_SIZE);
-    if (most < 1 || most > KringleQueue.MAX_PAGE_SIZE) {
+    int max = query.count("limit").orElse(KringleQueue.MAX_PAGE_SIZE);
+    if (max < 1 || max > KringleQueue.MAX_PAGE_SIZE) {
       throw new Problem.Refusal(400, "limit is 1 to " + KringleQueue.MAX_PAGE_SIZE);
     }
     return queue(queue)
-        .list(kind, query.text("after").orElse(""), most)
+        .list(kind, query.text("after").orElse(""), max)
         .thenApply(
             tasks -> {
               ArrayNode listed = Json.array();
@@ -212,7 +212,7 @@ final class QueueResource {
                         found ->
                             found
                                 .map(task -> "task " + id + " is " + state(task) + ": " + rule)
-                                .map(why -> Problem.of(409, why).response())
+                                .map(reason -> Problem.of(409, reason).response())
                                 .orElseGet(() -> none(queue, id))));
   }
 }

@@ -16,7 +16,7 @@ final class RingJson {
     NodeInfo.Replica replica = location.replica();
     ObjectNode json = Json.object().put("key", location.key()).put("id", location.id());
     json.set("arc", arc(replica.from(), replica.to()).put("number", replica.number()));
-    json.put("epoch", replica.epoch());
+    json.put("term", replica.term());
     replica
         .leader()
         .flatMap(leader -> find(replica.members(), leader))
@@ -58,7 +58,7 @@ final class RingJson {
     ObjectNode json =
         arc(replica.from(), replica.to())
             .put("number", replica.number())
-            .put("epoch", replica.epoch());
+            .put("term", replica.term());
     replica.leader().ifPresent(leader -> json.put("leader", leader));
     json.set("members", members(replica, replica.members()));
     json.set("learners", members(replica, replica.learners()));

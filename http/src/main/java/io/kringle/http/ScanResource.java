@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 
 /** {@code /v1/kv}: all records, page by page. */
 final class ScanResource {
-  private static final int USUAL_LIMIT = 100;
+  private static final int DEFAULT_LIMIT = 100;
 
   private final KringleStore store;
 
@@ -26,7 +26,7 @@ final class ScanResource {
   CompletionStage<Response> page(Request request) {
     Parameters query = request.query();
     String prefix = query.text("prefix").orElse("");
-    int limit = query.count("limit").orElse(USUAL_LIMIT);
+    int limit = query.count("limit").orElse(DEFAULT_LIMIT);
     return request
         .after(scan(query.text("after"), prefix, limit, new ArrayList<>()))
         .thenApply(page -> Json.response(200, json(page)));

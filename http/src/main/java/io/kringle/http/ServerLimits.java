@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  */
 record ServerLimits(int connections, Duration idle, Duration answer, long waitingBytes) {
   private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration SHORTEST_IDLE = Duration.ofSeconds(60);
+  private static final Duration MIN_IDLE = Duration.ofSeconds(60);
 
   /** Between the limits of two layers, so that the inner one takes effect first. */
   private static final Duration MARGIN = Duration.ofSeconds(5);
@@ -31,7 +31,7 @@ record ServerLimits(int connections, Duration idle, Duration answer, long waitin
             .orElseThrow();
     Duration idle =
         Stream.of(
-                SHORTEST_IDLE,
+                MIN_IDLE,
                 gateway.heartbeat().multipliedBy(HEARTBEATS),
                 work.plus(BodyReader.TIMEOUT).plus(MARGIN.multipliedBy(2)))
             .max(Duration::compareTo)

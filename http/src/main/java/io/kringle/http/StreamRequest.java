@@ -95,8 +95,8 @@ record StreamRequest(
   }
 
   /** Parses the number of a message; a refusal, 400, names the parameter or header it is from. */
-  static long number(String text, String from, long least) {
-    if (text.matches("[0-9]{1,18}") && Long.parseLong(text) >= least) {
+  static long number(String text, String from, long min) {
+    if (text.matches("[0-9]{1,18}") && Long.parseLong(text) >= min) {
       return Long.parseLong(text);
     }
     throw new Problem.Refusal(400, from + " is the number of a message, not '" + text + "'");

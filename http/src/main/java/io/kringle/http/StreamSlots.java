@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class StreamSlots {
   /** The largest queue of one client, however few there are. */
-  private static final int MOST_BYTES = 4 << 20;
+  private static final int MAX_BYTES = 4 << 20;
 
   /** A slot gets this part of the free memory, so that the first clients leave some to others. */
   private static final int PART = 16;
 
-  private final int most;
+  private final int max;
   private final long allBytes;
   private final AtomicInteger taken = new AtomicInteger();
   private final AtomicLong takenBytes = new AtomicLong();
@@ -27,21 +27,21 @@ final class StreamSlots {
    *
    * @param allBytes the memory for queued events; up to twice as much if all slots are taken
    */
-  StreamSlots(int most, long allBytes) {
-    this.most = most;
+  StreamSlots(int max, long allBytes) {
+    this.max = max;
     this.allBytes = allBytes;
   }
 
   /** Takes a slot; a refusal, 503, if none is free. */
   Slot take() {
-    if (taken.incrementAndGet() > most) {
+    if (taken.incrementAndGet() > max) {
       taken.decrementAndGet();
       throw new Problem.Refusal(
-          503, most + " event streams are open already", "Connection", "close");
+          503, max + " event streams are open already", "Connection", "close");
     }
     long left = Math.max(0, allBytes - takenBytes.get());
-    long least = Math.max(1, allBytes / most);
-    int bytes = (int) Math.min(MOST_BYTES, Math.max(least, left / PART));
+    long min = Math.max(1, allBytes / max);
+    int bytes = (int) Math.min(MAX_BYTES, Math.max(min, left / PART));
     takenBytes.addAndGet(bytes);
     return new Slot(bytes);
   }

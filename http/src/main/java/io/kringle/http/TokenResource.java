@@ -29,7 +29,7 @@ final class TokenResource {
   /** It stands in log lines and error messages as it is. */
   private static final String NAME = "[A-Za-z0-9._@:/-]{1,64}";
 
-  private static final int MOST_PREFIXES = 64;
+  private static final int MAX_PREFIXES = 64;
   private static final Duration LONGEST = Duration.ofDays(36_500);
 
   private final Tokens tokens;
@@ -122,10 +122,10 @@ final class TokenResource {
       }
     }
     boolean isValid =
-        array.isArray() && texts.size() == array.size() && texts.size() <= MOST_PREFIXES;
+        array.isArray() && texts.size() == array.size() && texts.size() <= MAX_PREFIXES;
     if (json.has(field) && !isValid) {
       throw new Problem.Refusal(
-          400, field + " must be an array of up to " + MOST_PREFIXES + " strings");
+          400, field + " must be an array of up to " + MAX_PREFIXES + " strings");
     }
     return texts;
   }

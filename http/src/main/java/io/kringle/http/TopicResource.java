@@ -72,9 +72,9 @@ final class TopicResource {
     return anycasts.read(
         request,
         payload ->
-            wanted.takers().isPresent()
+            wanted.acceptors().isPresent()
                 ? topics
-                    .manycast(topic, payload, wanted.takers().getAsInt(), wanted.options())
+                    .manycast(topic, payload, wanted.acceptors().getAsInt(), wanted.options())
                     .thenApply(TopicResource::replies)
                 : topics
                     .anycast(topic, payload, wanted.options())

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  * sending. Thread-safe.
  */
 final class UnacknowledgedMessages {
-  private final int most;
+  private final int max;
 
   /** Guarded by this. */
   private final Map<Long, CompletableFuture<Void>> waiting = new LinkedHashMap<>();
@@ -24,12 +24,12 @@ final class UnacknowledgedMessages {
   /**
    * No messages.
    *
-   * @param most with more messages the oldest is forgotten. Must be more than a stream has to
-   *     handle at a time, so that only messages are forgotten that the group has long delivered to
-   *     another member.
+   * @param max with more messages the oldest is forgotten. Must be more than a stream has to handle
+   *     at a time, so that only messages are forgotten that the group has long delivered to another
+   *     member.
    */
-  UnacknowledgedMessages(int most) {
-    this.most = most;
+  UnacknowledgedMessages(int max) {
+    this.max = max;
   }
 
   /**
@@ -46,7 +46,7 @@ final class UnacknowledgedMessages {
     CompletableFuture<Void> acknowledged = new CompletableFuture<>();
     waiting.remove(sequence);
     waiting.put(sequence, acknowledged);
-    if (waiting.size() > most) {
+    if (waiting.size() > max) {
       Iterator<Long> oldest = waiting.keySet().iterator();
       oldest.next();
       oldest.remove();
@@ -102,7 +102,7 @@ final class UnacknowledgedMessages {
 
   private synchronized void addLate(long sequence) {
     late.add(sequence);
-    if (late.size() > most) {
+    if (late.size() > max) {
       Iterator<Long> oldest = late.iterator();
       oldest.next();
       oldest.remove();

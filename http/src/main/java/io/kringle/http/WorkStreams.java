@@ -72,8 +72,8 @@ final class WorkStreams {
     boolean confirms = request.query().flag("confirm");
     return open(
         request,
-        (events, atOnce) -> {
-          ClientWork.Offer offer = serve(service, terms, events, atOnce, confirms);
+        (events, concurrency) -> {
+          ClientWork.Offer offer = serve(service, terms, events, concurrency, confirms);
           return new Begun(service, offer, answers, () -> leave(service, offer));
         });
   }
@@ -84,15 +84,15 @@ final class WorkStreams {
     boolean confirms = request.query().flag("confirm");
     return open(
         request,
-        (events, atOnce) -> {
+        (events, concurrency) -> {
           ClientWork work = new ClientWork();
-          ClientWork.Offer offer = work.new Offer(events, atOnce, confirms);
+          ClientWork.Offer offer = work.new Offer(events, concurrency, confirms);
           work.add(offer);
           Registration registration =
               tasks
                   .queue(queue, byte[].class)
                   .needs(needs)
-                  .workAsync((body, run) -> attempt(work, body, run), atOnce);
+                  .workAsync((body, run) -> attempt(work, body, run), concurrency);
           return new Begun(
               queue,
               offer,
@@ -149,21 +149,21 @@ final class WorkStreams {
 
   /** Begins the work of a stream. */
   private interface Beginning {
-    Begun begin(EventQueue events, int atOnce);
+    Begun begin(EventQueue events, int concurrency);
   }
 
   private CompletionStage<Response> open(Request request, Beginning beginning) {
-    int most = config.eventBuffer();
-    int atOnce = request.query().count("concurrency").orElse(USUALLY_AT_ONCE);
-    if (atOnce < 1 || atOnce > most) {
-      throw new Problem.Refusal(400, "concurrency is 1 to " + most + ", not " + atOnce);
+    int max = config.eventBuffer();
+    int concurrency = request.query().count("concurrency").orElse(USUALLY_AT_ONCE);
+    if (concurrency < 1 || concurrency > max) {
+      throw new Problem.Refusal(400, "concurrency is 1 to " + max + ", not " + concurrency);
     }
     StreamSlots.Slot slot = slots.take();
     String name = UUID.randomUUID().toString();
-    EventQueue events = new EventQueue(ClientWork.mostEvents(atOnce));
+    EventQueue events = new EventQueue(ClientWork.maxEvents(concurrency));
     Begun begun;
     try {
-      begun = beginning.begin(events, atOnce);
+      begun = beginning.begin(events, concurrency);
     } catch (IllegalArgumentException taken) {
       slot.release();
       throw new Problem.Refusal(409, String.valueOf(taken.getMessage()));
@@ -183,7 +183,7 @@ final class WorkStreams {
   }
 
   private synchronized ClientWork.Offer serve(
-      String service, ServingOptions terms, EventQueue events, int atOnce, boolean confirms) {
+      String service, ServingOptions terms, EventQueue events, int concurrency, boolean confirms) {
     Served here = served.get(service);
     if (here != null && !here.terms().equals(terms)) {
       throw new IllegalArgumentException(
@@ -192,7 +192,7 @@ final class WorkStreams {
               + "' here on other terms: remembered, idempotent, needs and anywhere have to agree");
     }
     ClientWork requests = here == null ? new ClientWork() : here.requests();
-    ClientWork.Offer offer = requests.new Offer(events, atOnce, confirms);
+    ClientWork.Offer offer = requests.new Offer(events, concurrency, confirms);
     requests.add(offer);
     if (here == null) {
       Registration registration =
@@ -238,8 +238,8 @@ final class WorkStreams {
             body -> {
               boolean isTaken;
               if (isFailed) {
-                String why = Utf8.decode(body).orElse("it failed");
-                isTaken = to.offer().refuse(asked, new ClientFailureException(why));
+                String reason = Utf8.decode(body).orElse("it failed");
+                isTaken = to.offer().refuse(asked, new ClientFailureException(reason));
               } else {
                 isTaken = isReturned ? to.handBack(asked) : to.offer().answer(asked, body);
               }

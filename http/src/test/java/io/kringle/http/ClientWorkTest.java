@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 /** What a client is told of requests, and of those that are over. */
 final class ClientWorkTest {
   private final ClientWork work = new ClientWork();
-  private final EventQueue events = new EventQueue(ClientWork.mostEvents(1));
+  private final EventQueue events = new EventQueue(ClientWork.maxEvents(1));
   private final ClientWork.Offer client = work.new Offer(events, 1, false);
 
   @BeforeEach
@@ -34,7 +34,7 @@ final class ClientWorkTest {
   private List<String> read() {
     List<String> read = new ArrayList<>();
     for (Optional<QueuedEvent> next = events.poll(); next.isPresent(); next = events.poll()) {
-      next.get().text().forEach(piece -> read.add(new String(piece, UTF_8)));
+      next.get().text().forEach(chunk -> read.add(new String(chunk, UTF_8)));
     }
     return read;
   }
@@ -77,8 +77,8 @@ final class ClientWorkTest {
         .allMatch(
             each ->
                 each.handle(
-                        (answer, why) ->
-                            why instanceof UnfinishedException rest && !rest.hasStarted())
+                        (answer, reason) ->
+                            reason instanceof UnfinishedException rest && !rest.hasStarted())
                     .getNow(false));
     assertThat(read()).containsExactly("request 1");
     assertThat(events.isOver()).isFalse();

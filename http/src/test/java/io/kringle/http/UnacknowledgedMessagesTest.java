@@ -10,9 +10,9 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Test;
 
 class UnacknowledgedMessagesTest {
-  private static final int MOST = 5;
+  private static final int MAX_SIZE = 5;
 
-  private final UnacknowledgedMessages stream = new UnacknowledgedMessages(MOST);
+  private final UnacknowledgedMessages stream = new UnacknowledgedMessages(MAX_SIZE);
   private final Map<Long, CompletableFuture<Void>> sent = new LinkedHashMap<>();
 
   private void send(long... numbers) {
@@ -68,10 +68,10 @@ class UnacknowledgedMessagesTest {
 
   @Test
   void theOldestIsForgottenWhenThereAreTooMany() {
-    for (long number = 1; number <= MOST + 1; number++) {
+    for (long number = 1; number <= MAX_SIZE + 1; number++) {
       send(number);
     }
-    assertThat(stream.acknowledgeUpTo(MOST + 1)).isEqualTo(MOST);
+    assertThat(stream.acknowledgeUpTo(MAX_SIZE + 1)).isEqualTo(MAX_SIZE);
     assertThat(sent.get(1L)).isNotDone();
   }
 }

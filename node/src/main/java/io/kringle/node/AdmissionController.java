@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  */
 final class AdmissionController {
   /** With so many services, the idle ones are forgotten. */
-  private static final int MOST_SERVICES = 1_000;
+  private static final int MAX_SERVICES = 1_000;
 
   private final ResourcePool room;
   private final KringleClock clock;
@@ -72,7 +72,7 @@ final class AdmissionController {
       Consumer<Refusal> refuse) {}
 
   /** Why a request is not handled here, and when it may be worth another try. */
-  record Refusal(String why, Duration retryAfter) {}
+  record Refusal(String reason, Duration retryAfter) {}
 
   /** A request in the line. Times are in nanoseconds. */
   private static final class Waiter {
@@ -80,7 +80,7 @@ final class AdmissionController {
     final ServiceLoad load;
     final long number;
     final long since;
-    long patience = Long.MAX_VALUE;
+    long timeout = Long.MAX_VALUE;
     Optional<Registration> timer = Optional.empty();
 
     /** The resource that it waits for. */
@@ -110,9 +110,9 @@ final class AdmissionController {
             news.add(refuse(lastOf(waiter.load)));
           }
           if (line.contains(waiter)) {
-            waiter.patience = patience(entrant);
+            waiter.timeout = timeout(entrant);
             waiter.timer =
-                Optional.of(clock.after(Duration.ofNanos(waiter.patience), () -> expire(waiter)));
+                Optional.of(clock.after(Duration.ofNanos(waiter.timeout), () -> expire(waiter)));
           }
         });
   }
@@ -187,7 +187,7 @@ final class AdmissionController {
     long now = clock.nanos();
     ResourcePool promised = room.copy();
     for (Waiter waiter : List.copyOf(line)) {
-      if (now - waiter.since >= waiter.patience) {
+      if (now - waiter.since >= waiter.timeout) {
         // Its timer is late, as after a pause of the process.
         news.add(refuse(waiter));
       } else {
@@ -203,11 +203,11 @@ final class AdmissionController {
    * How long a request may wait: as the slowest service in its way demands, but half of its
    * caller's time is kept for the handler, or for another node.
    */
-  private long patience(Entrant entrant) {
+  private long timeout(Entrant entrant) {
     long bound =
         loads.values().stream()
             .filter(load -> load.competesFor(entrant.needs()) && load.isWorthWaitingFor())
-            .mapToLong(ServiceLoad::patience)
+            .mapToLong(ServiceLoad::timeout)
             .max()
             .orElseThrow();
     long within = TimeUnit.MILLISECONDS.toNanos(entrant.withinMillis());
@@ -215,7 +215,7 @@ final class AdmissionController {
   }
 
   private Waiter join(Entrant entrant) {
-    if (loads.size() >= MOST_SERVICES) {
+    if (loads.size() >= MAX_SERVICES) {
       loads.values().removeIf(ServiceLoad::isIdle);
     }
     ServiceLoad load = loads.computeIfAbsent(entrant.service(), none -> new ServiceLoad());
@@ -254,11 +254,11 @@ final class AdmissionController {
         waiter, room.describe(waiter.entrant.needs()) + ", and " + others + " requests wait");
   }
 
-  private Runnable refuse(Waiter waiter, String why) {
+  private Runnable refuse(Waiter waiter, String reason) {
     Duration retryAfter = waiter.load.retryAfter();
     leave(waiter);
     meters.refused(waiter.entrant.service(), waiter.lacks);
-    return () -> waiter.entrant.refuse().accept(new Refusal(why, retryAfter));
+    return () -> waiter.entrant.refuse().accept(new Refusal(reason, retryAfter));
   }
 
   /** The request uses what it needs from now on. Returns what tells it. */

@@ -11,7 +11,7 @@ import java.util.function.DoubleSupplier;
 /** The meters of {@link AdmissionController}. Not thread-safe. */
 final class AdmissionMeters {
   /** So many pairs of service and resource have a counter of their own; all further share one. */
-  static final int MOST_LABELS = 200;
+  static final int MAX_LABELS = 200;
 
   private final MeterRegistry registry;
   private final Map<Tags, Counter> refusals = new HashMap<>();
@@ -35,7 +35,7 @@ final class AdmissionMeters {
   void refused(String service, String resource) {
     Tags labels = labels(service, resource);
     Counter counter =
-        refusals.size() < MOST_LABELS
+        refusals.size() < MAX_LABELS
             ? refusals.computeIfAbsent(labels, this::counter)
             : refusals.getOrDefault(labels, further);
     counter.increment();

@@ -70,7 +70,7 @@ public final class ApiFailures {
   }
 
   /** Describes a failure of application code: class and message, and those of its root cause. */
-  static String why(Throwable thrown) {
+  static String reason(Throwable thrown) {
     Throwable cause = cause(thrown);
     if (isRelayed(cause)) {
       return String.valueOf(cause.getMessage());

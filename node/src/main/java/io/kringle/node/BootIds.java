@@ -17,9 +17,9 @@ final class BootIds {
   static final long UNKNOWN = 2;
 
   /** A node that is forgotten costs one more round trip. */
-  private static final int MOST = 1_000;
+  private static final int MAX_SIZE = 1_000;
 
-  private final RecentMap<Id, Long> lives = new RecentMap<>(MOST);
+  private final RecentMap<Id, Long> lives = new RecentMap<>(MAX_SIZE);
 
   /** A name for the present life of this node: an odd number, and so neither of the above. */
   static long draw(ProtocolStack stack) {

@@ -15,7 +15,7 @@ final class BootTimeClock {
   /**
    * Leaps that are as small as the steps of the wall clock, or as its corrections, do not count.
    */
-  private static final long LEAST_LEAP = TimeUnit.MILLISECONDS.toNanos(5);
+  private static final long MIN_LEAP = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final LongSupplier nanos;
   private final LongSupplier wallMillis;
@@ -39,7 +39,7 @@ final class BootTimeClock {
     long time = nanos.getAsLong();
     long leap = wallNanos() - time - ahead;
     ahead += leap;
-    if (leap > LEAST_LEAP) {
+    if (leap > MIN_LEAP) {
       slept += leap;
     }
     return time + slept;

@@ -152,8 +152,8 @@ public final class CallQueue {
   }
 
   /** Asks the node, which answers by a callback. */
-  <T> CompletionStage<T> ask(BiConsumer<ProtocolStack, Consumer<Result<T>>> question) {
-    return ask(question, limit, ApiFailures::of);
+  <T> CompletionStage<T> ask(BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
+    return ask(request, limit, ApiFailures::of);
   }
 
   /**
@@ -162,19 +162,19 @@ public final class CallQueue {
    * @param operation the name of the operation in the metrics
    */
   <T> CompletionStage<T> ask(
-      String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> question) {
-    return ask(operation, ApiFailures::of, question);
+      String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
+    return ask(operation, ApiFailures::of, request);
   }
 
   /** Asks and measures likewise; {@code exception} makes what the stage fails with. */
   <T> CompletionStage<T> ask(
       String operation,
       Function<Failure, KringleException> exception,
-      BiConsumer<ProtocolStack, Consumer<Result<T>>> question) {
+      BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     long begun = nanos.getAsLong();
     return ask(
         (stack, done) ->
-            question.accept(
+            request.accept(
                 stack,
                 result -> {
                   times.over(operation, result, nanos.getAsLong() - begun);
@@ -185,13 +185,12 @@ public final class CallQueue {
   }
 
   private <T> CompletionStage<T> ask(
-      BiConsumer<ProtocolStack, Consumer<Result<T>>> question,
-      int most,
+      BiConsumer<ProtocolStack, Consumer<Result<T>>> request,
+      int max,
       Function<Failure, KringleException> exception) {
-    Call<T> call = new Call<>(question, exception);
-    if (waiting.incrementAndGet() > most) {
-      call.fail(
-          KringleException.Kind.OVERLOADED, most + " calls are waiting for an answer already");
+    Call<T> call = new Call<>(request, exception);
+    if (waiting.incrementAndGet() > max) {
+      call.fail(KringleException.Kind.OVERLOADED, max + " calls are waiting for an answer already");
       return call.future;
     }
     if (Thread.currentThread() == deferring) {
@@ -203,14 +202,14 @@ public final class CallQueue {
   }
 
   /** Reads from the node. */
-  <T> CompletionStage<T> read(Function<ProtocolStack, T> question) {
-    return ask((stack, done) -> done.accept(Result.ok(question.apply(stack))));
+  <T> CompletionStage<T> read(Function<ProtocolStack, T> request) {
+    return ask((stack, done) -> done.accept(Result.ok(request.apply(stack))));
   }
 
   /** Reads from the node for its health or metrics, also when the limit is reached. */
-  <T> CompletionStage<T> probe(Function<ProtocolStack, T> question) {
+  <T> CompletionStage<T> probe(Function<ProtocolStack, T> request) {
     return ask(
-        (stack, done) -> done.accept(Result.ok(question.apply(stack))),
+        (stack, done) -> done.accept(Result.ok(request.apply(stack))),
         limit + RESERVE,
         ApiFailures::of);
   }
@@ -313,7 +312,7 @@ public final class CallQueue {
   private final class Call<T> implements Entrant {
     private static final int OVER = -1;
 
-    private final BiConsumer<ProtocolStack, Consumer<Result<T>>> question;
+    private final BiConsumer<ProtocolStack, Consumer<Result<T>>> request;
     private final Function<Failure, KringleException> exception;
     private final CompletableFuture<T> future = newFuture();
 
@@ -321,9 +320,9 @@ public final class CallQueue {
     private int index = OVER;
 
     Call(
-        BiConsumer<ProtocolStack, Consumer<Result<T>>> question,
+        BiConsumer<ProtocolStack, Consumer<Result<T>>> request,
         Function<Failure, KringleException> exception) {
-      this.question = question;
+      this.request = request;
       this.exception = exception;
     }
 
@@ -331,7 +330,7 @@ public final class CallQueue {
     public void enter(ProtocolStack stack) {
       index = entered.size();
       entered.add(this);
-      question.accept(stack, this::answer);
+      request.accept(stack, this::answer);
     }
 
     @Override

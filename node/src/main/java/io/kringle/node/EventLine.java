@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 public final class EventLine {
   private static final Pattern BARE =
       Pattern.compile("[\\w.,:;/+@%-]+", Pattern.UNICODE_CHARACTER_CLASS);
-  private static final int LONGEST_VALUE = 500;
+  private static final int MAX_VALUE = 500;
 
   private EventLine() {}
 
@@ -28,7 +28,7 @@ public final class EventLine {
    * quotes.
    */
   private static String value(String text) {
-    String shown = text.length() <= LONGEST_VALUE ? text : text.substring(0, LONGEST_VALUE) + "...";
+    String shown = text.length() <= MAX_VALUE ? text : text.substring(0, MAX_VALUE) + "...";
     if (BARE.matcher(shown).matches()) {
       return shown;
     }

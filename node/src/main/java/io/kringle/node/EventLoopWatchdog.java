@@ -37,7 +37,7 @@ final class EventLoopWatchdog {
 
   private static final String CALLBACK = "a callback of a stage";
   private static final long LATE_NANOS = EVERY.toNanos();
-  private static final long LOG_EVERY_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final long REMEMBERED_NANOS = Duration.ofMinutes(1).toNanos();
   private static final double NANOS_IN_A_SECOND = 1e9;
   private static final long IDLE = 0;
@@ -104,7 +104,7 @@ final class EventLoopWatchdog {
     this.processor = processor;
     this.log = log;
     lastTick = nanos.getAsLong();
-    loggedAt = lastTick - LOG_EVERY_NANOS;
+    loggedAt = lastTick - LOG_INTERVAL_NANOS;
   }
 
   /** Returns a watch for the event loop of a real node. */
@@ -221,7 +221,7 @@ final class EventLoopWatchdog {
   }
 
   private void log(String what, long time) {
-    if (lastTick - loggedAt < LOG_EVERY_NANOS) {
+    if (lastTick - loggedAt < LOG_INTERVAL_NANOS) {
       suppressed++;
       return;
     }

@@ -27,7 +27,7 @@ final class HandlerPool implements Handlers {
   /** How long interrupted handlers have to finish. */
   private static final Duration AFTER_INTERRUPT = Duration.ofSeconds(1);
 
-  private final int most;
+  private final int max;
   private final WorkerPool workers;
   private final Handlers onLoop;
   private final CompletableFuture<Void> quiet = new CompletableFuture<>();
@@ -36,14 +36,14 @@ final class HandlerPool implements Handlers {
   /**
    * Makes a pool without threads.
    *
-   * @param most how many calls run at a time; positive
+   * @param max how many calls run at a time; positive
    * @param threads gives each worker a thread
    * @param alarm looks after calls that wait
    * @param onLoop handlers that run on the event loop; the pool shares their log of failures
    */
-  HandlerPool(int most, Executor threads, WorkerPool.Alarm alarm, Handlers onLoop) {
-    this.most = most;
-    this.workers = new WorkerPool(most, threads, alarm, System::nanoTime, this::allLeft);
+  HandlerPool(int max, Executor threads, WorkerPool.Alarm alarm, Handlers onLoop) {
+    this.max = max;
+    this.workers = new WorkerPool(max, threads, alarm, System::nanoTime, this::allLeft);
     this.onLoop = onLoop;
   }
 
@@ -58,8 +58,8 @@ final class HandlerPool implements Handlers {
   }
 
   @Override
-  public Executor atOnce(String handler) {
-    return new Lane(handler, Math.max(2, most / 2));
+  public Executor concurrency(String handler) {
+    return new Lane(handler, Math.max(2, max / 2));
   }
 
   @Override
@@ -95,14 +95,14 @@ final class HandlerPool implements Handlers {
    *
    * @return always completes
    */
-  CompletionStage<Void> quiesce(Duration patience) {
+  CompletionStage<Void> quiesce(Duration timeout) {
     stopping = true;
     if (workers.count() == 0) {
       quiet.complete(null);
     }
     return quiet
         .copy()
-        .orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS)
+        .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
         .handle((calm, late) -> late == null)
         .thenCompose(
             calm -> {
@@ -112,7 +112,7 @@ final class HandlerPool implements Handlers {
               LOG.warn(
                   "{} handlers run for longer than {}: interrupted",
                   workers.count(),
-                  DurationText.of(patience));
+                  DurationText.of(timeout));
               interrupt();
               return quiet
                   .copy()

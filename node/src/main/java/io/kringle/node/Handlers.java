@@ -32,7 +32,7 @@ public interface Handlers {
    *
    * @param handler describes the handler in log lines
    */
-  Executor atOnce(String handler);
+  Executor concurrency(String handler);
 
   /**
    * Logs an exception that a handler has thrown or has failed its stage with, at a limited rate.

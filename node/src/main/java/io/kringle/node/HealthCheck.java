@@ -45,8 +45,8 @@ final class HealthCheck implements RingListener {
   }
 
   /** Returns the health of a node that does not answer. */
-  static Health dead(String why) {
-    return new Health(false, false, List.of(why), List.of());
+  static Health dead(String reason) {
+    return new Health(false, false, List.of(reason), List.of());
   }
 
   /** Adds a warning. */

@@ -32,7 +32,7 @@ public final class InlineHandlers implements Handlers {
   }
 
   @Override
-  public Executor atOnce(String handler) {
+  public Executor concurrency(String handler) {
     return inOrder(handler);
   }
 

@@ -163,7 +163,7 @@ public final class LiveNode implements Kringle {
       try {
         calls.defer(() -> beforeJoin.accept(this));
       } catch (Throwable thrown) {
-        throw ApiFailures.cannotStart("beforeJoin threw " + ApiFailures.why(thrown), thrown);
+        throw ApiFailures.cannotStart("beforeJoin threw " + ApiFailures.reason(thrown), thrown);
       }
     }
   }

@@ -95,22 +95,23 @@ final class LiveQueue<T> implements KringleQueue<T> {
   }
 
   @Override
-  public Registration workWithResult(BiFunction<T, TaskContext, Optional<?>> handler, int atOnce) {
+  public Registration workWithResult(
+      BiFunction<T, TaskContext, Optional<?>> handler, int concurrency) {
     Objects.requireNonNull(handler, "the handler is null");
     return workAsync(
-        (task, run) -> CompletableFuture.completedFuture(handler.apply(task, run)), atOnce);
+        (task, run) -> CompletableFuture.completedFuture(handler.apply(task, run)), concurrency);
   }
 
   @Override
   public Registration workAsync(
-      BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int atOnce) {
+      BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int concurrency) {
     Objects.requireNonNull(handler, "the handler is null");
-    if (atOnce < 1) {
-      throw new IllegalArgumentException("atOnce is at least 1, was " + atOnce);
+    if (concurrency < 1) {
+      throw new IllegalArgumentException("atOnce is at least 1, was " + concurrency);
     }
     return tasks.begin(
         name,
-        atOnce,
+        concurrency,
         needs,
         run -> {
           TaskContext told =
@@ -135,15 +136,15 @@ final class LiveQueue<T> implements KringleQueue<T> {
   }
 
   @Override
-  public CompletionStage<List<TaskStatus>> list(TaskFilter kind, String after, int most) {
+  public CompletionStage<List<TaskStatus>> list(TaskFilter kind, String after, int max) {
     Objects.requireNonNull(kind, "the kind is null");
     Objects.requireNonNull(after, "the id is null");
-    if (most < 1 || most > MAX_PAGE_SIZE) {
-      throw new IllegalArgumentException("most is 1 to " + MAX_PAGE_SIZE + ", was " + most);
+    if (max < 1 || max > MAX_PAGE_SIZE) {
+      throw new IllegalArgumentException("most is 1 to " + MAX_PAGE_SIZE + ", was " + max);
     }
     return calls
         .<List<TaskQueues.Status>>ask(
-            (stack, done) -> stack.tasks().list(name, kind, after, most, done))
+            (stack, done) -> stack.tasks().list(name, kind, after, max, done))
         .thenApply(tasks -> tasks.stream().map(LiveQueue::status).toList());
   }
 
@@ -153,7 +154,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
         known.state(),
         known.attempt(),
         known.attempts(),
-        known.why(),
+        known.reason(),
         known.result().map(Bytes::array),
         known.body().map(Bytes::array));
   }

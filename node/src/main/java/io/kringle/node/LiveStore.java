@@ -202,7 +202,7 @@ final class LiveStore implements KringleStore {
       return Result.ok(resolver.resolve(current));
     } catch (Throwable thrown) {
       details.setCause(thrown);
-      return Result.failed(Failure.Kind.REFUSED, "threw " + ApiFailures.why(thrown));
+      return Result.failed(Failure.Kind.REFUSED, "threw " + ApiFailures.reason(thrown));
     }
   }
 

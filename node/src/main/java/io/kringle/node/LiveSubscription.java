@@ -127,10 +127,10 @@ final class LiveSubscription implements TopicSubscription {
     }
   }
 
-  private void end(KringleException why) {
+  private void end(KringleException reason) {
     closed = true;
     over.accept(this);
-    handler.ended(why);
+    handler.ended(reason);
   }
 
   boolean isDurable() {
@@ -177,8 +177,8 @@ final class LiveSubscription implements TopicSubscription {
       }
 
       @Override
-      public void ended(Failure why) {
-        deliver(() -> end(ApiFailures.of(why)));
+      public void ended(Failure reason) {
+        deliver(() -> end(ApiFailures.of(reason)));
       }
 
       @Override
@@ -261,7 +261,7 @@ final class LiveSubscription implements TopicSubscription {
   }
 
   private static Result<Bytes> refusal(Throwable thrown) {
-    return LiveTopics.refused("failed: " + ApiFailures.why(thrown));
+    return LiveTopics.refused("failed: " + ApiFailures.reason(thrown));
   }
 
   @SuppressWarnings("IllegalCatch")

@@ -89,8 +89,8 @@ final class LiveTasks implements KringleTasks {
 
   /** Begins to work on a queue. */
   Registration begin(
-      String queue, int atOnce, List<ResourceRequest> needs, LiveWork.Handler handler) {
-    int fitting = Math.min(atOnce, admission.fitting(needs));
+      String queue, int concurrency, List<ResourceRequest> needs, LiveWork.Handler handler) {
+    int fitting = Math.min(concurrency, admission.fitting(needs));
 
     TaskAdmission room = new TaskAdmission(admission, clock, queue, needs);
     LiveWork begun = new LiveWork(calls, handlers, queue, fitting, room, handler, work::remove);

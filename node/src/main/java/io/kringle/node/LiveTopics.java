@@ -164,14 +164,14 @@ final class LiveTopics implements KringleTopics {
 
   @Override
   public CompletionStage<ManycastReplies> manycast(
-      String topic, byte[] payload, int takers, AnycastOptions options) {
+      String topic, byte[] payload, int acceptors, AnycastOptions options) {
     Checks.topic(topic);
     Objects.requireNonNull(options, "the options are null");
     Bytes bytes = Bytes.of(Checks.bytes(payload));
     return calls
         .<ManycastResult>ask(
             "manycast",
-            (stack, done) -> stack.topics().manycast(topic, bytes, takers, options, done))
+            (stack, done) -> stack.topics().manycast(topic, bytes, acceptors, options, done))
         .thenApply(LiveTopics::replies);
   }
 
@@ -214,16 +214,16 @@ final class LiveTopics implements KringleTopics {
     return subscriptions.size() + memberships.size();
   }
 
-  static <T> Result<T> refused(String why) {
-    return Result.failed(io.kringle.ring.Failure.Kind.REFUSED, why);
+  static <T> Result<T> refused(String reason) {
+    return Result.failed(io.kringle.ring.Failure.Kind.REFUSED, reason);
   }
 
-  private static ManycastReplies replies(ManycastResult takers) {
+  private static ManycastReplies replies(ManycastResult acceptors) {
     return new ManycastReplies(
-        takers.wanted(),
-        takers.replies().stream().map(Bytes::array).toList(),
-        takers.refused(),
-        takers.unknown(),
-        takers.askedAll());
+        acceptors.wanted(),
+        acceptors.replies().stream().map(Bytes::array).toList(),
+        acceptors.refused(),
+        acceptors.unknown(),
+        acceptors.askedAll());
   }
 }

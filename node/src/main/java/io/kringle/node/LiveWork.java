@@ -23,7 +23,7 @@ final class LiveWork implements Registration {
 
   private final CallQueue calls;
   private final String queue;
-  private final int atOnce;
+  private final int concurrency;
   private final TaskAdmission room;
   private final Handler handler;
   private final Executor threads;
@@ -53,17 +53,17 @@ final class LiveWork implements Registration {
       CallQueue calls,
       Handlers handlers,
       String queue,
-      int atOnce,
+      int concurrency,
       TaskAdmission room,
       Handler handler,
       Consumer<LiveWork> over) {
     this.calls = calls;
     this.queue = queue;
-    this.atOnce = atOnce;
+    this.concurrency = concurrency;
     this.room = room;
     this.handler = handler;
     String name = "queue '" + queue + "'";
-    this.threads = handlers.atOnce(name);
+    this.threads = handlers.concurrency(name);
     this.logFailure = thrown -> handlers.failed("a task of " + name, thrown);
     this.over = over;
   }
@@ -76,7 +76,7 @@ final class LiveWork implements Registration {
   }
 
   private boolean open(ProtocolStack stack) {
-    TaskQueues.Work work = stack.tasks().work(queue, atOnce, new Performer(stack));
+    TaskQueues.Work work = stack.tasks().work(queue, concurrency, new Performer(stack));
     if (isClosed) {
       work.stop();
     }
@@ -133,7 +133,7 @@ final class LiveWork implements Registration {
         // Published before the count is read, so that an attempt that ends now is not missed.
         CompletableFuture<Void> freed = new CompletableFuture<>();
         slotFreed = freed;
-        if (running.size() >= atOnce) {
+        if (running.size() >= concurrency) {
           var unused = freed.thenRun(() -> calls.enter(stack, later));
           return false;
         }
@@ -270,6 +270,6 @@ final class LiveWork implements Registration {
   private static TaskQueues.Outcome outcomeOf(Throwable thrown) {
     return ApiFailures.unfinished(thrown).filter(work -> !work.hasStarted()).isPresent()
         ? new TaskQueues.Outcome.Returned()
-        : new TaskQueues.Outcome.Failed(ApiFailures.why(thrown));
+        : new TaskQueues.Outcome.Failed(ApiFailures.reason(thrown));
   }
 }

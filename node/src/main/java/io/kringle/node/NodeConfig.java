@@ -76,7 +76,7 @@ public record NodeConfig(
     Storage storage,
     GatewaySettings gateway,
     StackConfig layers) {
-  private static final Duration SHORTEST_ABSENCE = Duration.ofSeconds(1);
+  private static final Duration MIN_ABSENCE = Duration.ofSeconds(1);
 
   /** The largest that {@code store.max-value} may be, in bytes. */
   public static final int MAX_VALUE_BYTES = StoreConfig.MAX_VALUE_BYTES;
@@ -99,7 +99,7 @@ public record NodeConfig(
     requireTime("stop-timeout", stopTimeout);
     requireTime("restart-window", restartWindow);
     require(
-        keepPlace.compareTo(SHORTEST_ABSENCE) >= 0
+        keepPlace.compareTo(MIN_ABSENCE) >= 0
             && keepPlace.compareTo(ReplicationConfig.Stop.LONGEST) <= 0,
         "keep-place",
         "must be between 1s and 24h",
@@ -155,25 +155,25 @@ public record NodeConfig(
       int maxConnections,
       int maxConnectionsPerAddress,
       TcpConfig.Timeouts timeouts) {
-    private static final double MOST_SHARE = 0.5;
-    private static final int LEAST_QUEUED = 2 << 20;
-    private static final int LEAST_CONNECTIONS = 16;
+    private static final double MAX_SHARE = 0.5;
+    private static final int MIN_QUEUED = 2 << 20;
+    private static final int MIN_CONNECTIONS = 16;
 
     /** Checks the ranges. */
     public Transport {
-      boolean inRange = queueShare > 0 && queueShare <= MOST_SHARE;
+      boolean inRange = queueShare > 0 && queueShare <= MAX_SHARE;
       SettingRules.require(
-          inRange, "queue-share", "must be more than 0 and at most " + MOST_SHARE, queueShare);
+          inRange, "queue-share", "must be more than 0 and at most " + MAX_SHARE, queueShare);
       SettingRules.require(
-          maxQueuedBytes >= LEAST_QUEUED,
+          maxQueuedBytes >= MIN_QUEUED,
           "max-queued",
           "must be at least 2 MiB",
           maxQueuedBytes + " bytes");
       SettingRules.requirePositive("max-handshakes", maxHandshakes);
       SettingRules.require(
-          maxConnections >= LEAST_CONNECTIONS,
+          maxConnections >= MIN_CONNECTIONS,
           "max-connections",
-          "must be at least " + LEAST_CONNECTIONS,
+          "must be at least " + MIN_CONNECTIONS,
           maxConnections);
       SettingRules.requirePositive("max-connections-per-address", maxConnectionsPerAddress);
     }
@@ -230,7 +230,7 @@ public record NodeConfig(
    * @param mode which connections it makes and accepts; empty: as its certificate and the address
    *     where it listens suggest
    * @param idWork the work that a public ring asks of ids, in bits; 0 to {@link
-   *     ProofOfWork#MOST_BITS}
+   *     ProofOfWork#MAX_BITS}
    * @param certificate a PEM file with its certificate, if an authority of the operator's own has
    *     issued it, and with those between
    * @param key the PEM file with the private key of that certificate
@@ -245,7 +245,7 @@ public record NodeConfig(
     /** Checks the range, and that the files are there together. */
     public Security {
       SettingRules.requireWithin(
-          KnownSettings.ROOT + ".security.id-work", idWork, 0, ProofOfWork.MOST_BITS);
+          KnownSettings.ROOT + ".security.id-work", idWork, 0, ProofOfWork.MAX_BITS);
       SettingRules.require(
           certificate.isPresent() == key.isPresent()
               && certificate.isPresent() == issuers.isPresent(),
@@ -294,9 +294,9 @@ public record NodeConfig(
     endpoint
         .whyUnreachable()
         .ifPresent(
-            why -> {
+            reason -> {
               throw new IllegalArgumentException(
-                  "kringle." + key + " has " + endpoint + ": " + why);
+                  "kringle." + key + " has " + endpoint + ": " + reason);
             });
   }
 

@@ -32,7 +32,7 @@ final class NodeInfos {
         arc.arc().from().toString(),
         arc.arc().to().toString(),
         arc.generation(),
-        arc.epoch(),
+        arc.term(),
         arc.leader().map(Object::toString),
         members(arc.members()),
         members(arc.learners()),
@@ -49,7 +49,7 @@ final class NodeInfos {
     return new ArcRecovery(
         of(found.arc()),
         found.lastIndex(),
-        found.lastEpoch(),
+        found.lastTerm(),
         found.filled(),
         found.members().stream()
             .map(each -> new ArcRecovery.Member(member(each.peer()), each.state()))

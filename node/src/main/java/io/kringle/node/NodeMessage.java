@@ -56,7 +56,7 @@ sealed interface NodeMessage extends Message {
    * @param retryMillis when it may have room
    * @param others that may handle it instead
    */
-  record ServiceRefused(Peer by, String why, long retryMillis, List<Peer> others)
+  record ServiceRefused(Peer by, String reason, long retryMillis, List<Peer> others)
       implements NodeMessage {
     public ServiceRefused {
       others = List.copyOf(others);

@@ -94,8 +94,8 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /**
-   * The same, with something between the services and the shelves on which they keep what they
-   * know: an exploration plants faults there.
+   * The same, with something between the services and the item collections on which they keep what
+   * they know: an exploration plants faults there.
    */
   public NodeStack(
       World world,
@@ -113,15 +113,15 @@ public final class NodeStack implements ProtocolStack {
     store = new Store(world, replication.records(), config.store());
     topics = new Topics(world, ring, router, replication.ledgers(), config.topics());
     broadcasts = new Broadcasts(world, ring, router, TopicsConfig.MAX_PAYLOAD_BYTES);
-    tasks = new Tasks(world, codec, ring, between.apply(replication.shelves()));
+    tasks = new Tasks(world, codec, ring, between.apply(replication.collections()));
     health = new HealthCheck(ring, replication, remembered);
     ring.listen(health);
     router.onDeliver(
         NodeMessage.DescribeNode.class,
-        (delivery, question, responder) -> responder.reply(NodeMessage.NodeDescription.of(this)));
+        (delivery, request, responder) -> responder.reply(NodeMessage.NodeDescription.of(this)));
     router.onDeliver(
         NodeMessage.CountHops.class,
-        (delivery, question, responder) ->
+        (delivery, request, responder) ->
             responder.reply(new NodeMessage.HopCount(delivery.hops())));
   }
 
@@ -461,7 +461,7 @@ public final class NodeStack implements ProtocolStack {
         .gauge("topics.topics", stats.topics())
         .gauge("topics.subscribers", stats.subscribers())
         .gauge("topics.children", stats.children())
-        .gauge("topics.most.children", stats.mostChildren())
+        .gauge("topics.most.children", stats.maxChildren())
         .gauge("topics.depth", stats.depth())
         .counter("topics.numbered", stats.numbered())
         .counter("topics.delivered", stats.delivered())

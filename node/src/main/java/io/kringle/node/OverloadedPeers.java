@@ -19,21 +19,21 @@ import java.util.stream.IntStream;
  * <p>A refusal says nothing about more urgent requests. Used in steps of the node.
  */
 final class OverloadedPeers {
-  private static final int MOST = 1_000;
+  private static final int MAX_SIZE = 1_000;
 
   /** A node is avoided so many times as long as it is closed; so a slow node is avoided longest. */
   private static final int AVOIDED = 100;
 
-  private static final long LONGEST_AVOIDED_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final long MAX_AVOIDED_NANOS = Duration.ofSeconds(10).toNanos();
 
   /** What a refusal says beyond this is not believed. */
-  private static final long LONGEST_CLOSED_MILLIS = Duration.ofMinutes(1).toMillis();
+  private static final long MAX_CLOSED_MILLIS = Duration.ofMinutes(1).toMillis();
 
   private final LongSupplier nanos;
-  private final RecentMap<Asked, Refused> refusals = new RecentMap<>(MOST);
+  private final RecentMap<Asked, Refused> refusals = new RecentMap<>(MAX_SIZE);
 
   /** When a node failed to stand in for an owner. */
-  private final RecentMap<StandIn, Long> failures = new RecentMap<>(MOST);
+  private final RecentMap<StandIn, Long> failures = new RecentMap<>(MAX_SIZE);
 
   private record Asked(Id node, String service, int priority) {}
 
@@ -49,9 +49,9 @@ final class OverloadedPeers {
   Refused remember(Id node, ServiceRequest request, ServiceRefused refusal) {
     long now = nanos.getAsLong();
     long closed =
-        Duration.ofMillis(Math.min(Math.max(0, refusal.retryMillis()), LONGEST_CLOSED_MILLIS))
+        Duration.ofMillis(Math.min(Math.max(0, refusal.retryMillis()), MAX_CLOSED_MILLIS))
             .toNanos();
-    long avoided = Math.max(closed, Math.min(AVOIDED * closed, LONGEST_AVOIDED_NANOS));
+    long avoided = Math.max(closed, Math.min(AVOIDED * closed, MAX_AVOIDED_NANOS));
     Refused refused = new Refused(refusal, now + closed, now + avoided);
     refusals.put(new Asked(node, request.service(), request.priority()), refused);
     return refused;
@@ -92,7 +92,7 @@ final class OverloadedPeers {
   boolean mayStandIn(Peer node, String service) {
     return failures
         .get(new StandIn(node, service))
-        .filter(at -> nanos.getAsLong() - at < LONGEST_AVOIDED_NANOS)
+        .filter(at -> nanos.getAsLong() - at < MAX_AVOIDED_NANOS)
         .isEmpty();
   }
 }

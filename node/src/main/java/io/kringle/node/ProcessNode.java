@@ -46,12 +46,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class ProcessNode implements NodeInstance {
   private static final Duration CLOSE_WITHIN = Duration.ofSeconds(5);
-  private static final Duration AT_ONCE = Duration.ofMillis(1);
-  private static final long PEERS_SAVED_EVERY_MILLIS = 1_000;
-  private static final long FILES_CLOSED_EVERY_MILLIS = 10_000;
+  private static final Duration CONCURRENCY = Duration.ofMillis(1);
+  private static final long PEERS_SAVED_INTERVAL_MILLIS = 1_000;
+  private static final long FILES_CLOSED_INTERVAL_MILLIS = 10_000;
 
   /** A revocation is to hold in the whole ring within ten seconds. */
-  private static final long SECURITY_READ_EVERY_MILLIS = 2_000;
+  private static final long SECURITY_READ_INTERVAL_MILLIS = 2_000;
 
   private final NodeConfig config;
   private final NodeSecurity security;
@@ -117,11 +117,11 @@ final class ProcessNode implements NodeInstance {
                 security.identification()));
     chores =
         List.of(
-            every(PEERS_SAVED_EVERY_MILLIS, () -> inStep(this::savePeers)),
+            every(PEERS_SAVED_INTERVAL_MILLIS, () -> inStep(this::savePeers)),
             every(
-                FILES_CLOSED_EVERY_MILLIS,
+                FILES_CLOSED_INTERVAL_MILLIS,
                 () -> data.ifPresent(kept -> disk.execute(kept::closeNewFiles))),
-            every(SECURITY_READ_EVERY_MILLIS, () -> disk.execute(this::refreshSecurity)));
+            every(SECURITY_READ_INTERVAL_MILLIS, () -> disk.execute(this::refreshSecurity)));
   }
 
   private ScheduledFuture<?> every(long millis, Runnable chore) {
@@ -362,7 +362,7 @@ final class ProcessNode implements NodeInstance {
   private StackConfig layers(Peer self) {
     StackConfig layers = StackConfig.of(config).withDefence(security.defence(self));
     boolean isWhereItWas = endpointBefore.filter(self.endpoint()::equals).isPresent();
-    return isWhereItWas && knowsNoOther() ? layers.withResumeAlone(AT_ONCE) : layers;
+    return isWhereItWas && knowsNoOther() ? layers.withResumeAlone(CONCURRENCY) : layers;
   }
 
   private boolean knowsNoOther() {
@@ -408,9 +408,9 @@ final class ProcessNode implements NodeInstance {
     return ring;
   }
 
-  private CompletionStage<Id> ask(BiConsumer<ProtocolStack, Consumer<Result<Id>>> question) {
+  private CompletionStage<Id> ask(BiConsumer<ProtocolStack, Consumer<Result<Id>>> request) {
     CompletableFuture<Id> answer = new CompletableFuture<>();
-    node.join().tell(target -> question.accept(target, result -> entered(answer, result)));
+    node.join().tell(target -> request.accept(target, result -> entered(answer, result)));
     return answer;
   }
 

@@ -60,7 +60,7 @@ final class ProcessPlatform implements Platform {
     lifecycle = new LifecycleLog(config);
     Optional<Executor> given = application.map(HandlerThreads::of);
     callbacks = given.orElse(runtime.watch()::callback);
-    int most =
+    int max =
         HandlerThreads.areVirtual()
             ? config.handlers().virtualThreads()
             : config.handlers().threads();
@@ -68,7 +68,7 @@ final class ProcessPlatform implements Platform {
     newPool =
         () ->
             new HandlerPool(
-                most, threads, this::onLoopAfter, new InlineHandlers(this::runOnLoop, failures));
+                max, threads, this::onLoopAfter, new InlineHandlers(this::runOnLoop, failures));
     clock = new LoopClock(handlers().inOrder("a task of the clock"));
     instances = new ProcessNodeFactory(config, runtime);
   }
@@ -109,13 +109,13 @@ final class ProcessPlatform implements Platform {
 
   @Override
   public CompletionStage<Void> quiesce(CompletionStage<Void> work) {
-    Duration patience = config.stopTimeout().dividedBy(2);
+    Duration timeout = config.stopTimeout().dividedBy(2);
     Stream<CompletableFuture<Void>> quiet =
-        pools.stream().map(pool -> pool.quiesce(patience).toCompletableFuture());
+        pools.stream().map(pool -> pool.quiesce(timeout).toCompletableFuture());
     CompletableFuture<Void> idle =
         work.toCompletableFuture()
             .copy()
-            .completeOnTimeout(null, patience.toNanos(), TimeUnit.NANOSECONDS);
+            .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS);
     return CompletableFuture.allOf(
         Stream.concat(quiet, Stream.of(idle)).toArray(CompletableFuture<?>[]::new));
   }

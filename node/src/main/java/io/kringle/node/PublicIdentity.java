@@ -129,8 +129,9 @@ final class PublicIdentity {
     }
   }
 
-  private static KringleException unusable(Path place, Exception why) {
-    return ApiFailures.cannotStart("cannot use " + place + ": " + CredentialFiles.reason(why), why);
+  private static KringleException unusable(Path place, Exception reason) {
+    return ApiFailures.cannotStart(
+        "cannot use " + place + ": " + CredentialFiles.reason(reason), reason);
   }
 
   private long search() {

@@ -14,7 +14,7 @@ import java.util.function.ToDoubleFunction;
 /** The gauges of the queues of which a node leads a part. They come and go with those. */
 final class QueueMeters {
   /** So many queues have a label of their own; all further ones share {@link #FURTHER}. */
-  static final int MOST_LABELS = 200;
+  static final int MAX_LABELS = 200;
 
   private static final String FURTHER = "*";
 
@@ -41,7 +41,7 @@ final class QueueMeters {
     values.put(FURTHER, 0.0);
     for (QueueStatus queue : queues) {
       values.merge(
-          values.size() <= MOST_LABELS ? queue.name() : FURTHER,
+          values.size() <= MAX_LABELS ? queue.name() : FURTHER,
           value.applyAsDouble(queue),
           together);
     }

@@ -6,11 +6,11 @@ import java.util.Optional;
 
 /** A bounded map: the entry that was put longest ago makes room. Not thread-safe. */
 final class RecentMap<K, V> {
-  private final int most;
+  private final int max;
   private final Map<K, V> entries = new LinkedHashMap<>();
 
-  RecentMap(int most) {
-    this.most = most;
+  RecentMap(int max) {
+    this.max = max;
   }
 
   boolean isEmpty() {
@@ -24,7 +24,7 @@ final class RecentMap<K, V> {
   void put(K key, V value) {
     entries.remove(key);
     entries.put(key, value);
-    if (entries.size() > most) {
+    if (entries.size() > max) {
       entries.remove(entries.keySet().iterator().next());
     }
   }

@@ -124,8 +124,8 @@ final class RestartingSupervisor implements Supervisor {
       begun.accept(instance.mailbox());
       calls.connect(instance.mailbox());
       instance.enter().whenComplete((ringId, failure) -> finish(joined, ringId, failure));
-      Duration patience = config.startTimeout().plus(GRACE);
-      await(joined, patience, "joining took longer than " + patience.toSeconds() + " s");
+      Duration timeout = config.startTimeout().plus(GRACE);
+      await(joined, timeout, "joining took longer than " + timeout.toSeconds() + " s");
       var unusedChange =
           instance.ringGivenUp().thenRun(() -> onOwnThread(() -> changeRing(instance)));
       var unusedRenewal =
@@ -303,9 +303,9 @@ final class RestartingSupervisor implements Supervisor {
     ended.complete(null);
   }
 
-  private static <T> T await(CompletableFuture<T> future, Duration patience, String otherwise) {
+  private static <T> T await(CompletableFuture<T> future, Duration timeout, String otherwise) {
     try {
-      return future.orTimeout(patience.toNanos(), TimeUnit.NANOSECONDS).join();
+      return future.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).join();
     } catch (CompletionException failed) {
       throw explain(failed, otherwise);
     }

@@ -16,11 +16,11 @@ final class RetryBudget {
   private static final int AT_FIRST = 10 * PRICE;
 
   /** A long quiet time must not pay for a storm. */
-  private static final int MOST_SAVED = 100 * PRICE;
+  private static final int MAX_SAVED = 100 * PRICE;
 
-  private static final int MOST_SERVICES = 1_000;
+  private static final int MAX_SERVICES = 1_000;
 
-  private final RecentMap<String, Integer> saved = new RecentMap<>(MOST_SERVICES);
+  private final RecentMap<String, Integer> saved = new RecentMap<>(MAX_SERVICES);
   private final Counter first;
   private final Counter further;
 
@@ -31,7 +31,7 @@ final class RetryBudget {
 
   /** Notes a first try. */
   void earn(String service) {
-    saved.put(service, Math.min(MOST_SAVED, saved.get(service).orElse(AT_FIRST) + 1));
+    saved.put(service, Math.min(MAX_SAVED, saved.get(service).orElse(AT_FIRST) + 1));
     first.increment();
   }
 

@@ -97,7 +97,7 @@ final class RevocationFile {
       int number = i + 1;
       error(lines.get(i), found)
           .ifPresent(
-              why -> errors.add("line %d of %s is invalid: %s".formatted(number, file, why)));
+              reason -> errors.add("line %d of %s is invalid: %s".formatted(number, file, reason)));
     }
     String more = errors.size() > 1 ? " (" + errors.size() + " invalid lines in all)" : "";
     invalidLines = errors.stream().findFirst().map(first -> first + more);

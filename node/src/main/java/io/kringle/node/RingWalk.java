@@ -24,7 +24,7 @@ final class RingWalk {
   /** How many nodes a walk visits at most. */
   static final int MAX_NODES = 1_000;
 
-  private static final AskOptions PATIENCE =
+  private static final AskOptions TIMEOUT =
       new AskOptions(Duration.ofSeconds(1), Duration.ofMillis(500));
 
   private final Routing routing;
@@ -69,7 +69,7 @@ final class RingWalk {
       routing.ask(
           clockwise.get(index),
           new NodeMessage.DescribeNode(),
-          PATIENCE,
+          TIMEOUT,
           reply -> answered(reply, clockwise, index));
     }
   }

@@ -31,10 +31,10 @@ import java.util.function.LongSupplier;
  * each of its {@link BootIds} has refused it.
  */
 final class ServiceCalls {
-  private static final int MOST_OTHERS = 3;
+  private static final int MAX_OTHERS = 3;
 
   /** Twice as many as a call takes that meets each of its nodes for the first time. */
-  private static final int MOST_MISDIRECTED = 2 * (1 + MOST_OTHERS);
+  private static final int MAX_MISDIRECTED = 2 * (1 + MAX_OTHERS);
 
   /** Bounds the detours of one call while many nodes stop at once. */
   private static final int MAX_DETOURS = 8;
@@ -137,12 +137,12 @@ final class ServiceCalls {
       LeafSet leaves = stack.ring().leafSet();
       // A remembered refusal was for another key, and may name nodes that have gone since.
       List<Peer> near =
-          !named.isEmpty() && leaves.covers(key) ? leaves.closest(key, MOST_OTHERS + 1) : named;
+          !named.isEmpty() && leaves.covers(key) ? leaves.closest(key, MAX_OTHERS + 1) : named;
       untried.add(owner);
       near.stream()
           .filter(node -> !node.id().equals(owner.id()))
           .distinct()
-          .limit(MOST_OTHERS)
+          .limit(MAX_OTHERS)
           .filter(node -> refusals.mayStandIn(node, request.service()))
           .forEach(untried::add);
     }
@@ -244,12 +244,12 @@ final class ServiceCalls {
       }
     }
 
-    private void endUnserved(String why) {
+    private void endUnserved(String reason) {
       if (isPossiblyHandled || !unheard.isEmpty()) {
-        endInDoubt(why);
+        endInDoubt(reason);
       } else {
         boolean isClosing = unavailable.contains(stack.ring().self());
-        end(Result.failed(isClosing ? Failure.Kind.CLOSED : Failure.Kind.UNAVAILABLE, why));
+        end(Result.failed(isClosing ? Failure.Kind.CLOSED : Failure.Kind.UNAVAILABLE, reason));
       }
     }
 
@@ -265,7 +265,7 @@ final class ServiceCalls {
       Duration left = left();
       if (left.toMillis() <= 0) {
         endTimedOut();
-      } else if (unheard.contains(other.life()) || ++misdirected > MOST_MISDIRECTED) {
+      } else if (unheard.contains(other.life()) || ++misdirected > MAX_MISDIRECTED) {
         endInDoubt("the owner of its key keeps changing");
       } else {
         askAgain.accept(left);
@@ -334,7 +334,10 @@ final class ServiceCalls {
               Failure.Kind.OVERLOADED,
               "node %s has no room for a request to '%s': %s. Try again in %d ms"
                   .formatted(
-                      refused.refusal().by(), request.service(), refused.refusal().why(), millis)));
+                      refused.refusal().by(),
+                      request.service(),
+                      refused.refusal().reason(),
+                      millis)));
     }
 
     private Duration left() {
@@ -355,11 +358,11 @@ final class ServiceCalls {
       end(Result.failed(Failure.Kind.TIMEOUT, "no answer within " + timeout.toMillis() + " ms"));
     }
 
-    private void endInDoubt(String why) {
+    private void endInDoubt(String reason) {
       done.accept(
           Result.failed(
               Failure.Kind.OUTCOME_UNKNOWN,
-              "a node that has not answered may have handled the request, and " + why));
+              "a node that has not answered may have handled the request, and " + reason));
     }
   }
 }

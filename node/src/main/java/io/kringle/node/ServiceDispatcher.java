@@ -38,7 +38,7 @@ final class ServiceDispatcher {
   /** So many other nodes may be asked instead of this one. */
   private static final int OTHERS = 3;
 
-  private static final Duration LONGEST_CALL = CallOptions.MAX_TIMEOUT;
+  private static final Duration MAX_CALL = CallOptions.MAX_TIMEOUT;
 
   private final Map<String, Service> services = new ConcurrentHashMap<>();
   private final CallQueue calls;
@@ -107,7 +107,8 @@ final class ServiceDispatcher {
   boolean add(String service, Answering answering, ServiceOptions terms, Handlers where) {
     String name = "service '" + service + "'";
     Service added =
-        new Service(answering, terms, where.atOnce(name), thrown -> where.failed(name, thrown));
+        new Service(
+            answering, terms, where.concurrency(name), thrown -> where.failed(name, thrown));
     return services.putIfAbsent(service, added) == null;
   }
 
@@ -244,7 +245,7 @@ final class ServiceDispatcher {
   private void admitOnce(Job job) {
     NodeMessage.ServiceRequest request = job.request();
     ServiceOptions terms = job.service().terms();
-    long within = Math.min(Math.max(1, request.withinMillis()), LONGEST_CALL.toMillis());
+    long within = Math.min(Math.max(1, request.withinMillis()), MAX_CALL.toMillis());
     asking.add(job.answer());
     job.stack()
         .replies()
@@ -284,8 +285,8 @@ final class ServiceDispatcher {
         job.service().terms().isAnywhere() ? others(job.stack(), job.key()) : List.of();
     job.answer().refusal =
         new NodeMessage.ServiceRefused(
-            self, refusal.why(), Math.max(1, refusal.retryAfter().toMillis()), others);
-    given.accept(Result.failed(Failure.Kind.OVERLOADED, refusal.why()));
+            self, refusal.reason(), Math.max(1, refusal.retryAfter().toMillis()), others);
+    given.accept(Result.failed(Failure.Kind.OVERLOADED, refusal.reason()));
   }
 
   /** Has the handler run, and what came of it given in a step of the node. */
@@ -407,7 +408,7 @@ final class ServiceDispatcher {
   }
 
   private static Result<Bytes> failed(Job job, Throwable thrown) {
-    String message = "the service failed: " + ApiFailures.why(thrown);
+    String message = "the service failed: " + ApiFailures.reason(thrown);
     if (!ApiFailures.isRelayed(thrown)) {
       LocalCauses.put(
           new LocalCauses.FailedCall(job.caller(), job.request(), message),

@@ -10,14 +10,14 @@ import java.util.List;
  */
 final class ServiceLoad {
   /** So many requests of one service wait at the most. */
-  private static final int MOST_WAITING = 64;
+  private static final int MAX_WAITING = 64;
 
   /** A line holds work for about as long as this, or as its service takes for one request. */
-  private static final double USUAL_WAIT = Duration.ofMillis(20).toNanos();
+  private static final double DEFAULT_WAIT = Duration.ofMillis(20).toNanos();
 
-  private static final double SHORTEST_RETRY = Duration.ofMillis(1).toNanos();
+  private static final double MIN_RETRY = Duration.ofMillis(1).toNanos();
   private static final double FIRST_GUESS = Duration.ofMillis(5).toNanos();
-  private static final long FIRST_PATIENCE = Duration.ofSeconds(1).toNanos();
+  private static final long FIRST_TIMEOUT = Duration.ofSeconds(1).toNanos();
   private static final int WEIGHT = 8;
 
   /** How long one request takes; a guess until the first has ended. */
@@ -70,21 +70,21 @@ final class ServiceLoad {
 
   /** Tasks may run for hours, and a request waits only for quick ones. */
   boolean isWorthWaitingFor() {
-    return !isQueue || patience() <= FIRST_PATIENCE;
+    return !isQueue || timeout() <= FIRST_TIMEOUT;
   }
 
   boolean isLineTooLong() {
-    return waiting > MOST_WAITING || lastWait() > Math.max(USUAL_WAIT, mean);
+    return waiting > MAX_WAITING || lastWait() > Math.max(DEFAULT_WAIT, mean);
   }
 
   /** How long a request may wait for those of this service: twice what a full line should take. */
-  long patience() {
-    return isMeasured || running == 0 ? (long) (2 * Math.max(USUAL_WAIT, mean)) : FIRST_PATIENCE;
+  long timeout() {
+    return isMeasured || running == 0 ? (long) (2 * Math.max(DEFAULT_WAIT, mean)) : FIRST_TIMEOUT;
   }
 
   /** Half of the time that the line needs to become empty: so new requests come before it is. */
   Duration retryAfter() {
-    return Duration.ofNanos((long) Math.max(SHORTEST_RETRY, lastWait() / 2));
+    return Duration.ofNanos((long) Math.max(MIN_RETRY, lastWait() / 2));
   }
 
   private double lastWait() {

@@ -65,8 +65,9 @@ final class SettingsReader {
     try {
       return type.getDeclaredConstructor(types).newInstance(values);
     } catch (InvocationTargetException refused) {
-      Throwable why = refused.getTargetException();
-      throw new IllegalArgumentException(KnownSettings.ROOT + "." + path + why.getMessage(), why);
+      Throwable reason = refused.getTargetException();
+      throw new IllegalArgumentException(
+          KnownSettings.ROOT + "." + path + reason.getMessage(), reason);
     } catch (ReflectiveOperationException impossible) {
       throw new IllegalStateException(type + " is no public record", impossible);
     }

@@ -32,10 +32,10 @@ public final class Suggestions {
 
   private static int nearest(String a, String b, int i, int j, int[][] rows) {
     boolean isSame = a.charAt(i - 1) == b.charAt(j - 1);
-    int least = rows[i - 1][j - 1] + (isSame ? 0 : 1);
-    least = Math.min(least, 1 + Math.min(rows[i - 1][j], rows[i][j - 1]));
+    int min = rows[i - 1][j - 1] + (isSame ? 0 : 1);
+    min = Math.min(min, 1 + Math.min(rows[i - 1][j], rows[i][j - 1]));
     boolean isSwapped =
         i > 1 && j > 1 && a.charAt(i - 1) == b.charAt(j - 2) && a.charAt(i - 2) == b.charAt(j - 1);
-    return isSwapped ? Math.min(least, 1 + rows[i - 2][j - 2]) : least;
+    return isSwapped ? Math.min(min, 1 + rows[i - 2][j - 2]) : min;
   }
 }

@@ -20,7 +20,7 @@ final class TaskAdmission {
   /** So long a place or room is kept for a task that has to be asked for anew. */
   private static final Duration KEPT = Duration.ofMillis(250);
 
-  private static final int USUAL_PRIORITY = 1;
+  private static final int DEFAULT_PRIORITY = 1;
   private static final Optional<Runnable> NOTHING_TO_GIVE_BACK = Optional.of(() -> {});
 
   private final AdmissionController admission;
@@ -69,7 +69,7 @@ final class TaskAdmission {
   }
 
   private CompletableFuture<Runnable> lineUp() {
-    CompletableFuture<Runnable> fresh = admission.await(name, needs, USUAL_PRIORITY);
+    CompletableFuture<Runnable> fresh = admission.await(name, needs, DEFAULT_PRIORITY);
     var unused = fresh.thenRun(() -> wake.complete(null));
     return fresh;
   }

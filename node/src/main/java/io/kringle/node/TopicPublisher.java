@@ -115,8 +115,8 @@ final class TopicPublisher implements Flow.Publisher<TopicEvent> {
     }
 
     @Override
-    public void ended(KringleException why) {
-      fail(why, false);
+    public void ended(KringleException reason) {
+      fail(reason, false);
     }
 
     private CompletionStage<Void> put(TopicEvent event) {
@@ -131,8 +131,8 @@ final class TopicPublisher implements Flow.Publisher<TopicEvent> {
       var unused = opened.thenCompose(TopicSubscription::cancel);
     }
 
-    private void fail(Throwable why, boolean isNow) {
-      failure = why;
+    private void fail(Throwable reason, boolean isNow) {
+      failure = reason;
       isUrgent = isNow;
       signal();
     }
@@ -148,9 +148,9 @@ final class TopicPublisher implements Flow.Publisher<TopicEvent> {
     private void deliver() {
       boolean goesOn = true;
       while (goesOn && !isOver) {
-        Throwable why = failure;
-        if (why != null && (isUrgent || waiting.isEmpty())) {
-          end(why);
+        Throwable reason = failure;
+        if (reason != null && (isUrgent || waiting.isEmpty())) {
+          end(reason);
         }
         goesOn = !isOver && demand.get() > 0 && next();
       }
@@ -160,12 +160,12 @@ final class TopicPublisher implements Flow.Publisher<TopicEvent> {
       }
     }
 
-    private void end(Throwable why) {
+    private void end(Throwable reason) {
       Flow.Subscriber<? super TopicEvent> to = subscriber;
       isOver = true;
       release();
       if (to != null) {
-        to.onError(why);
+        to.onError(reason);
       }
     }
 

@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
  * Threads that take tasks from one queue. Most tasks take microseconds, less than it takes to wake
  * a thread: so a task is left to a worker that is about to look into the queue. Some tasks block:
  * so a task gets a worker of its own at once if the others have been busy for {@value #BRISK_NANOS}
- * ns, and within about {@link #PATIENCE} in any case.
+ * ns, and within about {@link #TIMEOUT} in any case.
  *
  * <p>Invariants: there are at most {@code most} workers. While tasks wait, there are workers, and
  * they are looked after.
  */
 final class WorkerPool {
   private static final long BRISK_NANOS = 100_000;
-  private static final Duration PATIENCE = Duration.ofMillis(1);
+  private static final Duration TIMEOUT = Duration.ofMillis(1);
 
-  private final int most;
+  private final int max;
   private final Executor threads;
   private final Alarm alarm;
   private final LongSupplier nanos;
@@ -56,13 +56,13 @@ final class WorkerPool {
   /**
    * Makes a queue without workers.
    *
-   * @param most how many tasks run at a time; positive
+   * @param max how many tasks run at a time; positive
    * @param threads gives each worker a thread
    * @param nanos the time
    * @param whenAllLeft runs when no worker is left, and no task waits
    */
-  WorkerPool(int most, Executor threads, Alarm alarm, LongSupplier nanos, Runnable whenAllLeft) {
-    this.most = most;
+  WorkerPool(int max, Executor threads, Alarm alarm, LongSupplier nanos, Runnable whenAllLeft) {
+    this.max = max;
     this.threads = threads;
     this.alarm = alarm;
     this.nanos = nanos;
@@ -84,7 +84,7 @@ final class WorkerPool {
 
   private void watch() {
     if (!watched.get() && watched.compareAndSet(false, true)) {
-      alarm.set(PATIENCE, this::look);
+      alarm.set(TIMEOUT, this::look);
     }
   }
 
@@ -102,7 +102,7 @@ final class WorkerPool {
         for (int more = Math.min(tasks, Math.max(1, count.get())); more > 0; more--) {
           employ();
         }
-      } else if (now - emptied >= PATIENCE.toNanos()) {
+      } else if (now - emptied >= TIMEOUT.toNanos()) {
         employ();
       }
     }
@@ -112,10 +112,10 @@ final class WorkerPool {
   /** Starts one more worker, unless there are as many as allowed. */
   private void employ() {
     int now = count.get();
-    while (now < most && !count.compareAndSet(now, now + 1)) {
+    while (now < max && !count.compareAndSet(now, now + 1)) {
       now = count.get();
     }
-    if (now < most) {
+    if (now < max) {
       start();
     }
   }

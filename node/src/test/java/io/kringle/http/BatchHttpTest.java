@@ -135,11 +135,11 @@ final class BatchHttpTest extends GatewayTest {
         "{\"delete\":\"a\",\"ifVersion\":1,\"ifPresent\":true} | operation 1: there can be one",
         "7 | operation 1: not an object"
       })
-  void aMalformedBatchIsRefusedAsAWhole(String operations, String why) {
+  void aMalformedBatchIsRefusedAsAWhole(String operations, String reason) {
     HttpResponse<String> answer = batch("{\"put\":\"batch-not\",\"value\":\"x\"}," + operations);
 
     assertProblem(answer, 400);
-    assertThat(json(answer).path("detail").asText()).startsWith(why);
+    assertThat(json(answer).path("detail").asText()).startsWith(reason);
     assertProblem(get("/v1/kv/batch-not"), 404);
   }
 }

@@ -167,17 +167,17 @@ class BrowserRulesTest {
 
   @Test
   void aPageMayAskBeforeItSends() throws IOException {
-    String question = "OPTIONS /v1/kv/a HTTP/1.1";
+    String request = "OPTIONS /v1/kv/a HTTP/1.1";
     String method = "Access-Control-Request-Method: PUT";
-    assertThat(send(node, question, "Host: localhost", FRIEND, method))
+    assertThat(send(node, request, "Host: localhost", FRIEND, method))
         .startsWith("HTTP/1.1 204 ")
         .contains("Access-Control-Allow-Origin: https://console.example\r\n")
         .containsPattern("Access-Control-Allow-Methods: .*PUT")
         .containsPattern("Access-Control-Allow-Headers: .*If-Match.*Kringle-Request");
     assertForbidden(
-        send(node, question, "Host: localhost", "Origin: https://evil.example", method),
+        send(node, request, "Host: localhost", "Origin: https://evil.example", method),
         "allowed-origins");
-    assertThat(send(node, question, "Host: localhost")).startsWith("HTTP/1.1 405 ");
+    assertThat(send(node, request, "Host: localhost")).startsWith("HTTP/1.1 405 ");
   }
 
   @ParameterizedTest

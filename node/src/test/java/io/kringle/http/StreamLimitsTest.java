@@ -27,8 +27,8 @@ import org.slf4j.LoggerFactory;
 
 /** As many event streams as there may be, and clients that leave: the node answers others. */
 class StreamLimitsTest {
-  private static final int PATIENCE_MILLIS = 60_000;
-  private static final int MOST = 1_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
+  private static final int MAX_SIZE = 1_000;
 
   private static Kringle node;
 
@@ -46,7 +46,7 @@ class StreamLimitsTest {
   private static Socket send(String line) throws IOException {
     Endpoint at = Endpoint.parse(node.httpEndpoint().orElseThrow());
     Socket socket = new Socket(at.host(), at.port());
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     socket
         .getOutputStream()
         .write((line + " HTTP/1.1\r\nHost: localhost\r\n\r\n").getBytes(StandardCharsets.UTF_8));
@@ -75,7 +75,7 @@ class StreamLimitsTest {
     List<Socket> streams = new ArrayList<>();
     try {
       int open = 0;
-      for (int i = 0; i < MOST + 100; i++) {
+      for (int i = 0; i < MAX_SIZE + 100; i++) {
         String path = i % 2 == 0 ? "/v1/topics/t" + i % 7 : "/v1/watch?key=k";
         Socket socket = send("GET " + path);
         streams.add(socket);
@@ -88,7 +88,7 @@ class StreamLimitsTest {
           assertThat(lines.lines().toList()).contains("Connection: close");
         }
       }
-      assertThat(open).isEqualTo(MOST);
+      assertThat(open).isEqualTo(MAX_SIZE);
       assertAnswers();
     } finally {
       for (Socket each : streams) {

@@ -77,17 +77,17 @@ final class TopicsHttpTest extends GatewayTest {
   }
 
   @Test
-  void anAnycastWithoutTakersIsNotFound() {
+  void anAnycastWithoutAcceptorsIsNotFound() {
     HttpResponse<String> response =
         send(at("/v1/topics/nobody/anycast").POST(BodyPublishers.ofString("a")));
 
     assertProblem(response, 404);
-    assertThat(json(response).path("type").asText()).isEqualTo("urn:kringle:no-taker");
+    assertThat(json(response).path("type").asText()).isEqualTo("urn:kringle:no-acceptor");
   }
 
   @Test
-  void anAnycastGivesTheTakersReply() {
-    TopicHandler taker =
+  void anAnycastGivesTheAcceptorsReply() {
+    TopicHandler acceptor =
         new TopicHandler() {
           @Override
           public void received(TopicMessage message) {}
@@ -98,7 +98,7 @@ final class TopicsHttpTest extends GatewayTest {
                 Optional.of(("took " + message.text()).getBytes(StandardCharsets.UTF_8)));
           }
         };
-    node.topics().subscribe("work", taker).toCompletableFuture().join();
+    node.topics().subscribe("work", acceptor).toCompletableFuture().join();
 
     HttpResponse<String> response =
         send(at("/v1/topics/work/anycast").POST(BodyPublishers.ofString("job")));
@@ -131,7 +131,7 @@ final class TopicsHttpTest extends GatewayTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"order=x", "timeout=x", "timeout=0s", "timeout=2h", "takers=x", "takers=0"})
+      strings = {"order=x", "timeout=x", "timeout=0s", "timeout=2h", "acceptors=x", "acceptors=0"})
   void anAnycastWithOptionsThatAreNoneIsRefused(String query) {
     HttpResponse<String> response =
         send(at("/v1/topics/t/anycast?" + query).POST(BodyPublishers.ofString("a")));

@@ -114,9 +114,9 @@ class AdmissionControllerTest {
       Optional<AdmissionController.Refusal> refusal = enter(i, 1, ResourceRequest.cpu(1));
       refused += refusal.isPresent() ? 1 : 0;
       refusal.ifPresent(
-          why -> {
-            assertThat(why.why()).contains("cpu 2.0 of 2.0 is used", "requests wait");
-            assertThat(why.retryAfter()).isBetween(Duration.ofMillis(5), Duration.ofMillis(20));
+          reason -> {
+            assertThat(reason.reason()).contains("cpu 2.0 of 2.0 is used", "requests wait");
+            assertThat(reason.retryAfter()).isBetween(Duration.ofMillis(5), Duration.ofMillis(20));
           });
     }
     assertThat(99 - refused).as("two run, and 20 ms of work wait").isBetween(8, 12);
@@ -140,7 +140,7 @@ class AdmissionControllerTest {
 
   @Test
   void whatTheNodeDoesNotHaveIsRefused() {
-    assertThat(enter(0, 0, ResourceRequest.of("licence", 1)).orElseThrow().why())
+    assertThat(enter(0, 0, ResourceRequest.of("licence", 1)).orElseThrow().reason())
         .contains("needs more 'licence' than kringle.capacity");
     assertThat(enter(0, 0, ResourceRequest.cpu(3))).isPresent();
   }
@@ -177,13 +177,13 @@ class AdmissionControllerTest {
 
   @ParameterizedTest
   @CsvSource({"0, 40", "30, 15"})
-  void aWaiterIsRefusedInTimeThoughNothingEnds(long within, long patience) {
+  void aWaiterIsRefusedInTimeThoughNothingEnds(long within, long timeout) {
     withinMillis = within;
     enter(0, 1, ResourceRequest.cpu(1));
     endOne();
     enter(1, 1, ResourceRequest.cpu(1));
     enter("large", 2, 1, ResourceRequest.cpu(2));
-    pass(patience - 1);
+    pass(timeout - 1);
     enter(3, 1, ResourceRequest.cpu(1));
     assertThat(refusals).isEmpty();
     pass(1);
@@ -194,14 +194,14 @@ class AdmissionControllerTest {
 
   @ParameterizedTest
   @CsvSource({"100, 200", "15000, 40"})
-  void aRequestWaitsOnlyForQuickTasks(long taskMillis, long patience) {
+  void aRequestWaitsOnlyForQuickTasks(long taskMillis, long timeout) {
     List<ResourceRequest> all = List.of(ResourceRequest.cpu(2));
     Runnable first = admission.await("queue", all, 1).join();
     pass(taskMillis);
     first.run();
     assertThat(admission.await("queue", all, 1)).isDone();
     enter(0, 1, ResourceRequest.cpu(1));
-    pass(patience - 1);
+    pass(timeout - 1);
     assertThat(refusals).isEmpty();
     pass(1);
     assertThat(refusals).containsOnlyKeys(0);
@@ -228,7 +228,7 @@ class AdmissionControllerTest {
 
   @Test
   void refusalsAreCountedUnderFewLabels() {
-    for (int i = 0; i < AdmissionMeters.MOST_LABELS + 7; i++) {
+    for (int i = 0; i < AdmissionMeters.MAX_LABELS + 7; i++) {
       enter("service " + i, i, 1, ResourceRequest.cpu(1), ResourceRequest.of("gpu", 2));
     }
     assertThat(refused("service 0", "gpu")).isEqualTo(1);

@@ -226,7 +226,7 @@ final class BlockingHandlersTest {
   }
 
   @Test
-  void aTakerOfAnycastsThatBlocksHoldsUpNothing() {
+  void aAcceptorOfAnycastsThatBlocksHoldsUpNothing() {
     Kringle node = start(Kringle.builder());
     join(
         node.topics()

@@ -22,8 +22,8 @@ final class HandlerPoolTest {
       new InlineHandlers((handler, call) -> call.run(), new HandlerFailureLog(System::nanoTime));
   private static final Duration LONG = Await.LIMIT;
 
-  private static HandlerPool pool(int most) {
-    return new HandlerPool(most, HandlerThreads.start(), HandlerPoolTest::later, NONE);
+  private static HandlerPool pool(int max) {
+    return new HandlerPool(max, HandlerThreads.start(), HandlerPoolTest::later, NONE);
   }
 
   private static void later(Duration delay, Runnable task) {
@@ -49,12 +49,12 @@ final class HandlerPoolTest {
     CountDownLatch end = new CountDownLatch(1);
     CountDownLatch all = new CountDownLatch(20);
     AtomicInteger running = new AtomicInteger();
-    AtomicInteger most = new AtomicInteger();
+    AtomicInteger max = new AtomicInteger();
     for (int i = 0; i < 20; i++) {
       pool.run(
           "a call",
           () -> {
-            most.accumulateAndGet(running.incrementAndGet(), Math::max);
+            max.accumulateAndGet(running.incrementAndGet(), Math::max);
             begun.countDown();
             await(end);
             running.decrementAndGet();
@@ -64,7 +64,7 @@ final class HandlerPoolTest {
     await(begun);
     end.countDown();
     await(all);
-    assertThat(most).hasValue(3);
+    assertThat(max).hasValue(3);
   }
 
   @Test
@@ -184,7 +184,7 @@ final class HandlerPoolTest {
     HandlerPool pool = pool(4);
     CountDownLatch end = new CountDownLatch(1);
     AtomicInteger handled = new AtomicInteger();
-    Executor blocking = pool.atOnce("a service that blocks");
+    Executor blocking = pool.concurrency("a service that blocks");
     for (int i = 0; i < 100; i++) {
       blocking.execute(
           () -> {
@@ -193,7 +193,7 @@ final class HandlerPoolTest {
           });
     }
     CountDownLatch others = new CountDownLatch(20);
-    Executor quick = pool.atOnce("a quick service");
+    Executor quick = pool.concurrency("a quick service");
     IntStream.range(0, 20).forEach(i -> quick.execute(others::countDown));
     await(others);
     assertThat(handled).hasValue(0);

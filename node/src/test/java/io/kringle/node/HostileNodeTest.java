@@ -88,7 +88,7 @@ class HostileNodeTest {
         .flatMap(node -> node.arcs().stream())
         .map(
             arc ->
-                "%s epoch=%d members=%d".formatted(arc.number(), arc.epoch(), arc.members().size()))
+                "%s term=%d members=%d".formatted(arc.number(), arc.term(), arc.members().size()))
         .sorted()
         .toList();
   }
@@ -121,7 +121,7 @@ class HostileNodeTest {
     return identification.tls().getSocketFactory().createSocket(to.host(), to.port());
   }
 
-  /** Messages of every type, about the arcs, epochs and members that there are. */
+  /** Messages of every type, about the arcs, terms and members that there are. */
   private List<byte[]> forged(Id victim) {
     List<Long> numbers = new ArrayList<>(List.of(0L, 1L, Long.MAX_VALUE));
     List<Id> ids = new ArrayList<>(List.of(victim));
@@ -129,7 +129,7 @@ class HostileNodeTest {
       ids.add(Id.ofHex(node.id()));
       for (NodeInfo.Replica arc : node.arcs()) {
         numbers.add(Long.parseUnsignedLong(arc.number(), 16));
-        numbers.add(arc.epoch() + 1);
+        numbers.add(arc.term() + 1);
         numbers.add(arc.applied());
       }
     }

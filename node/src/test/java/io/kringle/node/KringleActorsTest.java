@@ -109,7 +109,7 @@ final class KringleActorsTest {
     }
     nextMessage(1);
     nextMessage(2);
-    KringleException why = ((TopicDelivery.Ended) next()).reason();
-    assertThat(why.kind()).isEqualTo(KringleException.Kind.OVERLOADED);
+    KringleException reason = ((TopicDelivery.Ended) next()).reason();
+    assertThat(reason.kind()).isEqualTo(KringleException.Kind.OVERLOADED);
   }
 }

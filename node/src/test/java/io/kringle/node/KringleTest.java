@@ -173,7 +173,7 @@ class KringleTest {
         .asString()
         .isEqualTo("job");
     assertThat(failureOf(ring.get(2).topics().anycast("news", utf8("job"), Await.LIMIT)))
-        .isEqualTo(KringleException.Kind.NO_TAKER);
+        .isEqualTo(KringleException.Kind.NO_ACCEPTOR);
   }
 
   @Test
@@ -376,8 +376,8 @@ class KringleTest {
                 .seeds(address)
                 .mayStartRing()
                 .set("start-timeout", "2s")
-                .set("ring.reunion.shortest", "500ms")
-                .set("ring.reunion.longest", "1s"));
+                .set("ring.partition-healing.shortest", "500ms")
+                .set("ring.partition-healing.longest", "1s"));
     assertThat(join(early.describe()).ringId()).isPresent();
 
     Kringle seed = start(Kringle.builder().listen(address));

@@ -167,7 +167,7 @@ class MessageFuzzTest {
           HostileBytes.peer(Id.ofHex(node.id()), at.host(), at.port(), incarnationOf(at, random)));
       for (NodeInfo.Replica arc : node.arcs()) {
         numbers.add(Long.parseUnsignedLong(arc.number(), 16));
-        numbers.add(arc.epoch());
+        numbers.add(arc.term());
         numbers.add(arc.applied());
       }
     }

@@ -30,8 +30,8 @@ class OneRingTest {
         .listen(address)
         .seeds(seeds.toArray(String[]::new))
         .set("start-timeout", "2s")
-        .set("ring.reunion.shortest", "500ms")
-        .set("ring.reunion.longest", "1s");
+        .set("ring.partition-healing.shortest", "500ms")
+        .set("ring.partition-healing.longest", "1s");
   }
 
   private void startTogether(List<KringleBuilder> builders) {

@@ -43,7 +43,7 @@ final class QueueMetersTest {
 
   @Test
   void furtherQueuesShareALabel() {
-    assertThat(scrape(QueueMeters.MOST_LABELS + 2, 5))
+    assertThat(scrape(QueueMeters.MAX_LABELS + 2, 5))
         .contains(
             "kringle_tasks_waiting{queue=\"*\"} 10.0",
             "kringle_tasks_oldest_due_seconds{queue=\"*\"} 3.0");

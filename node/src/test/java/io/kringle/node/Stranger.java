@@ -21,7 +21,7 @@ final class Stranger implements AutoCloseable {
   private static final int MAGIC = 0x4b524e47;
   private static final int HELLO = 1;
   private static final int ANSWER = 2;
-  private static final int PATIENCE_MILLIS = 60_000;
+  private static final int TIMEOUT_MILLIS = 60_000;
 
   /** Behind two versions, the features and the id. */
   private static final int INCARNATION_AT = 2 + Long.BYTES + Id.BYTES;
@@ -34,7 +34,7 @@ final class Stranger implements AutoCloseable {
   private Stranger(Socket socket) throws IOException {
     this.socket = socket;
     socket.setTcpNoDelay(true);
-    socket.setSoTimeout(PATIENCE_MILLIS);
+    socket.setSoTimeout(TIMEOUT_MILLIS);
     out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), 1 << 16));
     in = new DataInputStream(socket.getInputStream());
   }

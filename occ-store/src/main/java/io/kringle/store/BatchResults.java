@@ -17,12 +17,12 @@ import java.util.function.Function;
  * questions.
  */
 final class BatchResults<Q, R> {
-  private final List<Q> questions;
+  private final List<Q> requests;
   private final List<Optional<Result<R>>> known;
 
-  BatchResults(List<Q> questions, Function<Q, Optional<Result<R>>> known) {
-    this.questions = List.copyOf(questions);
-    this.known = this.questions.stream().map(known).toList();
+  BatchResults(List<Q> requests, Function<Q, Optional<Result<R>>> known) {
+    this.requests = List.copyOf(requests);
+    this.known = this.requests.stream().map(known).toList();
   }
 
   /**
@@ -46,9 +46,9 @@ final class BatchResults<Q, R> {
 
   private List<Q> open() {
     List<Q> open = new ArrayList<>();
-    for (int i = 0; i < questions.size(); i++) {
+    for (int i = 0; i < requests.size(); i++) {
       if (known.get(i).isEmpty()) {
-        open.add(questions.get(i));
+        open.add(requests.get(i));
       }
     }
     return open;

@@ -19,14 +19,14 @@ final class CachedEntries {
 
   CachedEntries(World world, NearCacheOptions options) {
     // An entry weighs its bytes, but enough for no more of them than are allowed.
-    long least = options.maxBytes() / options.maxEntries();
+    long min = options.maxBytes() / options.maxEntries();
     this.cache =
         Caffeine.newBuilder()
             .ticker(world::now)
             .executor(Runnable::run)
             .maximumWeight(options.maxBytes())
             .<String, KeyValues.Entry>weigher(
-                (key, entry) -> (int) Math.min(Integer.MAX_VALUE, Math.max(least, bytes(entry))))
+                (key, entry) -> (int) Math.min(Integer.MAX_VALUE, Math.max(min, bytes(entry))))
             .expireAfterWrite(options.maxAge())
             .build();
   }

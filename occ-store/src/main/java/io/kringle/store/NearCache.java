@@ -48,7 +48,7 @@ public final class NearCache implements KeyValues {
   private final CachedEntries entries;
 
   /** Keys that are being read or written: as many as the store takes at a time. */
-  private final Map<String, UnderWay> underWay = new HashMap<>();
+  private final Map<String, UnderWay> inFlight = new HashMap<>();
 
   private Optional<Watch> watch = Optional.empty();
   private boolean isClosed;
@@ -100,13 +100,13 @@ public final class NearCache implements KeyValues {
   /** There is a version of a key. */
   private void heard(String key, long version) {
     entries.dropOlder(key, version);
-    Optional.ofNullable(underWay.get(key))
+    Optional.ofNullable(inFlight.get(key))
         .ifPresent(some -> some.newest = Math.max(some.newest, version));
   }
 
   private void reset(Arc arc) {
     entries.dropAll(arc);
-    underWay.forEach((key, some) -> some.isVoid |= arc.contains(Id.ofKey(key)));
+    inFlight.forEach((key, some) -> some.isVoid |= arc.contains(Id.ofKey(key)));
   }
 
   private boolean isFresh(String key) {
@@ -237,12 +237,12 @@ public final class NearCache implements KeyValues {
     boolean isWatched =
         key.startsWith(options.prefix())
             && watch.filter(open -> open.asOf(key).isPresent()).isPresent();
-    UnderWay some = underWay.computeIfAbsent(key, each -> new UnderWay());
+    UnderWay some = inFlight.computeIfAbsent(key, each -> new UnderWay());
     some.count++;
     return outcome -> {
       some.count--;
       if (some.count == 0) {
-        underWay.remove(key);
+        inFlight.remove(key);
       }
       outcome.ifPresent(entry -> learn(entry, some, isWatched));
     };

@@ -45,7 +45,7 @@ public final class Store implements KeyValues {
   final StoreLimits limits;
 
   /** From 0 to {@link #MAX_UPDATES}. */
-  private int updatesUnderWay;
+  private int updatesInFlight;
 
   /** A store in a node's world, over its records. */
   public Store(World world, Records records, StoreConfig config) {
@@ -141,17 +141,17 @@ public final class Store implements KeyValues {
     if (!passes(tooManyUpdates(), done)) {
       return;
     }
-    updatesUnderWay++;
+    updatesInFlight++;
     Consumer<Result<Updated>> finish =
         result -> {
-          updatesUnderWay--;
+          updatesInFlight--;
           done.accept(result);
         };
     new Update(this, key, resolver, options, finish).begin();
   }
 
   private Optional<Failure> tooManyUpdates() {
-    return updatesUnderWay < MAX_UPDATES
+    return updatesInFlight < MAX_UPDATES
         ? Optional.empty()
         : Optional.of(
             Failure.of(Failure.Kind.OVERLOADED, MAX_UPDATES + " updates are under way already"));

@@ -53,8 +53,9 @@ final class StoreLimits {
     if (from.isEmpty()) {
       return invalid("the cursor is none that a page has told");
     }
-    if (limit < 1 || limit > Scan.MOST) {
-      return invalid("the limit of a page must be between 1 and " + Scan.MOST + ", was " + limit);
+    if (limit < 1 || limit > Scan.MAX_SIZE) {
+      return invalid(
+          "the limit of a page must be between 1 and " + Scan.MAX_SIZE + ", was " + limit);
     }
     return Optional.empty();
   }

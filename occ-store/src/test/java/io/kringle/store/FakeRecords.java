@@ -93,9 +93,9 @@ final class FakeRecords implements Records {
   /** Records refuse what no message could carry. */
   private <T> boolean isRefused(Optional<String> wrong, Consumer<Result<T>> done) {
     wrong.ifPresent(
-        why ->
+        reason ->
             world.after(
-                Duration.ZERO, () -> done.accept(Result.failed(Failure.Kind.INVALID, why))));
+                Duration.ZERO, () -> done.accept(Result.failed(Failure.Kind.INVALID, reason))));
     return wrong.isPresent();
   }
 

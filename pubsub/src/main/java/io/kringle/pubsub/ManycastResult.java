@@ -11,8 +11,8 @@ import java.util.List;
  * @param refused how many subscribers refused
  * @param unknown how many may have taken it, but died, fell silent, or had not decided in time;
  *     unless it was declared idempotent, no others were asked in their place
- * @param askedAll whether every subscriber was asked that could be found, for lack of takers; false
- *     if time ran out, or a part of the topic's tree could not be reached
+ * @param askedAll whether every subscriber was asked that could be found, for lack of acceptors;
+ *     false if time ran out, or a part of the topic's tree could not be reached
  */
 public record ManycastResult(
     int wanted, List<Bytes> replies, int refused, int unknown, boolean askedAll) {

@@ -95,10 +95,10 @@ public interface TopicOperations {
 
   /**
    * Offers to one subscriber after the other until one accepts. No two accept one message, unless
-   * it is declared idempotent. {@code NO_TAKER} is not answered before the topic's root has been
+   * it is declared idempotent. {@code NO_ACCEPTOR} is not answered before the topic's root has been
    * the root for three seconds: until then subscribers may still come below it, and are asked.
    *
-   * @param done the taker's reply; or {@code NO_TAKER}, saying how many refused; {@code
+   * @param done the acceptor's reply; or {@code NO_ACCEPTOR}, saying how many refused; {@code
    *     OUTCOME_UNKNOWN} if one that was offered it died, fell silent or did not decide in time,
    *     and so may have handled it; {@code TIMEOUT} if no subscriber took it in time; {@code
    *     UNAVAILABLE} if neither the topic's root nor any node of its tree could be asked
@@ -106,17 +106,17 @@ public interface TopicOperations {
   void anycast(String topic, Bytes payload, AnycastOptions options, Consumer<Result<Bytes>> done);
 
   /**
-   * Offers until {@code takers} have accepted. No more accept one message, unless it is declared
+   * Offers until {@code acceptors} have accepted. No more accept one message, unless it is declared
    * idempotent.
    *
-   * @param takers 1 to 1 024
-   * @param done the replies of the takers, also when they are fewer; or a failure, if certainly no
-   *     subscriber was offered anything
+   * @param acceptors 1 to 1 024
+   * @param done the replies of the acceptors, also when they are fewer; or a failure, if certainly
+   *     no subscriber was offered anything
    */
   void manycast(
       String topic,
       Bytes payload,
-      int takers,
+      int acceptors,
       AnycastOptions options,
       Consumer<Result<ManycastResult>> done);
 
@@ -202,10 +202,10 @@ public interface TopicOperations {
     /**
      * The subscription has ended without being cancelled; nothing is received from now on.
      *
-     * @param why {@code OVERLOADED}: it was too slow, and wanted to be disconnected then; {@code
+     * @param reason {@code OVERLOADED}: it was too slow, and wanted to be disconnected then; {@code
      *     REFUSED}: its durable subscription is another's now, or was forgotten
      */
-    default void ended(Failure why) {}
+    default void ended(Failure reason) {}
 
     /**
      * Accepts or refuses an anycast. Throwing refuses: a subscriber that fails has handled nothing.

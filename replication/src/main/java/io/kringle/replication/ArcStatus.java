@@ -13,7 +13,7 @@ import java.util.Optional;
  *
  * @param number the arc's name; it stays with the part that begins where the arc began
  * @param arc the range
- * @param epoch of the leader
+ * @param term of the leader
  * @param leader the leader, if it is known
  * @param members the voters
  * @param learners members that receive the records, and do not vote yet
@@ -27,7 +27,7 @@ import java.util.Optional;
 public record ArcStatus(
     long number,
     Arc arc,
-    long epoch,
+    long term,
     Optional<Id> leader,
     List<Peer> members,
     List<Peer> learners,

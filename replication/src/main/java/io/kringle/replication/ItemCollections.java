@@ -12,13 +12,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Shelves: small items in the order of their keys, each shelf at an id of its own, and replicated
- * by the arc of that id. All items of a shelf that are changed together are changed by one entry of
- * the log; one that is removed leaves nothing behind.
+ * Item collections: small items in the order of their keys, each collection at an id of its own,
+ * and replicated by the arc of that id. All items of an item collection that are changed together
+ * are changed by one entry of the log; one that is removed leaves nothing behind.
  *
- * <p>Only the leader changes a shelf. Other nodes {@link #ask} it, and a {@link Handler} there
- * decides what that comes to. What a handler remembers besides the items is good for one {@link
- * Term}: a later one begins with what the items say.
+ * <p>Only the leader changes an item collection. Other nodes {@link #ask} it, and a {@link Handler}
+ * there decides what that comes to. What a handler remembers besides the items is good for one
+ * {@link LeaderTerm}: a later one begins with what the items say.
  *
  * <p>Called within steps of the node; callbacks come in a later step, exactly once.
  */
@@ -33,47 +33,52 @@ public interface ItemCollections {
   int MAX_CHANGE_BYTES = ReplicationConfig.MAX_RECORD_BYTES;
 
   /**
-   * Asks the handler of a shelf, at its leader. A question may come there several times, and to
-   * several leaders, one after the other: the handler has to recognise it. What it says reaches the
-   * asking node only if no newer leader had taken over by then.
+   * Asks the handler of an item collection, at its leader. A question may come there several times,
+   * and to several leaders, one after the other: the handler has to recognise it. What it says
+   * reaches the asking node only if no newer leader had taken over by then.
    *
    * @param done the handler's answer; {@code UNAVAILABLE} if the question certainly had and will
    *     have no effect, {@code OUTCOME_UNKNOWN} if it may have
    */
-  void ask(Id shelf, Message question, Duration timeout, Consumer<Result<Message>> done);
+  void ask(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
 
   /**
    * The same, for a question that the handler may hold until there is an answer, up to {@link
    * #HOLD}. Any other counts as lost after a second, and is asked again.
    */
-  void askHeld(Id shelf, Message question, Duration timeout, Consumer<Result<Message>> done);
+  void askHeld(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
 
   /**
-   * The time of a shelf that this node leads, in milliseconds since its arc was made. It stands
-   * still only while a majority is down, and is never set. A crash sets it back by at most {@link
-   * #MAX_CLOCK_LOSS} while the handler {@linkplain Handler#hasDeadline has a deadline}. 0 if this
-   * node does not lead the shelf.
+   * The time of an item collection that this node leads, in milliseconds since its arc was made. It
+   * stands still only while a majority is down, and is never set. A crash sets it back by at most
+   * {@link #MAX_CLOCK_LOSS} while the handler {@linkplain Handler#hasDeadline has a deadline}. 0 if
+   * this node does not lead the collection.
    */
-  long time(Id shelf);
-
-  /** The term in which this node leads a shelf, with everything applied that was ever decided. */
-  Optional<Term> term(Id shelf);
-
-  /** An item as it is decided, of a shelf that this node leads; empty if there is none. */
-  Optional<Bytes> item(Id shelf, String key);
+  long time(Id collection);
 
   /**
-   * Items of a shelf that this node leads, in the order of their keys as UTF-8.
+   * The term in which this node leads an item collection, with everything applied that was ever
+   * decided.
+   */
+  Optional<LeaderTerm> term(Id collection);
+
+  /**
+   * An item as it is decided, of an item collection that this node leads; empty if there is none.
+   */
+  Optional<Bytes> item(Id collection, String key);
+
+  /**
+   * Items of an item collection that this node leads, in the order of their keys as UTF-8.
    *
    * @param after the items behind this key
    * @param maxBytes of items and keys; but one item is given at least if there is one
    */
-  List<Item> items(Id shelf, String after, int maxBytes);
+  List<Item> items(Id collection, String after, int maxBytes);
 
   /**
-   * Changes items of a shelf that this node leads, all or none of them. The changes of one term are
-   * decided in the order of the calls, and if one of them is not, neither is any after it: so a
-   * handler may decide by what it has changed before, although that is still under way.
+   * Changes items of an item collection that this node leads, all or none of them. The changes of
+   * one term are decided in the order of the calls, and if one of them is not, neither is any after
+   * it: so a handler may decide by what it has changed before, although that is still under way.
    *
    * @param done whether it was decided; if not, the term is over, and the next leader may yet find
    *     it decided. Not called if the change is refused
@@ -81,21 +86,22 @@ public interface ItemCollections {
    *     OVERLOADED}, {@code TOO_LARGE}, or {@code UNAVAILABLE} as long as there is no majority, no
    *     room, or another leader about to take over
    */
-  Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done);
+  Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done);
 
   /**
-   * Registers the handler for the shelves of one kind that this node leads. The handler never sees
-   * a shelf of another kind. A node leaves the shelves of an unregistered kind as they are, and
-   * rejects requests for them.
+   * Registers the handler for the item collections of one kind that this node leads. The handler
+   * never sees an item collection of another kind. A node leaves the item collections of an
+   * unregistered kind as they are, and rejects requests for them.
    *
    * @throws IllegalStateException if the kind already has a handler
    */
   void register(Kind kind, Handler handler);
 
   /**
-   * A namespace of shelves, such as task queues or remembered replies. The kind is the last byte of
-   * a shelf's id, so shelves of different kinds never share an id, whatever their names. The id is
-   * part of every request, log entry and stored item, so all of these identify their kind.
+   * A namespace of item collections, such as task queues or remembered replies. The kind is the
+   * last byte of an item collection's id, so item collections of different kinds never share an id,
+   * whatever their names. The id is part of every request, log entry and stored item, so all of
+   * these identify their kind.
    *
    * @param number 0 to 255; persisted, so a kind keeps its number for good
    */
@@ -105,56 +111,56 @@ public interface ItemCollections {
     /** Checks the range. */
     public Kind {
       if (number < 0 || number > MASK) {
-        throw new IllegalArgumentException("a kind of shelf must be 0 to 255, not " + number);
+        throw new IllegalArgumentException("a kind of collection must be 0 to 255, not " + number);
       }
     }
 
-    /** Returns the kind of a shelf. */
-    public static Kind of(Id shelf) {
-      return new Kind(shelf.low() & MASK);
+    /** Returns the kind of an item collection. */
+    public static Kind of(Id collection) {
+      return new Kind(collection.low() & MASK);
     }
 
     /**
-     * Returns the id of the shelf of this kind with the given name. It differs from {@link
+     * Returns the id of the collection of this kind with the given name. It differs from {@link
      * Id#ofKey} of the name in the last byte only, so in practice both have the same owner.
      */
-    public Id shelf(String name) {
+    public Id collection(String name) {
       Id hash = Id.ofKey(name);
       return Id.fromWords(hash.high(), hash.middle(), (hash.low() & ~MASK) | number);
     }
   }
 
-  /** Answers for the shelves of one kind that this node leads. */
+  /** Answers for the item collections of one kind that this node leads. */
   interface Handler {
     /**
-     * A node asks about a shelf that is led here. If the term ends before the answer, the node asks
-     * the next leader.
+     * A node asks about an item collection that is led here. If the term ends before the answer,
+     * the node asks the next leader.
      *
      * @param answer to be called once, in this step or a later one
      */
-    void asked(Id shelf, Message question, Consumer<Message> answer);
+    void asked(Id collection, Message request, Consumer<Message> answer);
 
-    /** Some shelves are led by this node from now on, or no more. */
+    /** Some item collections are led by this node from now on, or no more. */
     void changed();
 
-    /** There are items on this shelf, which is led here. Told now and again. */
-    void found(Id shelf);
+    /** There are items on this collection, which is led here. Told now and again. */
+    void found(Id collection);
 
     /**
-     * Whether a shelf in this range is waiting for its {@link ItemCollections#time}. While that is
-     * so, the arc persists its clock every few seconds. Called every few seconds for each quiet arc
-     * that is led here.
+     * Whether an item collection in this range is waiting for its {@link ItemCollections#time}.
+     * While that is so, the arc persists its clock every few seconds. Called every few seconds for
+     * each quiet arc that is led here.
      */
     boolean hasDeadline(Arc range);
   }
 
   /**
-   * The time in which one node leads a shelf.
+   * The time in which one node leads an item collection.
    *
    * @param arc the number of its arc
    * @param epoch of that arc
    */
-  record Term(long arc, long epoch) {}
+  record LeaderTerm(long arc, long epoch) {}
 
   /**
    * An item.

@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param arc as this node's replica knew it
  * @param lastIndex of the last entry in its log; what others have beyond it would be lost
- * @param lastEpoch of that entry
+ * @param lastTerm of that entry
  * @param filled whether it has all records up to there
  * @param members what they say, this node included
  * @param obstacles why it must not be recovered here; empty if nothing is in the way
@@ -18,7 +18,7 @@ import java.util.List;
 public record Recovery(
     ArcStatus arc,
     long lastIndex,
-    long lastEpoch,
+    long lastTerm,
     boolean filled,
     List<Member> members,
     List<String> obstacles,
@@ -30,7 +30,7 @@ public record Recovery(
   }
 
   public Recovery carriedOut() {
-    return new Recovery(arc, lastIndex, lastEpoch, filled, members, obstacles, true);
+    return new Recovery(arc, lastIndex, lastTerm, filled, members, obstacles, true);
   }
 
   /**

@@ -45,7 +45,7 @@ public record ReplicationConfig(
   /**
    * The longest lease, and for how long a voter that has started anew may still be bound by one.
    */
-  public static final Duration LONGEST_LEASE = Duration.ofMillis(500);
+  public static final Duration MAX_LEASE = Duration.ofMillis(500);
 
   /** What suits most rings. */
   public static final ReplicationConfig DEFAULT =
@@ -67,12 +67,12 @@ public record ReplicationConfig(
     requireTime("replace-after", replaceAfter);
     requireTime("quorum-timeout", quorumTimeout);
     require(
-        !readLease.isNegative() && readLease.compareTo(LONGEST_LEASE) <= 0,
+        !readLease.isNegative() && readLease.compareTo(MAX_LEASE) <= 0,
         "read-lease",
         "must be between 0s and 500ms",
         readLease);
     require(
-        !tombstoneAge.isNegative() && tombstoneAge.compareTo(Records.LONGEST_LIFE) <= 0,
+        !tombstoneAge.isNegative() && tombstoneAge.compareTo(Records.MAX_LIFE) <= 0,
         "tombstone-age",
         "must be between 0s and 100 years",
         tombstoneAge);
@@ -102,10 +102,10 @@ public record ReplicationConfig(
    * How a node fills members that the log does not reach.
    *
    * @param bytesPerSecond that it sends at the most for that, over all transfers
-   * @param pieceBytes how much it reads and sends at a time; one record at least
-   * @param atOnce how many transfers it has under way; the others wait in line
+   * @param chunkBytes how much it reads and sends at a time; one record at least
+   * @param concurrency how many transfers it has under way; the others wait in line
    */
-  public record Transfer(long bytesPerSecond, int pieceBytes, int atOnce) {
+  public record Transfer(long bytesPerSecond, int chunkBytes, int concurrency) {
     /**
      * As in {@code reference.conf}. With two at once, the round trips of small arcs would be what a
      * ring that grows fast waits for.
@@ -115,8 +115,8 @@ public record ReplicationConfig(
     /** Checks the ranges. */
     public Transfer {
       requirePositive("bytes-per-second", bytesPerSecond);
-      requirePositive("piece-bytes", pieceBytes);
-      requirePositive("concurrency", atOnce);
+      requirePositive("chunk-bytes", chunkBytes);
+      requirePositive("concurrency", concurrency);
     }
   }
 
@@ -168,11 +168,11 @@ public record ReplicationConfig(
   }
 
   /** With another patience towards dead members. */
-  public ReplicationConfig withReplaceAfter(Duration patience) {
+  public ReplicationConfig withReplaceAfter(Duration timeout) {
     return new ReplicationConfig(
         replicas,
         stop,
-        patience,
+        timeout,
         quorumTimeout,
         readLease,
         tombstoneAge,

@@ -1,5 +1,5 @@
 /**
- * Keeping records alive: the replica group of each arc, its epochs and its leader, quorum writes,
+ * Keeping records alive: the replica group of each arc, its terms and its leader, quorum writes,
  * takeover, split and transfer. A record is an opaque value with a version; what it means is the
  * concern of the layer above.
  */

@@ -17,16 +17,16 @@ public final class BackOff {
    * Waits of {@code first} on the mean, and later of {@code most}.
    *
    * @param first not negative
-   * @param most at least as long
+   * @param max at least as long
    * @throws IllegalArgumentException if they are not, naming both
    */
-  public BackOff(Duration first, Duration most, RandomGenerator random) {
-    if (first.isNegative() || most.compareTo(first) < 0) {
-      throw new IllegalArgumentException("waits from " + first + " to " + most);
+  public BackOff(Duration first, Duration max, RandomGenerator random) {
+    if (first.isNegative() || max.compareTo(first) < 0) {
+      throw new IllegalArgumentException("waits from " + first + " to " + max);
     }
     this.random = random;
     this.meanNanos = first.toNanos();
-    this.maxMeanNanos = most.toNanos();
+    this.maxMeanNanos = max.toNanos();
   }
 
   /** The next wait. */

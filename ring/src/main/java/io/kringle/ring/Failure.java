@@ -27,7 +27,7 @@ public record Failure(Kind kind, String message) {
     /** Conflicts went on for as many attempts as were allowed. */
     RETRIES_EXHAUSTED,
     /** No subscriber accepted an anycast. */
-    NO_TAKER,
+    NO_ACCEPTOR,
     /** A bounded queue is full: slow down. */
     OVERLOADED,
     /** The node is shutting down. */

@@ -20,21 +20,21 @@ import java.util.stream.Stream;
  *       know the same peers choose the same, also after they were started again.
  * </ol>
  *
- * @param most at least 2, for the two sides
+ * @param max at least 2, for the two sides
  */
-record LeafLimit(int most) {
+record LeafLimit(int max) {
 
   /** Checks the range. */
   LeafLimit {
-    Ranges.within("leaves of one network", most, 2, SubnetCounter.ANY_NUMBER);
+    Ranges.within("leaves of one network", max, 2, SubnetCounter.ANY_NUMBER);
   }
 
   /** Those of the nearest peers that are too many of their network. */
   List<Peer> surplus(LeafSet nearest) {
-    if (most == SubnetCounter.ANY_NUMBER) {
+    if (max == SubnetCounter.ANY_NUMBER) {
       return List.of();
     }
-    SubnetCounter tally = new SubnetCounter(most);
+    SubnetCounter tally = new SubnetCounter(max);
     List<Peer> neighbours =
         Stream.of(nearest.successor(), nearest.predecessor()).distinct().toList();
     neighbours.forEach(tally::add);
@@ -47,14 +47,14 @@ record LeafLimit(int most) {
 
   /** Whether there may be nodes between these leaves that are none. */
   boolean isReached(LeafSet leaves) {
-    SubnetCounter tally = new SubnetCounter(most);
+    SubnetCounter tally = new SubnetCounter(max);
     leaves.peers().forEach(tally::add);
     return tally.isAnyFull();
   }
 
   /** The network of a newcomer, if a node and its leaves have as many others of it as they may. */
   Optional<Subnet> without(LeafSet leaves, Peer newcomer) {
-    SubnetCounter tally = new SubnetCounter(most);
+    SubnetCounter tally = new SubnetCounter(max);
     Stream.concat(Stream.of(leaves.self()), leaves.peers().stream())
         .filter(peer -> !peer.id().equals(newcomer.id()))
         .forEach(tally::add);

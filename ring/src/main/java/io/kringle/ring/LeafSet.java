@@ -162,7 +162,7 @@ public final class LeafSet {
 
   /** Whether there is a limit by network, as in rings that any machine may join. */
   public boolean isLimited() {
-    return limit.most() != SubnetCounter.ANY_NUMBER;
+    return limit.max() != SubnetCounter.ANY_NUMBER;
   }
 
   /**

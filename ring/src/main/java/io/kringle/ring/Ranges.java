@@ -12,9 +12,9 @@ import java.util.List;
  */
 public final class Ranges {
   /**
-   * The largest number of an entry, an item, an epoch or a version. Numbers are counted up from
-   * zero, one for each thing that happened, so none of them comes near it; and what is added to one
-   * of them, or multiplied with two, does not overflow.
+   * The largest number of an entry, an item, a term or a version. Numbers are counted up from zero,
+   * one for each thing that happened, so none of them comes near it; and what is added to one of
+   * them, or multiplied with two, does not overflow.
    */
   public static final long MAX_NUMBER = 1L << 60;
 
@@ -39,22 +39,22 @@ public final class Ranges {
   }
 
   /** A value from {@code least} to {@code most}. */
-  public static int within(String name, int value, int least, int most) {
-    return (int) within(name, (long) value, least, most);
+  public static int within(String name, int value, int min, int max) {
+    return (int) within(name, (long) value, min, max);
   }
 
   /** A value from {@code least} to {@code most}. */
-  public static long within(String name, long value, long least, long most) {
-    if (value < least || value > most) {
+  public static long within(String name, long value, long min, long max) {
+    if (value < min || value > max) {
       throw new IllegalArgumentException(
-          name + " must be between " + least + " and " + most + ", was " + value);
+          name + " must be between " + min + " and " + max + ", was " + value);
     }
     return value;
   }
 
   /** An immutable copy of a list that has at most {@code most} elements, none of them null. */
-  public static <T> List<T> atMost(String name, int most, List<T> values) {
-    within("the size of " + name, values.size(), 0, most);
+  public static <T> List<T> atMost(String name, int max, List<T> values) {
+    within("the size of " + name, values.size(), 0, max);
     return List.copyOf(values);
   }
 }

@@ -59,21 +59,13 @@ public final class SettingRules {
   }
 
   /** Refuses a number that is not within the two, both included. */
-  public static void requireWithin(String setting, long value, long least, long most) {
-    require(
-        value >= least && value <= most,
-        setting,
-        "must be between " + least + " and " + most,
-        value);
+  public static void requireWithin(String setting, long value, long min, long max) {
+    require(value >= min && value <= max, setting, "must be between " + min + " and " + max, value);
   }
 
   /** Refuses a duration that is shorter than another one. */
-  public static void requireNotShorter(
-      String setting, Duration value, String than, Duration least) {
+  public static void requireNotShorter(String setting, Duration value, String than, Duration min) {
     require(
-        value.compareTo(least) >= 0,
-        setting,
-        "must be at least " + than + ", " + text(least),
-        value);
+        value.compareTo(min) >= 0, setting, "must be at least " + than + ", " + text(min), value);
   }
 }

@@ -7,14 +7,14 @@ package io.kringle.ring;
  * @param peer which
  * @param since when the node began to be there: of two signed addresses of a node the later one
  *     counts
- * @param proof what {@link PeerSignatures} needs to check it; at most {@value #MOST_PROOF_BYTES}
+ * @param proof what {@link PeerSignatures} needs to check it; at most {@value #MAX_PROOF_BYTES}
  *     bytes
  */
 public record SignedPeer(Peer peer, long since, Bytes proof) {
-  private static final int MOST_PROOF_BYTES = 256;
+  private static final int MAX_PROOF_BYTES = 256;
 
   /** Checks the range. */
   public SignedPeer {
-    Ranges.within("proof", proof.size(), 0, MOST_PROOF_BYTES);
+    Ranges.within("proof", proof.size(), 0, MAX_PROOF_BYTES);
   }
 }

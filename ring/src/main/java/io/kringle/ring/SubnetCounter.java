@@ -13,23 +13,23 @@ public final class SubnetCounter {
   /** A limit that no network reaches. */
   public static final int ANY_NUMBER = Integer.MAX_VALUE;
 
-  private final int most;
+  private final int max;
   private final Map<Subnet, Integer> counts = new LinkedHashMap<>();
 
   /**
    * No peer yet.
    *
-   * @param most how many a network may have; {@link #ANY_NUMBER}: nothing is counted
+   * @param max how many a network may have; {@link #ANY_NUMBER}: nothing is counted
    */
-  public SubnetCounter(int most) {
-    this.most = most;
+  public SubnetCounter(int max) {
+    this.max = max;
   }
 
   /** Counts a peer, if its network has fewer than it may; false if not. */
   public boolean add(Peer peer) {
     Optional<Subnet> network = network(peer);
     int count = network.map(counts::get).orElse(0);
-    if (count == most) {
+    if (count == max) {
       return false;
     }
     network.ifPresent(each -> counts.put(each, count + 1));
@@ -43,11 +43,11 @@ public final class SubnetCounter {
   }
 
   private Optional<Subnet> network(Peer peer) {
-    return most == ANY_NUMBER ? Optional.empty() : Subnet.of(peer.endpoint());
+    return max == ANY_NUMBER ? Optional.empty() : Subnet.of(peer.endpoint());
   }
 
   /** Whether a network has as many as it may. */
   public boolean isAnyFull() {
-    return counts.containsValue(most);
+    return counts.containsValue(max);
   }
 }

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 /** Waits between attempts. */
 class BackOffTest {
 
-  private static BackOff backOff(long first, long most) {
-    return new BackOff(Duration.ofMillis(first), Duration.ofMillis(most), new SplittableRandom(5));
+  private static BackOff backOff(long first, long max) {
+    return new BackOff(Duration.ofMillis(first), Duration.ofMillis(max), new SplittableRandom(5));
   }
 
   @Test

@@ -17,7 +17,7 @@ import net.jqwik.api.Provide;
 /** The invariants of the limit by network, on rings in which few networks have many nodes. */
 class LeafLimitTest {
   private static final int SIZE = 8;
-  private static final int MOST = 2;
+  private static final int MAX_SIZE = 2;
   private static final int TRIES = 200;
 
   /** Peers at random places, each in one of a few networks. */
@@ -40,8 +40,8 @@ class LeafLimitTest {
     return peers;
   }
 
-  private static LeafSet leaves(List<Peer> ring, int most) {
-    return LeafSet.alone(ring.get(0), SIZE, most).with(ring);
+  private static LeafSet leaves(List<Peer> ring, int max) {
+    return LeafSet.alone(ring.get(0), SIZE, max).with(ring);
   }
 
   private static Map<Subnet, Integer> count(LeafSet leaves) {
@@ -54,31 +54,32 @@ class LeafLimitTest {
 
   @Property(tries = TRIES)
   void theArcIsThatWithoutALimit(@ForAll("rings") List<Peer> ring) {
-    assertThat(leaves(ring, MOST).arc()).isEqualTo(leaves(ring, SubnetCounter.ANY_NUMBER).arc());
+    assertThat(leaves(ring, MAX_SIZE).arc())
+        .isEqualTo(leaves(ring, SubnetCounter.ANY_NUMBER).arc());
   }
 
   @Property(tries = TRIES)
   void noNetworkHasMoreLeavesThanItMay(@ForAll("rings") List<Peer> ring) {
-    LeafSet limited = leaves(ring, MOST);
-    assertThat(count(limited).values()).allMatch(count -> count <= MOST);
-    assertThat(limited.mayHaveGaps()).isEqualTo(count(limited).containsValue(MOST));
+    LeafSet limited = leaves(ring, MAX_SIZE);
+    assertThat(count(limited).values()).allMatch(count -> count <= MAX_SIZE);
+    assertThat(limited.mayHaveGaps()).isEqualTo(count(limited).containsValue(MAX_SIZE));
   }
 
   @Property(tries = TRIES)
   void whereNoNetworkHasTooManyNothingIsLeftOut(@ForAll("rings") List<Peer> ring) {
     LeafSet unlimited = leaves(ring, SubnetCounter.ANY_NUMBER);
-    boolean isWithin = count(unlimited).values().stream().allMatch(count -> count <= MOST);
-    boolean isSame = leaves(ring, MOST).peers().equals(unlimited.peers());
+    boolean isWithin = count(unlimited).values().stream().allMatch(count -> count <= MAX_SIZE);
+    boolean isSame = leaves(ring, MAX_SIZE).peers().equals(unlimited.peers());
     assertThat(isSame).isEqualTo(isWithin);
   }
 
   /** As neighbours go on telling each other of their leaves, each is offered again and again. */
   @Property(tries = TRIES)
   void theOrderOfArrivalDoesNotMatterInTheEnd(@ForAll("rings") List<Peer> ring, @ForAll long seed) {
-    LeafSet atOnce = leaves(ring, MOST);
+    LeafSet concurrency = leaves(ring, MAX_SIZE);
     List<Peer> shuffled = new ArrayList<>(ring);
     Collections.shuffle(shuffled, new Random(seed));
-    LeafSet one = LeafSet.alone(ring.get(0), SIZE, MOST);
+    LeafSet one = LeafSet.alone(ring.get(0), SIZE, MAX_SIZE);
     for (int round = 0; round < SIZE; round++) {
       for (Peer peer : shuffled) {
         boolean isWanted = one.wants(peer);
@@ -87,6 +88,6 @@ class LeafLimitTest {
         one = next;
       }
     }
-    assertThat(one.peers()).containsExactlyInAnyOrderElementsOf(atOnce.peers());
+    assertThat(one.peers()).containsExactlyInAnyOrderElementsOf(concurrency.peers());
   }
 }

@@ -18,12 +18,12 @@ import java.util.Optional;
  * The signed addresses of peers that this node has checked, and so can name to others. Where
  * addresses are not signed it is empty, and every address is good.
  *
- * <p>Invariants: at most {@value #MOST}, those that were needed last; each has a good signature; of
- * two addresses of a node the later one is kept.
+ * <p>Invariants: at most {@value #MAX_SIZE}, those that were needed last; each has a good
+ * signature; of two addresses of a node the later one is kept.
  */
 final class AddressBook {
   /** Several times the leaves and entries that a node has. */
-  static final int MOST = 2_048;
+  static final int MAX_SIZE = 2_048;
 
   private final Optional<PeerSignatures> signatures;
   private final Map<Id, SignedPeer> checked = new LinkedHashMap<>(16, 0.75f, true);
@@ -60,7 +60,7 @@ final class AddressBook {
       return Verdict.FORGED;
     }
     checked.put(named.peer().id(), named);
-    if (checked.size() > MOST) {
+    if (checked.size() > MAX_SIZE) {
       checked.remove(checked.keySet().iterator().next());
     }
     return Verdict.GOOD;
@@ -76,7 +76,7 @@ final class AddressBook {
   }
 
   /** Asks for peers near a key. */
-  RoutingMessage question(long sequence, Id key) {
+  RoutingMessage request(long sequence, Id key) {
     return signatures.isEmpty()
         ? new NearestRequest(sequence, key)
         : new SignedNearestRequest(sequence, key, signatures.get().own());
@@ -93,6 +93,6 @@ final class AddressBook {
   }
 
   void checkInvariants() {
-    Invariant.holds(checked.size() <= MOST, "the address book is bounded");
+    Invariant.holds(checked.size() <= MAX_SIZE, "the address book is bounded");
   }
 }

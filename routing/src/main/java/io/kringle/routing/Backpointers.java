@@ -24,20 +24,20 @@ import java.util.Set;
  * <p>Nothing is certain here, nor has to be: where both nodes die together, or a message is lost,
  * the holders notice it themselves ({@link TableMaintenance}).
  *
- * <p>Invariants: at most {@value #MOST} holders, those that said so last; after each tick, at most
- * the successor's holders are kept besides.
+ * <p>Invariants: at most {@value #MAX_SIZE} holders, those that said so last; after each tick, at
+ * most the successor's holders are kept besides.
  */
 final class Backpointers implements RingListener {
   /**
    * Several times the entries of a table; beyond, the holder that was first to say so is forgotten.
    */
-  static final int MOST = 512;
+  static final int MAX_SIZE = 512;
 
   /**
    * Peers that were told of standing here; beyond, the first of them is forgotten, and may be told
    * once more.
    */
-  private static final int MOST_TOLD = 1_024;
+  private static final int MAX_TOLD = 1_024;
 
   private static final Duration TICK = Duration.ofSeconds(60);
 
@@ -68,7 +68,7 @@ final class Backpointers implements RingListener {
   /** Tells a peer that it stands in this node's table, unless it was told before. */
   void tell(Peer entry, long roundTripNanos) {
     if (told.add(entry)) {
-      if (told.size() > MOST_TOLD) {
+      if (told.size() > MAX_TOLD) {
         told.remove(told.iterator().next());
       }
       world.send(entry, new Taken(roundTripNanos / 1_000));
@@ -85,7 +85,7 @@ final class Backpointers implements RingListener {
     if (holders.put(holder, world.now()) == null) {
       keeper = ring.self();
     }
-    if (holders.size() > MOST) {
+    if (holders.size() > MAX_SIZE) {
       holders.remove(holders.keySet().iterator().next());
     }
   }
@@ -114,7 +114,7 @@ final class Backpointers implements RingListener {
   /** Keeps the successor's holders; those of any other node are no business of this one. */
   void entrusted(Peer from, Holders of) {
     if (from.equals(ring.leafSet().successor())) {
-      entrusted.put(from, of.holders().subList(0, Math.min(MOST, of.holders().size())));
+      entrusted.put(from, of.holders().subList(0, Math.min(MAX_SIZE, of.holders().size())));
     }
   }
 
@@ -131,9 +131,9 @@ final class Backpointers implements RingListener {
   }
 
   void checkInvariants() {
-    Invariant.holds(holders.size() <= MOST, "holders are bounded");
+    Invariant.holds(holders.size() <= MAX_SIZE, "holders are bounded");
     Invariant.holds(
-        entrusted.values().stream().allMatch(list -> list.size() <= MOST),
+        entrusted.values().stream().allMatch(list -> list.size() <= MAX_SIZE),
         "what was entrusted is bounded");
   }
 }

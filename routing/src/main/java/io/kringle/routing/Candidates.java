@@ -132,13 +132,13 @@ final class Candidates {
   }
 
   /** The nearest that have answered, at most so many. */
-  List<Peer> confirmed(int most) {
+  List<Peer> confirmed(int max) {
     SubnetCounter networks = new SubnetCounter(ofANetwork);
     return candidates.entrySet().stream()
         .filter(each -> each.getValue() == State.CONFIRMED)
         .map(each -> each.getKey().peer)
         .filter(networks::add)
-        .limit(most)
+        .limit(max)
         .toList();
   }
 }

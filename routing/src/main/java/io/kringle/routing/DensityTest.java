@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class DensityTest {
   /** How many times as far apart as here they may be, by chance. */
-  private static final double MOST = 1.5;
+  private static final double MAX_SIZE = 1.5;
 
   private final RingView ring;
 
@@ -32,7 +32,7 @@ final class DensityTest {
     Id farthest = nearest.get(nearest.size() - 1).id();
     double apart = 2 * share(key.distanceTo(farthest)) / nearest.size();
     LeafSet leaves = ring.leafSet();
-    return apart <= MOST * leaves.span() / leaves.peers().size();
+    return apart <= MAX_SIZE * leaves.span() / leaves.peers().size();
   }
 
   /** Of the circle. */

@@ -9,10 +9,11 @@ import java.util.Deque;
  * How often the peers of this node die, by those that did: what probing is tuned by (Castro, Costa,
  * Rowstron 2004, section 4.1, "self-tuning").
  *
- * <p>Invariant: the latest {@value #MOST} deaths of the last {@link #WINDOW} at most, oldest first.
+ * <p>Invariant: the latest {@value #MAX_SIZE} deaths of the last {@link #WINDOW} at most, oldest
+ * first.
  */
 final class FailureRate {
-  private static final int MOST = 32;
+  private static final int MAX_SIZE = 32;
   private static final Duration WINDOW = Duration.ofHours(1);
   private static final Duration LEAST = Duration.ofMinutes(1);
 
@@ -28,7 +29,7 @@ final class FailureRate {
   /** A peer that this node knew has been found dead. */
   void died() {
     deaths.addLast(world.now());
-    if (deaths.size() > MOST) {
+    if (deaths.size() > MAX_SIZE) {
       since = deaths.removeFirst();
     }
   }

@@ -41,12 +41,12 @@ final class Forwarder {
    * How long a message that meets with trouble is kept going at one node: several times what it
    * takes the ring to find an owner dead.
    */
-  static final Duration PATIENCE = Duration.ofSeconds(20);
+  static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   /** Nodes passed by for one message before it rests and starts over. */
-  private static final int MOST_AVOIDED = 8;
+  private static final int MAX_AVOIDED = 8;
 
-  private static final long SHORTEST_REST = Duration.ofMillis(100).toNanos();
+  private static final long MIN_REST = Duration.ofMillis(100).toNanos();
   private static final int REST_DOUBLINGS = 3;
 
   private final World world;
@@ -200,7 +200,7 @@ final class Forwarder {
     }
     journey.avoid(peer.id());
     Optional<Peer> next = next(journey);
-    if (next.isPresent() && journey.avoided().size() <= MOST_AVOIDED) {
+    if (next.isPresent() && journey.avoided().size() <= MAX_AVOIDED) {
       send(journey, next.get());
     } else if (ring.owns(journey.key())) {
       proceed(journey, next);
@@ -225,7 +225,7 @@ final class Forwarder {
 
   /** Whether a message is to be kept going; if not, it is lost here. */
   private boolean hasPatience(RoutedMessage journey) {
-    boolean patient = journey.troubledFor(world.now()) <= PATIENCE.toNanos();
+    boolean patient = journey.troubledFor(world.now()) <= TIMEOUT.toNanos();
     if (!patient) {
       counters.lost++;
     }
@@ -307,7 +307,7 @@ final class Forwarder {
     journey.avoidNone();
     Rest rest = new Rest(journey);
     resting.add(rest);
-    deadlines.set(rest, SHORTEST_REST << Math.min(journey.rests(), REST_DOUBLINGS));
+    deadlines.set(rest, MIN_REST << Math.min(journey.rests(), REST_DOUBLINGS));
     journey.rested();
   }
 

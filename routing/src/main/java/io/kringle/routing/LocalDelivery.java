@@ -159,7 +159,7 @@ final class LocalDelivery {
    * here: their origins hear of it before they repeat them to the next owner.
    */
   void ownershipChanged(Predicate<Id> owned) {
-    for (ReplyCache.Busy request : replies.underWay()) {
+    for (ReplyCache.Busy request : replies.inFlight()) {
       if (!owned.test(request.key())) {
         tellUnderway(request.origin(), request.request());
       }

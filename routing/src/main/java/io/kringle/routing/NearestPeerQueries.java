@@ -26,7 +26,7 @@ final class NearestPeerQueries {
   private final RoundTrips trips;
   private final Deadlines deadlines;
   private final SequenceGenerator sequences;
-  private final Map<Long, Question> questions = new LinkedHashMap<>();
+  private final Map<Long, Question> requests = new LinkedHashMap<>();
 
   NearestPeerQueries(
       World world,
@@ -53,24 +53,24 @@ final class NearestPeerQueries {
   }
 
   void ask(Peer peer, Id key, Outcome outcome) {
-    Question question = new Question(sequences.next(), peer, key, outcome);
-    questions.put(question.sequence, question);
-    question.send(trips.timeout(peer.id()));
+    Question request = new Question(sequences.next(), peer, key, outcome);
+    requests.put(request.sequence, request);
+    request.send(trips.timeout(peer.id()));
   }
 
   /** An answer; one to a question that is over, or was put to another peer, says nothing. */
   void answered(Peer from, long sequence, List<SignedPeer> named) {
-    Question question = questions.get(sequence);
-    if (question != null && question.peer.equals(from)) {
-      questions.remove(sequence);
-      deadlines.cancel(question);
-      question.outcome.answered(from, named);
+    Question request = requests.get(sequence);
+    if (request != null && request.peer.equals(from)) {
+      requests.remove(sequence);
+      deadlines.cancel(request);
+      request.outcome.answered(from, named);
     }
   }
 
   void checkInvariants() {
-    for (Question question : questions.values()) {
-      Invariant.holds(question.isSet(), "a question waits for its timeout");
+    for (Question request : requests.values()) {
+      Invariant.holds(request.isSet(), "a question waits for its timeout");
     }
   }
 
@@ -90,14 +90,14 @@ final class NearestPeerQueries {
 
     /** One that cannot be sent is treated as one that was lost. */
     void send(long timeout) {
-      world.send(peer, book.question(sequence, key));
+      world.send(peer, book.request(sequence, key));
       deadlines.set(this, timeout);
     }
 
     @Override
     protected void expire() {
       if (isLast) {
-        questions.remove(sequence);
+        requests.remove(sequence);
         outcome.silent(peer);
       } else {
         isLast = true;

@@ -16,11 +16,11 @@ import java.util.function.Consumer;
  * and handles it once ({@link ReplyCache}). Requests need no such care: their origin asks again
  * anyway.
  *
- * <p>Invariant: at most {@value #MOST} messages were given back lately, each sent again once.
+ * <p>Invariant: at most {@value #MAX_SIZE} messages were given back lately, each sent again once.
  */
 final class OriginRetransmitter {
   /** What is given back beyond is forgotten in the order in which it came. */
-  static final int MOST = 1_024;
+  static final int MAX_SIZE = 1_024;
 
   /** Longer than it takes the ring to find an owner dead. */
   static final Duration UNTIL_AGAIN = Duration.ofSeconds(5);
@@ -51,7 +51,7 @@ final class OriginRetransmitter {
   /** A message that began here waits elsewhere. */
   void givenBack(Stuck stuck) {
     if (givenBack.add(stuck.request())) {
-      if (givenBack.size() > MOST) {
+      if (givenBack.size() > MAX_SIZE) {
         givenBack.remove(givenBack.iterator().next());
       }
       world.after(

@@ -22,13 +22,13 @@ import java.util.random.RandomGenerator;
  */
 final class OwnerSearch implements NearestPeerQueries.Outcome {
   /** Questions that wait for their answers at a time. */
-  private static final int AT_ONCE = 8;
+  private static final int CONCURRENCY = 8;
 
   /** What one node may name: more than it has leaves and entries near a key. */
-  private static final int MOST_NAMED = 80;
+  private static final int MAX_NAMED = 80;
 
   /** Nodes that name what is not there cost no more than so many questions. */
-  private static final int MOST_ASKED = 160;
+  private static final int MAX_ASKED = 160;
 
   private final Id key;
   private final Effort effort;
@@ -63,7 +63,7 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
   record Means(
       KnownPeers acquaintances,
       DensityTest density,
-      NearestPeerQueries questions,
+      NearestPeerQueries requests,
       AddressBook book,
       int witnessesOfANetwork,
       RandomGenerator random) {}
@@ -103,7 +103,7 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
   private void ask(Peer peer) {
     if (candidates.ask(peer)) {
       asked++;
-      means.questions.ask(peer, key, this);
+      means.requests.ask(peer, key, this);
     }
   }
 
@@ -111,7 +111,7 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
   public void answered(Peer peer, List<SignedPeer> named) {
     candidates.confirm(peer);
     named.stream()
-        .limit(MOST_NAMED)
+        .limit(MAX_NAMED)
         .filter(each -> !means.acquaintances.isSelf(each.peer()))
         .forEach(each -> name(peer, each));
     proceed();
@@ -137,7 +137,7 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
 
   private void proceed() {
     Optional<Peer> next = next();
-    while (next.isPresent() && candidates.waiting() < AT_ONCE) {
+    while (next.isPresent() && candidates.waiting() < CONCURRENCY) {
       Peer peer = next.get();
       if (known.contains(peer) || claims.hold(peer)) {
         ask(peer);
@@ -152,13 +152,13 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
   }
 
   private Optional<Peer> next() {
-    return !isOver && asked < MOST_ASKED ? candidates.next(effort.witnesses) : Optional.empty();
+    return !isOver && asked < MAX_ASKED ? candidates.next(effort.witnesses) : Optional.empty();
   }
 
   private void conclude() {
     List<Peer> nearest = candidates.confirmed(effort.witnesses);
     boolean isCertain = nearest.size() == effort.witnesses && means.density.isPassed(key, nearest);
-    if (isCertain || rounds >= effort.rounds || asked >= MOST_ASKED) {
+    if (isCertain || rounds >= effort.rounds || asked >= MAX_ASKED) {
       isOver = true;
       done.accept(nearest);
     } else {

@@ -19,23 +19,23 @@ import java.util.function.LongSupplier;
 /**
  * Finds the owners of keys if no node is trusted, and answers the searches of others in any case.
  *
- * <p>Invariant: at most {@value #MOST} keys are searched for at a time, each once, however many
+ * <p>Invariant: at most {@value #MAX_SIZE} keys are searched for at a time, each once, however many
  * wait for its owner.
  */
 final class OwnerSearches implements RingListener {
-  static final int MOST = 1_024;
+  static final int MAX_SIZE = 1_024;
 
   private final RingView ring;
   private final Trust trust;
   private final RoutingTable table;
   private final KnownPeers acquaintances;
   private final AddressBook book;
-  private final NearestPeerQueries questions;
+  private final NearestPeerQueries requests;
   private final OwnerSearch.Means means;
   private final SequenceGenerator sequences;
   private final SelfLookup ownPlace;
   private final World world;
-  private final Map<Id, List<Consumer<Peer>>> underWay = new LinkedHashMap<>();
+  private final Map<Id, List<Consumer<Peer>>> inFlight = new LinkedHashMap<>();
 
   /**
    * No search yet.
@@ -58,12 +58,12 @@ final class OwnerSearches implements RingListener {
     table = trust == Trust.NO_NODE ? cells.table() : usual;
     acquaintances = new KnownPeers(ring, table);
     book = new AddressBook(defence.signatures());
-    questions = new NearestPeerQueries(world, book, trips, deadlines, sequences);
+    requests = new NearestPeerQueries(world, book, trips, deadlines, sequences);
     means =
         new OwnerSearch.Means(
             acquaintances,
             new DensityTest(ring),
-            questions,
+            requests,
             book,
             defence.leavesOfANetwork(),
             world.random());
@@ -85,7 +85,7 @@ final class OwnerSearches implements RingListener {
   @Override
   public void arrived(Peer leaf) {
     if (!book.knows(leaf)) {
-      world.send(leaf, book.question(sequences.next(), ring.self().id()));
+      world.send(leaf, book.request(sequences.next(), ring.self().id()));
     }
   }
 
@@ -121,13 +121,13 @@ final class OwnerSearches implements RingListener {
    * message that waits for it were lost.
    */
   void find(Id key, Consumer<Peer> done) {
-    List<Consumer<Peer>> others = underWay.get(key);
+    List<Consumer<Peer>> others = inFlight.get(key);
     if (isAmongLeaves(key)) {
       done.accept(ring.leafSet().closest(key));
     } else if (others != null) {
       others.add(done);
-    } else if (underWay.size() < MOST) {
-      underWay.put(key, new ArrayList<>(List.of(done)));
+    } else if (inFlight.size() < MAX_SIZE) {
+      inFlight.put(key, new ArrayList<>(List.of(done)));
       new OwnerSearch(key, Effort.FULL, means, nearest -> found(key, nearest)).begin(List.of());
     }
   }
@@ -138,7 +138,7 @@ final class OwnerSearches implements RingListener {
   }
 
   private void found(Id key, List<Peer> nearest) {
-    List<Consumer<Peer>> waiting = underWay.remove(key);
+    List<Consumer<Peer>> waiting = inFlight.remove(key);
     if (waiting != null && !nearest.isEmpty()) {
       waiting.forEach(each -> each.accept(nearest.get(0)));
     }
@@ -162,13 +162,13 @@ final class OwnerSearches implements RingListener {
 
   void answered(Peer from, long sequence, List<SignedPeer> named) {
     ownPlace.answered(from, sequence);
-    questions.answered(from, sequence, named);
+    requests.answered(from, sequence, named);
   }
 
   void checkInvariants() {
-    Invariant.holds(underWay.size() <= MOST, "searches are bounded");
+    Invariant.holds(inFlight.size() <= MAX_SIZE, "searches are bounded");
     book.checkInvariants();
-    questions.checkInvariants();
+    requests.checkInvariants();
     table.checkInvariants();
   }
 }

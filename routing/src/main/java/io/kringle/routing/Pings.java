@@ -69,32 +69,32 @@ final class Pings {
 
   /** The same, and have it tell of the peers in one of its rows. */
   void askForRow(Peer peer, int row) {
-    Question question = new Question(peer, row);
+    Question request = new Question(peer, row);
     boolean isSelf = peer.id().equals(ring.self().id());
     boolean isPossible = !isSelf && !ring.isFailed(peer.id()) && asked.size() < MAX;
-    if (isPossible && !asked.contains(question)) {
-      ask(question, 1);
+    if (isPossible && !asked.contains(request)) {
+      ask(request, 1);
     }
   }
 
-  private void ask(Question question, int attempt) {
-    Pinged ping = new Pinged(sequences.next(), question, world.now(), attempt);
-    if (world.send(question.peer, message(ping))) {
+  private void ask(Question request, int attempt) {
+    Pinged ping = new Pinged(sequences.next(), request, world.now(), attempt);
+    if (world.send(request.peer, message(ping))) {
       bySequence.put(ping.sequence, ping);
-      asked.add(question);
+      asked.add(request);
       deadlines.set(ping, TIMEOUT);
     }
   }
 
   private static RoutingMessage message(Pinged ping) {
-    int row = ping.question.row;
+    int row = ping.request.row;
     return row == NO_ROW ? new Ping(ping.sequence) : new RowRequest(ping.sequence, row);
   }
 
   /** Ends a ping, if this was one. */
   void acknowledged(Peer from, long sequence) {
     Pinged ping = bySequence.get(sequence);
-    if (ping != null && ping.question.peer.id().equals(from.id())) {
+    if (ping != null && ping.request.peer.id().equals(from.id())) {
       end(ping);
       deadlines.cancel(ping);
       outcome.answered(from, world.now() - ping.at);
@@ -103,7 +103,7 @@ final class Pings {
 
   private void end(Pinged ping) {
     bySequence.remove(ping.sequence);
-    asked.remove(ping.question);
+    asked.remove(ping.request);
   }
 
   void checkInvariants() {
@@ -116,13 +116,13 @@ final class Pings {
 
   private final class Pinged extends Deadline {
     private final long sequence;
-    private final Question question;
+    private final Question request;
     private final long at;
     private final int attempt;
 
-    Pinged(long sequence, Question question, long at, int attempt) {
+    Pinged(long sequence, Question request, long at, int attempt) {
       this.sequence = sequence;
-      this.question = question;
+      this.request = request;
       this.at = at;
       this.attempt = attempt;
     }
@@ -131,9 +131,9 @@ final class Pings {
     protected void expire() {
       end(this);
       if (attempt < TRIES) {
-        ask(question, attempt + 1);
+        ask(request, attempt + 1);
       } else {
-        outcome.silent(question.peer);
+        outcome.silent(request.peer);
       }
     }
   }

@@ -10,11 +10,11 @@ import java.util.Map;
  * anti-replay window of RFC 6479). Each life of an origin begins at a random number, so blocks of
  * bits are found by their place and do not slide.
  *
- * <p>Invariant: there are at most {@value #MOST_BLOCKS} blocks, and the oldest goes first. That is
+ * <p>Invariant: there are at most {@value #MAX_BLOCKS} blocks, and the oldest goes first. That is
  * room for as many requests at the least, and for millions of busy origins' requests.
  */
 final class ReplayWindow {
-  static final int MOST_BLOCKS = 8_192;
+  static final int MAX_BLOCKS = 8_192;
   static final int BLOCK = 1_024;
 
   private final Map<Block, BitSet> blocks = new LinkedHashMap<>();
@@ -26,7 +26,7 @@ final class ReplayWindow {
     BitSet seen =
         blocks.computeIfAbsent(
             new Block(origin, Math.floorDiv(request, BLOCK)), none -> new BitSet(BLOCK));
-    if (blocks.size() > MOST_BLOCKS) {
+    if (blocks.size() > MAX_BLOCKS) {
       blocks.remove(blocks.keySet().iterator().next());
     }
     int bit = Math.floorMod(request, BLOCK);

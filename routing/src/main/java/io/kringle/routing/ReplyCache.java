@@ -120,7 +120,7 @@ final class ReplyCache {
   }
 
   /** The requests that are with their handlers, in the order in which they came. */
-  List<Busy> underWay() {
+  List<Busy> inFlight() {
     return List.copyOf(busy.values());
   }
 

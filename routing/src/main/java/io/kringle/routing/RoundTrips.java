@@ -25,7 +25,7 @@ final class RoundTrips {
   private static final long MIN_TIMEOUT = Duration.ofMillis(30).toNanos();
 
   /** No node is farther away, whatever others say. */
-  private static final long MOST = Duration.ofHours(1).toNanos();
+  private static final long MAX_SIZE = Duration.ofHours(1).toNanos();
 
   private static final long MAX_TIMEOUT = Duration.ofSeconds(1).toNanos();
 
@@ -49,7 +49,7 @@ final class RoundTrips {
   /** Says how far a peer is by hearsay, unless it was measured. */
   void suppose(Id peer, long nanos) {
     if (!isMeasured(peer)) {
-      put(peer, new Estimate(Math.max(0, Math.min(MOST, nanos)), false));
+      put(peer, new Estimate(Math.max(0, Math.min(MAX_SIZE, nanos)), false));
     }
   }
 
@@ -109,7 +109,7 @@ final class RoundTrips {
   }
 
   private static final class Estimate {
-    private static final int MOST_DOUBLINGS = 5;
+    private static final int MAX_DOUBLINGS = 5;
 
     private final boolean measured;
     private long smoothed;
@@ -129,7 +129,7 @@ final class RoundTrips {
     }
 
     void backOff() {
-      doublings = Math.min(doublings + 1, MOST_DOUBLINGS);
+      doublings = Math.min(doublings + 1, MAX_DOUBLINGS);
     }
 
     long timeout() {

@@ -12,10 +12,10 @@ import java.util.List;
 /** What routers say to each other. Application messages travel inside as bytes. */
 public sealed interface RoutingMessage extends Message {
   /** Acknowledgements in one message; several times what a node gathers. */
-  int MOST_ACKS = 4_096;
+  int MAX_ACKS = 4_096;
 
   /** Peers in one message; a row and a leaf set are less, holders are at most 512. */
-  int MOST_PEERS = 1_024;
+  int MAX_PEERS = 1_024;
 
   /** What a hop carries. */
   enum Kind {
@@ -54,7 +54,7 @@ public sealed interface RoutingMessage extends Message {
   record Acks(List<Long> sequences) implements RoutingMessage {
     /** Checks the ranges and copies the list. */
     public Acks {
-      sequences = Ranges.atMost("sequences", MOST_ACKS, sequences);
+      sequences = Ranges.atMost("sequences", MAX_ACKS, sequences);
     }
   }
 
@@ -137,7 +137,7 @@ public sealed interface RoutingMessage extends Message {
   record Holders(List<Peer> holders) implements RoutingMessage {
     /** Checks the ranges and copies the list. */
     public Holders {
-      holders = Ranges.atMost("holders", MOST_PEERS, holders);
+      holders = Ranges.atMost("holders", MAX_PEERS, holders);
     }
   }
 
@@ -172,7 +172,7 @@ public sealed interface RoutingMessage extends Message {
   record RowReply(long sequence, List<Sighting> sightings) implements RoutingMessage {
     /** Checks the ranges and copies the list. */
     public RowReply {
-      sightings = Ranges.atMost("sightings", MOST_PEERS, sightings);
+      sightings = Ranges.atMost("sightings", MAX_PEERS, sightings);
     }
   }
 
@@ -209,7 +209,7 @@ public sealed interface RoutingMessage extends Message {
   record NearestReply(long sequence, List<Peer> peers) implements RoutingMessage {
     /** Checks the ranges and copies the list. */
     public NearestReply {
-      peers = Ranges.atMost("peers", MOST_PEERS, peers);
+      peers = Ranges.atMost("peers", MAX_PEERS, peers);
     }
   }
 
@@ -234,7 +234,7 @@ public sealed interface RoutingMessage extends Message {
       implements RoutingMessage {
     /** Checks the ranges and copies the list. */
     public SignedNearestReply {
-      peers = Ranges.atMost("peers", MOST_PEERS, peers);
+      peers = Ranges.atMost("peers", MAX_PEERS, peers);
     }
   }
 }

@@ -24,16 +24,16 @@ import java.util.OptionalLong;
  * <p>The way to a peer is not longer than over the teller, and not shorter than the difference of
  * the two ways, as far as the triangle inequality holds.
  *
- * <p>Invariant: at most {@value #MOST_DEAD} dead are remembered, those that died last.
+ * <p>Invariant: at most {@value #MAX_DEAD} dead are remembered, those that died last.
  */
 final class RowExchange {
-  private static final int MOST_DEAD = 256;
+  private static final int MAX_DEAD = 256;
 
   /** A leaf is known to have lived this long ago, by heartbeats. */
   private static final Duration LEAVES_ARE_WATCHED = Duration.ofSeconds(10);
 
   /** A row, and the largest leaf set. */
-  private static final int LONGEST_ROW = Digits.BASE + 64;
+  private static final int MAX_ROW = Digits.BASE + 64;
 
   private final World world;
   private final RingView ring;
@@ -82,7 +82,7 @@ final class RowExchange {
   void died(Peer peer) {
     dead.remove(peer.id());
     dead.put(peer.id(), world.now());
-    if (dead.size() > MOST_DEAD) {
+    if (dead.size() > MAX_DEAD) {
       dead.remove(dead.keySet().iterator().next());
     }
   }
@@ -95,8 +95,8 @@ final class RowExchange {
    */
   List<Candidate> heard(Peer teller, RowReply row, Duration silence) {
     List<Candidate> promising = new ArrayList<>();
-    int most = Math.min(LONGEST_ROW, row.sightings().size());
-    for (Sighting sighting : row.sightings().subList(0, most)) {
+    int max = Math.min(MAX_ROW, row.sightings().size());
+    for (Sighting sighting : row.sightings().subList(0, max)) {
       long heardAt = world.now() - sighting.ageMillis() * 1_000_000;
       if (isCredible(sighting.peer(), heardAt)) {
         consider(teller, sighting, heardAt, silence).ifPresent(promising::add);

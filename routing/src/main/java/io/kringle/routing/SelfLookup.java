@@ -29,7 +29,7 @@ final class SelfLookup implements RingListener {
   /** How long the nodes at the doors have to answer before the search begins. */
   private static final Duration GREETING = Duration.ofSeconds(1);
 
-  private static final int MOST_DOORS = 16;
+  private static final int MAX_DOORS = 16;
 
   private final World world;
   private final RingView ring;
@@ -82,10 +82,10 @@ final class SelfLookup implements RingListener {
     unanswered.clear();
     doorkeepers.clear();
     List<Endpoint> doors = ring.doors();
-    for (Endpoint door : doors.subList(0, Math.min(MOST_DOORS, doors.size()))) {
+    for (Endpoint door : doors.subList(0, Math.min(MAX_DOORS, doors.size()))) {
       long number = numbers.getAsLong();
       unanswered.add(number);
-      world.contact(door, book.question(number, ring.self().id()));
+      world.contact(door, book.request(number, ring.self().id()));
     }
     world.after(GREETING, this::look);
   }

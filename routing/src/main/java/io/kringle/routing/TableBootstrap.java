@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableBootstrap {
   /** How often a nearest node is asked, at most. */
-  private static final int MOST_SEARCHES = 6;
+  private static final int MAX_SEARCHES = 6;
 
   /** Enough for a row and the answers to the pings that follow. */
   private static final Duration BETWEEN_SEARCHES = Duration.ofSeconds(2);
@@ -69,7 +69,7 @@ final class TableBootstrap {
 
   private void search(Optional<Peer> before) {
     Optional<Peer> nearest = nearest();
-    if (nearest.isEmpty() || nearest.equals(before) || searches == MOST_SEARCHES) {
+    if (nearest.isEmpty() || nearest.equals(before) || searches == MAX_SEARCHES) {
       done = true;
       whenDone.run();
       return;

@@ -33,7 +33,7 @@ import java.util.TreeSet;
  */
 final class TableMaintenance implements RingListener {
   /** How many peers of a row that may be near are pinged. */
-  private static final int MOST_PROMISING = 60;
+  private static final int MAX_PROMISING = 60;
 
   /** The share of entries that may be dead without this node having noticed. */
   private static final double UNNOTICED = 0.025;
@@ -46,7 +46,7 @@ final class TableMaintenance implements RingListener {
   /** A peer that has been an entry for so long will probably stay, and is worth being told. */
   private static final Duration STEADY = Duration.ofMinutes(1);
 
-  private static final Duration SHORTEST_SILENCE = Duration.ofMinutes(2);
+  private static final Duration MIN_SILENCE = Duration.ofMinutes(2);
 
   /** How many ticks to wait before a row in which entries died is asked for. */
   private static final int TICKS_UNTIL_REFILLED = 3;
@@ -191,7 +191,7 @@ final class TableMaintenance implements RingListener {
     pings.acknowledged(from, row.sequence());
     List<RowExchange.Candidate> promising = rowExchange.heard(from, row, silence());
     if (!bootstrap.isDone()) {
-      promising.stream().limit(MOST_PROMISING).forEach(candidate -> pings.ask(candidate.peer()));
+      promising.stream().limit(MAX_PROMISING).forEach(candidate -> pings.ask(candidate.peer()));
     }
   }
 
@@ -201,8 +201,8 @@ final class TableMaintenance implements RingListener {
   private Duration silence() {
     int known = table.size() + ring.leafSet().peers().size();
     long wanted = (long) (2 * UNNOTICED * failureRate.meanLifeNanos(known));
-    long most = Math.min(longestSilence.toNanos(), wanted);
-    return Duration.ofNanos(Math.max(SHORTEST_SILENCE.toNanos(), most));
+    long max = Math.min(longestSilence.toNanos(), wanted);
+    return Duration.ofNanos(Math.max(MIN_SILENCE.toNanos(), max));
   }
 
   /**

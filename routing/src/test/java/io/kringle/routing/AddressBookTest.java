@@ -64,12 +64,12 @@ class AddressBookTest {
 
   @Test
   void anAddressIsCheckedOnceAndTheBookIsBounded() {
-    for (int i = 0; i < AddressBook.MOST + 10; i++) {
+    for (int i = 0; i < AddressBook.MAX_SIZE + 10; i++) {
       SignedPeer each = signed(peer(i, "host"), 1);
       book.check(each);
       book.check(each);
     }
-    assertThat(checks).isEqualTo(AddressBook.MOST + 10);
+    assertThat(checks).isEqualTo(AddressBook.MAX_SIZE + 10);
     book.checkInvariants();
   }
 

@@ -252,10 +252,10 @@ class AskTest {
   @Test
   void aRequestThatIsTooLargeFailsAtOnceButNotWithinTheCall() {
     owner.echo();
-    int most = RouterConfig.DEFAULT.maxBodyBytes() - ReferenceCodec.HEADER_BYTES;
-    Answers fits = asker.ask(key, "x".repeat(most));
-    Answers tooLarge = asker.ask(key, "x".repeat(most + 1));
-    asker.router.route(key, new Word("x".repeat(most + 1)));
+    int max = RouterConfig.DEFAULT.maxBodyBytes() - ReferenceCodec.HEADER_BYTES;
+    Answers fits = asker.ask(key, "x".repeat(max));
+    Answers tooLarge = asker.ask(key, "x".repeat(max + 1));
+    asker.router.route(key, new Word("x".repeat(max + 1)));
     assertThat(tooLarge.all).isEmpty();
     ring.run(SECOND);
     assertThat(fits.only().isOk()).isTrue();

@@ -68,7 +68,7 @@ class BackpointersTest {
   void holdersAreBoundedAndTheLatestAreKept() {
     TestRing ring = TestRing.of(3);
     Node node = ring.nodes.get(1);
-    List<Peer> many = TestRing.peers(TestRing.ids(5, Backpointers.MOST + 10));
+    List<Peer> many = TestRing.peers(TestRing.ids(5, Backpointers.MAX_SIZE + 10));
     many.forEach(holder -> node.router.received(holder, new Taken(0)));
     node.router.checkInvariants();
     Node predecessor = ring.nodes.get(0);

@@ -116,7 +116,7 @@ class FaultsTest {
     Node origin = ring.nodes.get(0);
     ring.nodes.get(1).ring.activate(false);
     origin.router.route(ring.nodes.get(1).peer.id(), new Word("nobody home"));
-    ring.run(Forwarder.PATIENCE.minusMillis(1));
+    ring.run(Forwarder.TIMEOUT.minusMillis(1));
     assertThat(origin.router.stats().lost()).isZero();
     ring.run(Duration.ofSeconds(2));
     assertThat(origin.router.stats().lost()).isEqualTo(1);

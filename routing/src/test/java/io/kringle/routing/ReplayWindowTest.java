@@ -26,7 +26,7 @@ final class ReplayWindowTest {
 
   @Test
   void theOldestBlockMakesRoom() {
-    for (long block = 0; block <= ReplayWindow.MOST_BLOCKS; block++) {
+    for (long block = 0; block <= ReplayWindow.MAX_BLOCKS; block++) {
       window.add(Id.ZERO, block * ReplayWindow.BLOCK);
     }
     assertThat(window.add(Id.ZERO, ReplayWindow.BLOCK)).isFalse();

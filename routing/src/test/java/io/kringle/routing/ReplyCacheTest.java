@@ -166,7 +166,7 @@ class ReplyCacheTest {
       cache.checkInvariants();
     }
     assertThat(cache.state(name(1))).isEqualTo(State.FORGOTTEN);
-    assertThat(cache.underWay()).extracting(ReplyCache.Busy::request).containsExactly(2L, 3L);
+    assertThat(cache.inFlight()).extracting(ReplyCache.Busy::request).containsExactly(2L, 3L);
     cache.answered(name(1), reply(10));
     assertThat(cache.answer(name(1))).isEqualTo(reply(10));
     cache.checkInvariants();

@@ -49,7 +49,7 @@ class UnderwayTest {
   }
 
   @Test
-  void aRepeatedRequestJoinsTheOneThatIsUnderWay() {
+  void aRepeatedRequestJoinsTheOneThatIsInFlight() {
     Answers answers = asker.ask(key, "slow", PATIENT);
     ring.run(Duration.ofMinutes(3));
     assertThat(handledAt).containsExactly(owner);

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletionStage;
  * the name goes on after it. A number may be left out when an answer gets lost.
  */
 public final class TicketService {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private final Kringle node;
 
@@ -25,7 +25,7 @@ public final class TicketService {
   /** Draws the next number of a queue, from whichever node gives them out. */
   public CompletionStage<Integer> next(String queue) {
     return node.services()
-        .ask(queue, "tickets", bytes(queue), PATIENCE)
+        .ask(queue, "tickets", bytes(queue), TIMEOUT)
         .thenApply(number -> Integer.parseInt(text(number)));
   }
 

@@ -10,7 +10,7 @@ import java.util.Locale;
  * the work is spread by key, and all that concerns one key comes to one node.
  */
 public final class WordService {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private WordService() {}
 
@@ -25,7 +25,7 @@ public final class WordService {
         byte[] reply =
             first
                 .services()
-                .ask(word, "shout", word.getBytes(StandardCharsets.UTF_8), PATIENCE)
+                .ask(word, "shout", word.getBytes(StandardCharsets.UTF_8), TIMEOUT)
                 .toCompletableFuture()
                 .join();
         System.out.println(new String(reply, StandardCharsets.UTF_8));

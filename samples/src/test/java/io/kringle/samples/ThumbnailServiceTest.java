@@ -22,7 +22,7 @@ class ThumbnailServiceTest {
   private final Map<String, Integer> running = new HashMap<>();
   private final Set<Image> begun = new HashSet<>();
   private final Map<Image, KringleException> failed = new HashMap<>();
-  private int mostAtOnce;
+  private int maxConcurrency;
   private int asked;
   private int made;
 
@@ -31,7 +31,7 @@ class ThumbnailServiceTest {
         node,
         (image, call) -> {
           begun.add(image);
-          mostAtOnce = Math.max(mostAtOnce, running.merge(node.id(), 1, Integer::sum));
+          maxConcurrency = Math.max(maxConcurrency, running.merge(node.id(), 1, Integer::sum));
           CompletableFuture<Image> small = new CompletableFuture<>();
           node.clock()
               .after(
@@ -75,7 +75,7 @@ class ThumbnailServiceTest {
 
   private void finish(SimulatedRing<ThumbnailService> ring) {
     ring.await(() -> made + failed.size() == asked, Duration.ofSeconds(6));
-    assertThat(mostAtOnce).isEqualTo(2);
+    assertThat(maxConcurrency).isEqualTo(2);
   }
 
   @Test

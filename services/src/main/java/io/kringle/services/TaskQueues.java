@@ -58,9 +58,9 @@ public interface TaskQueues {
   /**
    * Has this node work on the tasks of a queue, from now on.
    *
-   * @param atOnce how many at a time; positive
+   * @param concurrency how many at a time; positive
    */
-  Work work(String queue, int atOnce, Performer performer);
+  Work work(String queue, int concurrency, Performer performer);
 
   /** What is known of a task; empty if the queue does not know it, or has forgotten it. */
   void find(String queue, String id, Consumer<Result<Optional<Status>>> done);
@@ -71,7 +71,7 @@ public interface TaskQueues {
    * @param after the id of the last one before; empty: from the first
    */
   void list(
-      String queue, TaskFilter kind, String after, int most, Consumer<Result<List<Status>>> done);
+      String queue, TaskFilter kind, String after, int max, Consumer<Result<List<Status>>> done);
 
   /**
    * Cancels a task that has no outcome yet; its worker is told. False if there is none such, and
@@ -169,7 +169,7 @@ public interface TaskQueues {
     record Done(Optional<Bytes> result) implements Outcome {}
 
     /** It has failed. */
-    record Failed(String why) implements Outcome {}
+    record Failed(String reason) implements Outcome {}
 
     /** It was never begun, and costs no attempt. */
     record Returned() implements Outcome {}
@@ -179,7 +179,7 @@ public interface TaskQueues {
    * What is known of a task.
    *
    * @param attempt the last one that has begun; 0: none has
-   * @param why in words: what it waits for, or why the last attempt failed; may be empty
+   * @param reason in words: what it waits for, or why the last attempt failed; may be empty
    * @param body of a waiting, running or dead task; empty in a list
    */
   record Status(
@@ -187,7 +187,7 @@ public interface TaskQueues {
       TaskState state,
       int attempt,
       int attempts,
-      String why,
+      String reason,
       Optional<Bytes> result,
       Optional<Bytes> body) {}
 }

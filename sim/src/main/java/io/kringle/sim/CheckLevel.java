@@ -6,14 +6,14 @@ package io.kringle.sim;
  * would leave time for two thirds of the seeds.
  */
 final class CheckLevel {
-  private static final int CLOSE_EVERY = 4;
+  private static final int CLOSE_INTERVAL = 4;
   private static final int STEPS_PER_CHECK = 8;
 
   private CheckLevel() {}
 
   /** Whether messages pass through bytes, and invariants are checked after every step. */
   static boolean isClose(long seed) {
-    return seed % CLOSE_EVERY == 0;
+    return seed % CLOSE_INTERVAL == 0;
   }
 
   /** After how many steps of a node its invariants are checked. */

@@ -11,8 +11,8 @@ public final class CountLimits {
   private CountLimits() {}
 
   /** Refuses a count that is not 1 to {@code most}. */
-  public static void check(String option, long count, long most) {
-    check(option, count, 1, most);
+  public static void check(String option, long count, long max) {
+    check(option, count, 1, max);
   }
 
   /**
@@ -20,10 +20,10 @@ public final class CountLimits {
    *
    * @throws IllegalArgumentException with option, range and count
    */
-  public static void check(String option, long count, long least, long most) {
-    if (count < least || count > most) {
+  public static void check(String option, long count, long min, long max) {
+    if (count < min || count > max) {
       throw new IllegalArgumentException(
-          "%s must be between %d and %d, was %d".formatted(option, least, most, count));
+          "%s must be between %d and %d, was %d".formatted(option, min, max, count));
     }
   }
 
@@ -32,11 +32,11 @@ public final class CountLimits {
    *
    * @throws IllegalArgumentException with option, range and time
    */
-  public static void check(String option, Duration time, Duration most) {
-    if (time.isNegative() || time.isZero() || time.compareTo(most) > 0) {
+  public static void check(String option, Duration time, Duration max) {
+    if (time.isNegative() || time.isZero() || time.compareTo(max) > 0) {
       throw new IllegalArgumentException(
           "%s must be positive and at most %s, was %s"
-              .formatted(option, DurationText.of(most), DurationText.of(time)));
+              .formatted(option, DurationText.of(max), DurationText.of(time)));
     }
   }
 
@@ -45,11 +45,11 @@ public final class CountLimits {
    *
    * @throws IllegalArgumentException with the rule and both ends
    */
-  public static void checkSeeds(long first, long last, int most) {
-    if (first < 0 || last < first || last - first >= most) {
+  public static void checkSeeds(long first, long last, int max) {
+    if (first < 0 || last < first || last - first >= max) {
       throw new IllegalArgumentException(
           "--seeds must be A..B, with 0 <= A <= B and at most %d seeds, was %d..%d"
-              .formatted(most, first, last));
+              .formatted(max, first, last));
     }
   }
 }

@@ -10,7 +10,7 @@ import java.util.function.UnaryOperator;
  * majority has decided before a message that waited a few milliseconds is sent.
  */
 public final class ExploreNetwork {
-  private static final int QUICK_EVERY = 10;
+  private static final int QUICK_INTERVAL = 10;
   private static final long QUICK_NANOS = 200_000;
 
   private ExploreNetwork() {}
@@ -21,7 +21,7 @@ public final class ExploreNetwork {
         CheckLevel.isClose(seed)
             ? message -> codec.decode(codec.encode(message))
             : message -> message;
-    return seed % QUICK_EVERY == 0
+    return seed % QUICK_INTERVAL == 0
         ? new Simulation(seed, (from, to) -> QUICK_NANOS, wire)
         : new Simulation(seed, wire);
   }

@@ -31,10 +31,10 @@ public final class ExploreProcess<N extends ExploredNode> {
   private static final Duration SOONEST_RESTART = Duration.ofSeconds(1);
   private static final Duration LATEST_RESTART = Duration.ofSeconds(5);
 
-  private static final int MOST_STEPS_AT_ONCE = 100_000;
+  private static final int MAX_STEPS_AT_ONCE = 100_000;
 
   /** Of one life, which takes some tens of thousands; more is a storm of messages. */
-  private static final long MOST_STEPS = 5_000_000;
+  private static final long MAX_STEPS = 5_000_000;
 
   private final ExploreStage stage;
   private final Explored<N> explored;
@@ -79,7 +79,7 @@ public final class ExploreProcess<N extends ExploredNode> {
     this.seeds = List.copyOf(seeds);
     this.joined = joined;
     this.keepsRecords = explored.keepsRecords();
-    this.self = new Peer(stage.dice().id(), endpoint, stage.dice().word());
+    this.self = new Peer(stage.random().id(), endpoint, stage.random().word());
     this.chance = new SplittableRandom(self.incarnation());
   }
 
@@ -103,7 +103,7 @@ public final class ExploreProcess<N extends ExploredNode> {
       damagedLogFound();
     }
     if (!keepsRecords) {
-      self = new Peer(self.id(), endpoint, stage.dice().word());
+      self = new Peer(self.id(), endpoint, stage.random().word());
     }
     remembered = new RememberedPeers(remembered.snapshot());
     stage.story().tell(this + (ringOnDisk.isPresent() ? " returns" : " starts"));
@@ -160,7 +160,7 @@ public final class ExploreProcess<N extends ExploredNode> {
       failedJoins++;
       stage.story().tell(this + " gives up: " + failed.failure());
       later(Duration.ZERO, node, this::end);
-      Duration pause = stage.dice().between(SOONEST_RESTART, LATEST_RESTART);
+      Duration pause = stage.random().between(SOONEST_RESTART, LATEST_RESTART);
       stage.simulation().at(pause, this::startIfWanted);
     }
   }
@@ -201,7 +201,7 @@ public final class ExploreProcess<N extends ExploredNode> {
   /** As a real node is one: it knows its id, its ring and its peers, and nothing else. */
   private void beNewMember() {
     disk.lose();
-    self = new Peer(self.id(), endpoint, stage.dice().word());
+    self = new Peer(self.id(), endpoint, stage.random().word());
   }
 
   private void end() {
@@ -241,8 +241,8 @@ public final class ExploreProcess<N extends ExploredNode> {
    */
   public void loseDisk(boolean keepsId) {
     disk.lose();
-    Id id = keepsId ? self.id() : stage.dice().id();
-    self = new Peer(id, endpoint, stage.dice().word());
+    Id id = keepsId ? self.id() : stage.random().id();
+    self = new Peer(id, endpoint, stage.random().word());
     ringOnDisk = Optional.empty();
     remembered = new RememberedPeers();
   }
@@ -375,11 +375,11 @@ public final class ExploreProcess<N extends ExploredNode> {
       long now = stage.simulation().now();
       stepsNow = now == checkedAt ? stepsNow + 1 : 1;
       checkedAt = now;
-      if (stepsNow > MOST_STEPS_AT_ONCE) {
+      if (stepsNow > MAX_STEPS_AT_ONCE) {
         throw new IllegalStateException(self + " does one thing after the other in no time");
       }
       steps++;
-      if (steps > MOST_STEPS) {
+      if (steps > MAX_STEPS) {
         throw new IllegalStateException(self + " is in a storm of messages: step " + steps);
       }
     }

@@ -24,12 +24,12 @@ import java.util.stream.IntStream;
  * @param <N> what runs in the processes
  */
 public final class ExploreRing<N extends ExploredNode> {
-  private static final int MOST_FOUNDERS = 3;
+  private static final int MAX_FOUNDERS = 3;
   private static final Duration BETWEEN_STARTS = Duration.ofSeconds(1);
 
   private final ExploreStage stage;
   private final Explored<N> explored;
-  private final int most;
+  private final int max;
   private final int founders;
   private final List<ExploreProcess<N>> processes = new ArrayList<>();
   private boolean faultless = true;
@@ -37,13 +37,13 @@ public final class ExploreRing<N extends ExploredNode> {
   /**
    * No process yet.
    *
-   * @param most how many there are at most
+   * @param max how many there are at most
    */
-  public ExploreRing(ExploreStage stage, Explored<N> explored, int most) {
+  public ExploreRing(ExploreStage stage, Explored<N> explored, int max) {
     this.stage = stage;
     this.explored = explored;
-    this.most = most;
-    this.founders = stage.dice().between(1, Math.min(MOST_FOUNDERS, most));
+    this.max = max;
+    this.founders = stage.random().between(1, Math.min(MAX_FOUNDERS, max));
   }
 
   // ---- the processes
@@ -51,7 +51,7 @@ public final class ExploreRing<N extends ExploredNode> {
   /** The first process starts, and makes the ring. */
   public void found() {
     stage.story().tell(founders + " of the first nodes are the seeds of all");
-    newProcess().create(stage.dice().id());
+    newProcess().create(stage.random().id());
   }
 
   /** How many processes there have ever been. */
@@ -61,7 +61,7 @@ public final class ExploreRing<N extends ExploredNode> {
 
   /** Another process starts, for the first time; none if there are enough already. */
   public void add() {
-    if (processes.size() < most) {
+    if (processes.size() < max) {
       newProcess().start();
     }
   }

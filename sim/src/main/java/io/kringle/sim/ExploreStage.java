@@ -6,9 +6,9 @@ import io.kringle.testkit.Simulation;
  * What every part of one exploration works with.
  *
  * @param simulation where the nodes live
- * @param dice the choices of this seed
+ * @param random the choices of this seed
  * @param filter what stands between each node and its world
  * @param story what is done to the ring
  */
 public record ExploreStage(
-    Simulation simulation, SeededRandom dice, WorldFilter filter, SimulationLog story) {}
+    Simulation simulation, SeededRandom random, WorldFilter filter, SimulationLog story) {}

@@ -12,59 +12,62 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Shelves as they are. Subclasses watch or distort what a sound service does with them. */
+/**
+ * Item collections as they are. Subclasses watch or distort what a sound service does with them.
+ */
 public class ForwardingCollections implements ItemCollections {
-  private final ItemCollections shelves;
+  private final ItemCollections collections;
 
   /** Passes everything on to these. */
-  protected ForwardingCollections(ItemCollections shelves) {
-    this.shelves = shelves;
+  protected ForwardingCollections(ItemCollections collections) {
+    this.collections = collections;
   }
 
   @Override
-  public void ask(Id shelf, Message question, Duration timeout, Consumer<Result<Message>> done) {
-    shelves.ask(shelf, question, timeout, done);
+  public void ask(
+      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+    collections.ask(collection, request, timeout, done);
   }
 
   @Override
   public void askHeld(
-      Id shelf, Message question, Duration timeout, Consumer<Result<Message>> done) {
-    shelves.askHeld(shelf, question, timeout, done);
+      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+    collections.askHeld(collection, request, timeout, done);
   }
 
   @Override
-  public long time(Id shelf) {
-    return shelves.time(shelf);
+  public long time(Id collection) {
+    return collections.time(collection);
   }
 
   @Override
-  public Optional<Term> term(Id shelf) {
-    return shelves.term(shelf);
+  public Optional<LeaderTerm> term(Id collection) {
+    return collections.term(collection);
   }
 
   @Override
-  public Optional<Bytes> item(Id shelf, String key) {
-    return shelves.item(shelf, key);
+  public Optional<Bytes> item(Id collection, String key) {
+    return collections.item(collection, key);
   }
 
   @Override
-  public List<Item> items(Id shelf, String after, int maxBytes) {
-    return shelves.items(shelf, after, maxBytes);
+  public List<Item> items(Id collection, String after, int maxBytes) {
+    return collections.items(collection, after, maxBytes);
   }
 
   @Override
-  public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
-    return shelves.change(shelf, change, done);
+  public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
+    return collections.change(collection, change, done);
   }
 
   @Override
   public void register(Kind kind, Handler handler) {
-    shelves.register(
+    collections.register(
         kind,
         new Handler() {
           @Override
-          public void asked(Id shelf, Message question, Consumer<Message> answer) {
-            pass(handler, shelf, question, answer);
+          public void asked(Id collection, Message request, Consumer<Message> answer) {
+            pass(handler, collection, request, answer);
           }
 
           @Override
@@ -73,8 +76,8 @@ public class ForwardingCollections implements ItemCollections {
           }
 
           @Override
-          public void found(Id shelf) {
-            handler.found(shelf);
+          public void found(Id collection) {
+            handler.found(collection);
           }
 
           @Override
@@ -85,7 +88,7 @@ public class ForwardingCollections implements ItemCollections {
   }
 
   /** Hands a question that has arrived to the handler. */
-  protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
-    handler.asked(shelf, question, answer);
+  protected void pass(Handler handler, Id collection, Message request, Consumer<Message> answer) {
+    handler.asked(collection, request, answer);
   }
 }

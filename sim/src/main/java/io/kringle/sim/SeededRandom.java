@@ -31,27 +31,27 @@ public final class SeededRandom {
   }
 
   /** From {@code least} to {@code most}, both included. */
-  public int between(int least, int most) {
-    return random.nextInt(least, most + 1);
+  public int between(int min, int max) {
+    return random.nextInt(min, max + 1);
   }
 
   /** From 0 to below {@code most}. */
-  public double upTo(double most) {
-    return most * random.nextDouble();
+  public double upTo(double max) {
+    return max * random.nextDouble();
   }
 
   /**
    * As likely a few milliseconds as a few seconds as a minute: the logarithm is uniform.
    *
-   * @param least above zero, of which there is no logarithm
+   * @param min above zero, of which there is no logarithm
    */
-  public Duration between(Duration least, Duration most) {
-    if (least.isZero() || least.isNegative()) {
-      throw new IllegalArgumentException("between " + least + " and " + most);
+  public Duration between(Duration min, Duration max) {
+    if (min.isZero() || min.isNegative()) {
+      throw new IllegalArgumentException("between " + min + " and " + max);
     }
-    double shortest = least.toNanos();
+    double shortest = min.toNanos();
     return Duration.ofNanos(
-        (long) (shortest * Math.pow(most.toNanos() / shortest, random.nextDouble())));
+        (long) (shortest * Math.pow(max.toNanos() / shortest, random.nextDouble())));
   }
 
   /** Exponential, as what happens at any moment with the same probability. */

@@ -31,13 +31,13 @@ public interface WorldFilter {
     return storage;
   }
 
-  /** The shelves that the services of a node are given, of those that they would have. */
-  default ItemCollections around(World world, ItemCollections shelves) {
-    return shelves;
+  /** The item collections that the services of a node are given, of those that they would have. */
+  default ItemCollections around(World world, ItemCollections collections) {
+    return collections;
   }
 
-  /** The same, with something else between it and the shelves. */
-  default WorldFilter overShelves(BiFunction<World, ItemCollections, ItemCollections> below) {
+  /** The same, with something else between it and the item collections. */
+  default WorldFilter overCollections(BiFunction<World, ItemCollections, ItemCollections> below) {
     WorldFilter above = this;
     return new WorldFilter() {
       @Override
@@ -51,8 +51,8 @@ public interface WorldFilter {
       }
 
       @Override
-      public ItemCollections around(World world, ItemCollections shelves) {
-        return above.around(world, below.apply(world, shelves));
+      public ItemCollections around(World world, ItemCollections collections) {
+        return above.around(world, below.apply(world, collections));
       }
     };
   }

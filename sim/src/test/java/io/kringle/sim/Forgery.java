@@ -29,9 +29,9 @@ public final class Forgery {
       return new LogMessage.Append(
           append.arc(),
           append.generation(),
-          append.epoch(),
+          append.term(),
           append.previous(),
-          append.previousEpoch(),
+          append.previousTerm(),
           append.entries().stream().map(entry -> withoutFloor(codec, entry)).toList(),
           append.commit(),
           append.round(),
@@ -46,7 +46,7 @@ public final class Forgery {
     if (codec.decode(encoded.array()) instanceof Entry.Collect collect) {
       List<Entry.Gone> gone =
           collect.tombstones().stream().map(each -> new Entry.Gone(each.key(), 0, 0)).toList();
-      return Bytes.of(codec.encode(new Entry.Collect(collect.epoch(), gone)));
+      return Bytes.of(codec.encode(new Entry.Collect(collect.term(), gone)));
     }
     return encoded;
   }
@@ -55,10 +55,10 @@ public final class Forgery {
     return new SnapshotMessage.Offer(
         offer.arc(),
         offer.generation(),
-        offer.epoch(),
+        offer.term(),
         offer.anew(),
         offer.index(),
-        offer.indexEpoch(),
+        offer.indexTerm(),
         offer.configuration(),
         offer.splits(),
         TombstoneWatermark.NONE,

@@ -12,7 +12,7 @@ public interface FuzzedRun {
   /** {@code -Dfuzz.seed=…} has other messages, and repeats a run that failed. */
   long SEED = Long.getLong("fuzz.seed", 1);
 
-  int MOST_RUNS = 10_000;
+  int MAX_RUNS = 10_000;
 
   /** What puts wrong messages in the place of others. */
   interface Fuzz extends WorldFilter {
@@ -31,7 +31,7 @@ public interface FuzzedRun {
    */
   default void fuzz(long messages, LongFunction<Fuzz> fuzzes) {
     long sent = 0;
-    for (int i = 0; i < MOST_RUNS && sent < messages; i++) {
+    for (int i = 0; i < MAX_RUNS && sent < messages; i++) {
       long seed = SEED + i;
       Fuzz fuzz = fuzzes.apply(seed);
       assertThat(wrong(seed & Long.MAX_VALUE, fuzz).filter(what -> what.contains("a step failed")))

@@ -11,17 +11,17 @@ import org.junit.jupiter.api.Test;
 /** What is drawn is within its bounds, and all of them are used. */
 final class SeededRandomTest {
   private static final Duration LEAST = Duration.ofMillis(100);
-  private static final Duration MOST = Duration.ofSeconds(10);
+  private static final Duration MAX_SIZE = Duration.ofSeconds(10);
 
-  private final SeededRandom dice = new SeededRandom(1);
+  private final SeededRandom random = new SeededRandom(1);
 
   @Test
   void halfOfTheDurationsAreBelowTheGeometricMean() {
     List<Duration> drawn = new ArrayList<>();
     for (int i = 0; i < 1_000; i++) {
-      drawn.add(dice.between(LEAST, MOST));
+      drawn.add(random.between(LEAST, MAX_SIZE));
     }
-    assertThat(drawn).allMatch(each -> each.compareTo(LEAST) >= 0 && each.compareTo(MOST) <= 0);
+    assertThat(drawn).allMatch(each -> each.compareTo(LEAST) >= 0 && each.compareTo(MAX_SIZE) <= 0);
     Duration mean = Duration.ofSeconds(1);
     assertThat(drawn.stream().filter(each -> each.compareTo(mean) < 0).count())
         .isBetween(450L, 550L);
@@ -30,7 +30,7 @@ final class SeededRandomTest {
   /** There is no logarithm of it: every draw was zero, and a fault that was to last did not. */
   @Test
   void noDurationIsDrawnFromZeroOn() {
-    assertThatThrownBy(() -> dice.between(Duration.ZERO, MOST))
+    assertThatThrownBy(() -> random.between(Duration.ZERO, MAX_SIZE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("PT0S");
   }

@@ -32,7 +32,7 @@ class RoomForTasksTest {
   private final List<String> begun = new ArrayList<>();
 
   private final int[] running = new int[3];
-  private int mostAtOneNode;
+  private int maxAtOneNode;
 
   @AfterEach
   void close() {
@@ -50,7 +50,7 @@ class RoomForTasksTest {
         .workAsync(
             (seconds, run) -> {
               begun.add(name + " at " + node);
-              mostAtOneNode = Math.max(mostAtOneNode, ++running[node]);
+              maxAtOneNode = Math.max(maxAtOneNode, ++running[node]);
               CompletableFuture<Optional<?>> done = new CompletableFuture<>();
               ring.node(node)
                   .clock()
@@ -79,7 +79,7 @@ class RoomForTasksTest {
     work(0, "b", ResourceRequest.cpu(0.75));
     ring.run(SECOND.multipliedBy(70));
 
-    assertThat(mostAtOneNode).isEqualTo(1);
+    assertThat(maxAtOneNode).isEqualTo(1);
     assertThat(begun).hasSize(20);
     assertThat(begun.subList(0, 10)).filteredOn("a at 0"::equals).hasSizeBetween(4, 6);
     assertThat(

@@ -185,15 +185,15 @@ class SimulatedAdmissionTest {
   }
 
   private void expectDoubt(SimulatedRing<?> ring, Runnable whileNodeOneHandles) {
-    Duration patience = Duration.ofSeconds(30);
+    Duration timeout = Duration.ofSeconds(30);
     CompletionStage<byte[]> call =
-        ring.node(0).services().askId(ring.node(1).id(), "pay", new byte[0], patience);
+        ring.node(0).services().askId(ring.node(1).id(), "pay", new byte[0], timeout);
     ring.run(Duration.ofMillis(500));
     assertThat(answered).isOne();
 
     whileNodeOneHandles.run();
 
-    assertThatThrownBy(() -> ring.get(call, patience))
+    assertThatThrownBy(() -> ring.get(call, timeout))
         .isInstanceOfSatisfying(
             KringleException.class,
             failure -> assertThat(failure.kind()).isEqualTo(KringleException.Kind.OUTCOME_UNKNOWN));

@@ -41,7 +41,7 @@ final class SimulatedEventsTest {
           .anyMatch(line -> line.matches("arc-filling arc=\\p{XDigit}{16} node=.*"))
           .anyMatch(line -> line.matches("replica-filled arc=\\p{XDigit}{16}"))
           .anyMatch(line -> line.matches("arc-filled arc=\\S+ node=\\S+ at=\\S+ records=\\d+ .*"))
-          .anyMatch(line -> line.matches("arc-led arc=.* epoch=\\d+ members=.*"))
+          .anyMatch(line -> line.matches("arc-led arc=.* term=\\d+ members=.*"))
           .anyMatch(
               line -> line.startsWith("arc-members arc=") && !line.contains(dead.substring(0, 8)));
 

@@ -50,8 +50,8 @@ final class SimulatedPublisherTest {
     }
 
     @Override
-    public void onError(Throwable why) {
-      errors.add(why);
+    public void onError(Throwable reason) {
+      errors.add(reason);
     }
 
     @Override

@@ -57,8 +57,8 @@ final class SimulatedSubscriptionsTest {
     }
 
     @Override
-    public void ended(KringleException why) {
-      ends.add(why);
+    public void ended(KringleException reason) {
+      ends.add(reason);
     }
 
     private void ready() {

@@ -17,7 +17,7 @@ final class SubscriptionMemoryTest {
   private static final Duration SOON = Duration.ofSeconds(30);
   private static final int TOPICS = 1_000;
   private static final int OF_EACH = 100;
-  private static final long MOST_BYTES = 100L * 1_000_000;
+  private static final long MAX_BYTES = 100L * 1_000_000;
 
   private final AtomicLong heard = new AtomicLong();
 
@@ -48,7 +48,7 @@ final class SubscriptionMemoryTest {
       assertThat(heard.get()).isEqualTo((long) TOPICS * OF_EACH);
       long used = usedHeap() - before;
       System.out.printf("%d subscriptions: %d bytes%n", TOPICS * OF_EACH, used);
-      assertThat(used).isLessThan(MOST_BYTES);
+      assertThat(used).isLessThan(MAX_BYTES);
       assertThat(ring.node(0).id()).hasSize(40);
     }
   }

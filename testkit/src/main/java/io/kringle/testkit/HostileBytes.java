@@ -25,7 +25,7 @@ import java.util.stream.Collectors;
  */
 public final class HostileBytes {
   private static final int DEEPEST = 5;
-  private static final int MOST_ELEMENTS = 4;
+  private static final int MAX_ELEMENTS = 4;
   private static final int NANOS = 1_000_000_000;
   private static final long[] BORDERS = {
     0,
@@ -59,7 +59,7 @@ public final class HostileBytes {
   /**
    * What the nodes under test know, for messages that mean something to them.
    *
-   * @param numbers arcs, epochs and the like
+   * @param numbers arcs, terms and the like
    * @param texts keys and topics
    * @param ids of nodes and keys
    * @param peers encoded, as they stand in messages
@@ -126,7 +126,7 @@ public final class HostileBytes {
     if (type instanceof ParameterizedType of) {
       Type element = of.getActualTypeArguments()[0];
       boolean isList = of.getRawType() == List.class;
-      int size = depth > DEEPEST ? 0 : random.nextInt(isList ? MOST_ELEMENTS : 2);
+      int size = depth > DEEPEST ? 0 : random.nextInt(isList ? MAX_ELEMENTS : 2);
       number(out, size);
       for (int i = 0; i < size; i++) {
         value(out, element, wild, depth + 1);

@@ -11,8 +11,8 @@ import java.util.regex.Pattern;
 /** A matrix of round trips, one way of which is half. */
 final class MeasuredLatencies implements Latencies {
   private static final Pattern WHITE_SPACE = Pattern.compile("\\s+");
-  private static final int MOST_ROWS = 5_000;
-  private static final double LONGEST_MILLIS = 60_000;
+  private static final int MAX_ROWS = 5_000;
+  private static final double MAX_MILLIS = 60_000;
   private static final long SAME_ROW = Duration.ofNanos(500_000).toNanos();
   private static final double HALF_OF_A_MILLI = 500_000;
 
@@ -26,8 +26,8 @@ final class MeasuredLatencies implements Latencies {
     List<String> lines = new ArrayList<>();
     try (var reader = Files.newBufferedReader(file)) {
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
-        if (lines.size() == MOST_ROWS) {
-          throw new IOException(file + " has more than " + MOST_ROWS + " lines");
+        if (lines.size() == MAX_ROWS) {
+          throw new IOException(file + " has more than " + MAX_ROWS + " lines");
         }
         lines.add(line.strip());
       }
@@ -60,7 +60,7 @@ final class MeasuredLatencies implements Latencies {
   private static double millis(String where, String number) throws IOException {
     try {
       double millis = Double.parseDouble(number);
-      if (millis >= 0 && millis <= LONGEST_MILLIS) {
+      if (millis >= 0 && millis <= MAX_MILLIS) {
         return millis;
       }
     } catch (NumberFormatException notANumber) {

@@ -35,7 +35,7 @@ class FaultyProcessesTest {
   private static final int SECONDS = Integer.getInteger("kringle.test.faults.seconds", 12);
 
   /** Reads, and as many writes, in a second, on a busy machine: with less the test means little. */
-  private static final int FEWEST_SERVED = 5;
+  private static final int MIN_SERVED = 5;
 
   private static final String NAME = "faulty-processes";
   private static final int LAST_READER = 1_000;
@@ -71,8 +71,8 @@ class FaultyProcessesTest {
       assertThat(ring.hasBrokenDown()).isFalse();
       assertThat(faults.kills()).isPositive();
       assertThat(faults.pauses()).isPositive();
-      assertThat(count.get(Kind.READ)).isGreaterThan(SECONDS * FEWEST_SERVED);
-      assertThat(count.get(Kind.WRITTEN)).isGreaterThan(SECONDS * FEWEST_SERVED);
+      assertThat(count.get(Kind.READ)).isGreaterThan(SECONDS * MIN_SERVED);
+      assertThat(count.get(Kind.WRITTEN)).isGreaterThan(SECONDS * MIN_SERVED);
     }
   }
 

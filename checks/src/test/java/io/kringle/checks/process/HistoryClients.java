@@ -18,7 +18,7 @@ final class HistoryClients {
   /** How many clients such a process has. */
   static final int CLIENTS = 4;
 
-  private static final int LONGEST_REST_MILLIS = 30;
+  private static final int MAX_REST_MILLIS = 30;
 
   private HistoryClients() {}
 
@@ -37,7 +37,7 @@ final class HistoryClients {
     List<String> nodes = List.of(arguments).subList(5, arguments.length);
     List<HistoryClient> clients = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
-      clients.add(new HistoryClient(first + i, nodes, keys, LONGEST_REST_MILLIS, seed));
+      clients.add(new HistoryClient(first + i, nodes, keys, MAX_REST_MILLIS, seed));
     }
     RecordedHistory.write(history, start(clients, () -> Files.exists(end)).join());
   }

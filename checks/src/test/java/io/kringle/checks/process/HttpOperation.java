@@ -32,7 +32,7 @@ import java.util.Optional;
  */
 final class HttpOperation {
   /** Less than a node may take: some questions are given up while the node still works on them. */
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final ObjectMapper JSON = new ObjectMapper();
 
@@ -62,7 +62,7 @@ final class HttpOperation {
 
   private static HttpRequest request(String base, String key, Call call) {
     HttpRequest.Builder request =
-        HttpRequest.newBuilder(URI.create(base + "/v1/kv/" + key)).timeout(PATIENCE);
+        HttpRequest.newBuilder(URI.create(base + "/v1/kv/" + key)).timeout(TIMEOUT);
     if (!(call instanceof Write write)) {
       return request.GET().build();
     }

@@ -34,8 +34,8 @@ class KilledAtOnceTest {
   private static final int ROUNDS = Integer.getInteger("kringle.test.killed.rounds", 2);
   private static final int CLIENTS = 16;
   private static final int KEYS = 40;
-  private static final int FEWEST_WRITES = 50;
-  private static final int MOST_WRITES = 500;
+  private static final int MIN_WRITES = 50;
+  private static final int MAX_WRITES = 500;
 
   private final long seed =
       Long.getLong("kringle.test.killed.seed", System.nanoTime() & 0xFFFF_FFFFL);
@@ -86,7 +86,7 @@ class KilledAtOnceTest {
     }
     AtomicBoolean dead = new AtomicBoolean();
     CompletableFuture<List<Operation>> asking = HistoryClients.start(clients, dead::get);
-    int enough = random.nextInt(FEWEST_WRITES, MOST_WRITES);
+    int enough = random.nextInt(MIN_WRITES, MAX_WRITES);
     Await.await()
         .pollInterval(Duration.ofMillis(1))
         .until(() -> clients.stream().mapToInt(HistoryClient::written).sum() >= enough);

@@ -35,7 +35,7 @@ final class OperatorOfProcessesTest {
       ring.node(victim).kill();
 
       awaitLine(ring, read, "node-dead node=" + dead + " at=\\S+ reason=.*");
-      awaitLine(ring, read, "arc-led arc=\\p{XDigit}{16} from=.* epoch=\\d+ members=.*");
+      awaitLine(ring, read, "arc-led arc=\\p{XDigit}{16} from=.* term=\\d+ members=.*");
       awaitLine(ring, read, "arc-filling arc=\\p{XDigit}{16} node=\\p{XDigit}{40} at=.*");
       awaitLine(ring, read, "arc-filled arc=.* records=\\d+ bytes=\\d+ millis=\\d+.*");
       awaitLine(ring, read, "arcs-whole led=\\d+ after=\\d+s.*");

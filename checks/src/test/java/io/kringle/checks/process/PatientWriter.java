@@ -13,7 +13,7 @@ import java.util.function.BiFunction;
  */
 final class PatientWriter {
   /** With this many for one thing there is no other reason left than that it cannot be written. */
-  private static final int MOST_TRIES = 200;
+  private static final int MAX_TRIES = 200;
 
   /** Between two writes, so that the nodes that are watched have a processor left. */
   private static final Duration PAUSE = Duration.ofMillis(5);
@@ -68,7 +68,7 @@ final class PatientWriter {
     while (!isWritten(number)) {
       at = (at + 1) % nodes.size();
       failed++;
-      if (failed == MOST_TRIES) {
+      if (failed == MAX_TRIES) {
         throw new AssertionError("number " + number + " was not written by try " + failed);
       }
     }

@@ -17,13 +17,13 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ProcessFaults {
   private static final Duration TICK = Duration.ofMillis(20);
-  private static final int MOST_AT_ONCE = 2;
-  private static final int LONGEST_REST_MILLIS = 2_500;
+  private static final int MAX_CONCURRENCY = 2;
+  private static final int MAX_REST_MILLIS = 2_500;
 
   /** Longer than it takes the others to find a node dead. */
-  private static final int LONGEST_PAUSE_MILLIS = 5_000;
+  private static final int MAX_PAUSE_MILLIS = 5_000;
 
-  private static final int LONGEST_DOWN_MILLIS = 4_000;
+  private static final int MAX_DOWN_MILLIS = 4_000;
 
   private final ProcessRing ring;
   private final List<String> names;
@@ -59,9 +59,9 @@ final class ProcessFaults {
     long next = System.nanoTime();
     while (System.nanoTime() < end) {
       mend(System.nanoTime());
-      if (System.nanoTime() >= next && harmed() < MOST_AT_ONCE) {
+      if (System.nanoTime() >= next && harmed() < MAX_CONCURRENCY) {
         harm();
-        next = in(random.nextInt(LONGEST_REST_MILLIS));
+        next = in(random.nextInt(MAX_REST_MILLIS));
       }
       Pause.of(TICK);
     }
@@ -86,11 +86,11 @@ final class ProcessFaults {
     String victim = well.get(random.nextInt(well.size()));
     if (pauses < kills || (pauses == kills && random.nextBoolean())) {
       ring.node(victim).pause();
-      paused.put(victim, in(random.nextInt(LONGEST_PAUSE_MILLIS)));
+      paused.put(victim, in(random.nextInt(MAX_PAUSE_MILLIS)));
       pauses++;
     } else {
       ring.node(victim).kill();
-      down.put(victim, in(random.nextInt(LONGEST_DOWN_MILLIS)));
+      down.put(victim, in(random.nextInt(MAX_DOWN_MILLIS)));
       kills++;
     }
   }

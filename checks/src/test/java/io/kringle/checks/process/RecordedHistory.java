@@ -17,7 +17,7 @@ import java.util.Optional;
 
 /** Histories of real processes, as files: {@code docs/history-format.md} tells their format. */
 final class RecordedHistory {
-  private static final int MOST_STEPS = 1_000_000;
+  private static final int MAX_STEPS = 1_000_000;
 
   private RecordedHistory() {}
 
@@ -46,7 +46,7 @@ final class RecordedHistory {
   static void assertInOrder(String name, long seed, List<Operation> history) throws IOException {
     Path file = keep(name, history);
     Linearizability.Verdict verdict =
-        new Linearizability(MOST_STEPS, Counting.STEP_BY_STEP).check(history);
+        new Linearizability(MAX_STEPS, Counting.STEP_BY_STEP).check(history);
     assertThat(verdict instanceof Holds)
         .as("in order, with seed %d; else 'kringle sim check %s' tells", seed, file)
         .isTrue();

@@ -28,7 +28,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class TopicWriters {
   /** Longer than a node takes at the most. */
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private static final int BYTES = 100;
 
@@ -100,7 +100,7 @@ final class TopicWriters {
     private void publish(String text) {
       HttpRequest request =
           HttpRequest.newBuilder(nodes.get(node))
-              .timeout(PATIENCE)
+              .timeout(TIMEOUT)
               .POST(BodyPublishers.ofString(text))
               .build();
       client

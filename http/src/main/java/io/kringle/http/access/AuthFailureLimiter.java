@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  */
 final class AuthFailureLimiter {
   /** So many within a window, and the address has to wait for the end of it. */
-  static final int MOST = 10;
+  static final int MAX_SIZE = 10;
 
   static final Duration WINDOW = Duration.ofMinutes(1);
 
@@ -43,7 +43,7 @@ final class AuthFailureLimiter {
   /** How long an address has to wait until it may try again; empty if it may now. */
   synchronized Optional<Duration> pause(InetAddress from) {
     return Optional.ofNullable(windows.get(ClientNetwork.of(from)))
-        .filter(window -> window.count() >= MOST)
+        .filter(window -> window.count() >= MAX_SIZE)
         .map(window -> WINDOW.minusNanos(nanos.getAsLong() - window.begin()))
         .filter(left -> !left.isNegative() && !left.isZero());
   }

@@ -30,7 +30,7 @@ public final class Authenticator {
     record Admitted(Grant grant) implements Verdict {}
 
     /** It is none, or none any more. */
-    record Refused(String why) implements Verdict {}
+    record Refused(String reason) implements Verdict {}
 
     /** Too many wrong ones have come from the address; the next is looked at after this time. */
     record TooMany(Duration pause) implements Verdict {}
@@ -76,9 +76,9 @@ public final class Authenticator {
         .orElseGet(() -> refuse("the token is unknown, revoked or expired", from));
   }
 
-  private Verdict refuse(String why, InetAddress from) {
+  private Verdict refuse(String reason, InetAddress from) {
     wrong.count(from);
-    return new Verdict.Refused(why);
+    return new Verdict.Refused(reason);
   }
 
   /** Returns whether a token that was admitted still is; fails as above. */

@@ -19,9 +19,9 @@ final class TokenCache {
   static final Duration FRESH = Duration.ofSeconds(3);
 
   /** How long the ring may take to answer. */
-  static final Duration PATIENCE = Duration.ofSeconds(3);
+  static final Duration TIMEOUT = Duration.ofSeconds(3);
 
-  private static final int MOST = 10_000;
+  private static final int MAX_SIZE = 10_000;
 
   private final Function<String, CompletionStage<Optional<IssuedToken>>> ring;
   private final LongSupplier nanos;
@@ -33,7 +33,7 @@ final class TokenCache {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Asked> eldest) {
-          return size() > MOST;
+          return size() > MAX_SIZE;
         }
       };
 
@@ -82,7 +82,7 @@ final class TokenCache {
                 answer.completeExceptionally(failure);
               }
             });
-    return answer.orTimeout(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+    return answer.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
   /** Returns what the ring has said last, however long ago; empty if that was nothing. */

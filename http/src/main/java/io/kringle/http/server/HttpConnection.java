@@ -224,8 +224,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
 
   private void timeOutHead() {
     HttpRequest late = new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/");
-    String why = "the request headers were not sent within " + limits.head().toSeconds() + " s";
-    late.setDecoderResult(DecoderResult.failure(new InvalidRequestException(408, why)));
+    String reason = "the request headers were not sent within " + limits.head().toSeconds() + " s";
+    late.setDecoderResult(DecoderResult.failure(new InvalidRequestException(408, reason)));
     waiting.add(late);
     takeWaiting();
   }

@@ -31,7 +31,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 // Justification: a failed close has closed the channel all the same.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class HttpServer {
-  private static final int MOST_THREADS = 4;
+  private static final int MAX_THREADS = 4;
   private static final int BACKLOG = 1_024;
 
   private final RequestHandler handler;
@@ -49,7 +49,7 @@ public final class HttpServer {
     this.limits = limits;
     this.tls = tls;
     connections = new ConnectionTable<>(limits.connections());
-    int count = Math.max(1, Math.min(MOST_THREADS, NettyRuntime.availableProcessors() / 2));
+    int count = Math.max(1, Math.min(MAX_THREADS, NettyRuntime.availableProcessors() / 2));
     DefaultThreadFactory factory = new DefaultThreadFactory("kringle-http", true);
     threads =
         Epoll.isAvailable()
@@ -145,24 +145,24 @@ public final class HttpServer {
    * Closes the port, and each connection when its request was answered. A second call waits for the
    * same.
    *
-   * @param patience after which connections are closed in any case
+   * @param timeout after which connections are closed in any case
    * @return completes when all are closed
    */
-  public CompletionStage<Void> stop(Duration patience) {
+  public CompletionStage<Void> stop(Duration timeout) {
     if (isAskedToStop.compareAndSet(false, true)) {
       Channel port = listening.join();
-      port.eventLoop().execute(() -> port.close().addListener(closed -> drain(patience)));
+      port.eventLoop().execute(() -> port.close().addListener(closed -> drain(timeout)));
     }
     return stopped;
   }
 
   /** Once {@code isStopping} is set the threads may end at any moment, and take no more tasks. */
-  private void drain(Duration patience) {
+  private void drain(Duration timeout) {
     threads
         .next()
         .schedule(
             () -> connections.all().forEach(HttpConnection::close),
-            patience.toMillis(),
+            timeout.toMillis(),
             TimeUnit.MILLISECONDS);
     isStopping = true;
     connections.all().forEach(HttpConnection::end);

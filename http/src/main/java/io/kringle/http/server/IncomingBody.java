@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 // Justification: a failed write closes the channel, and that is what is listened for.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class IncomingBody implements RequestBody {
-  private static final long MOST_DISCARDED = 64L << 20;
+  private static final long MAX_DISCARDED = 64L << 20;
   private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Reader NO_READER = part -> {};
 
@@ -122,15 +122,15 @@ final class IncomingBody implements RequestBody {
   }
 
   /** Ends the reading, since nothing more can be understood. */
-  void breakOff(String why) {
+  void breakOff(String reason) {
     isBroken = true;
-    fail(why);
+    fail(reason);
   }
 
   /** Ends the reading. What still comes is thrown away. */
-  void fail(String why) {
+  void fail(String reason) {
     reader = NO_READER;
-    end.completeExceptionally(new IOException(why));
+    end.completeExceptionally(new IOException(reason));
   }
 
   /** Whether all of it has come. */
@@ -153,7 +153,7 @@ final class IncomingBody implements RequestBody {
     return !isOver
         && !isBroken
         && !isAwaitingContinue
-        && Math.max(bytes, length) <= MOST_DISCARDED
+        && Math.max(bytes, length) <= MAX_DISCARDED
         && now - lastPart <= PAUSE_NANOS
         && !isLate(now, limit);
   }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * wait for an answer in vain.
  */
 final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
-  private static final int MOST = 16;
+  private static final int MAX_SIZE = 16;
 
   private final Optional<String> refusal;
 
@@ -32,8 +32,8 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
   }
 
   /** Refuses whatever comes, and says why. */
-  static ProtocolSniffer refusing(String why) {
-    return new ProtocolSniffer(Optional.of(why));
+  static ProtocolSniffer refusing(String reason) {
+    return new ProtocolSniffer(Optional.of(reason));
   }
 
   @Override
@@ -52,7 +52,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
   }
 
   private static boolean isText(ByteBuf bytes) {
-    int end = bytes.readerIndex() + Math.min(MOST, bytes.readableBytes());
+    int end = bytes.readerIndex() + Math.min(MAX_SIZE, bytes.readableBytes());
     for (int at = bytes.readerIndex(); at < end; at++) {
       byte next = bytes.getByte(at);
       if (next >= 0 && next < ' ' && next != '\r' && next != '\n' && next != '\t') {

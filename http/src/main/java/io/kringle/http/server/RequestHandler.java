@@ -21,7 +21,7 @@ public interface RequestHandler {
   boolean isProbe(HttpRequest head);
 
   /** The answer to a request that the server rejects by itself; the connection ends with it. */
-  Response refuse(int status, String why);
+  Response refuse(int status, String reason);
 
   /**
    * Returns whether a request gets {@link #late} at the timeout; if not, the handler must end it.

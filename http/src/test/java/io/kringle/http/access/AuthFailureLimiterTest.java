@@ -27,7 +27,7 @@ class AuthFailureLimiterTest {
 
   @Test
   void anAddressWaitsForTheEndOfTheWindow() {
-    count("10.0.0.1", AuthFailureLimiter.MOST - 1);
+    count("10.0.0.1", AuthFailureLimiter.MAX_SIZE - 1);
     assertThat(wrong.pause(address("10.0.0.1"))).isEmpty();
     count("10.0.0.1", 1);
     now += Duration.ofSeconds(20).toNanos();
@@ -42,7 +42,7 @@ class AuthFailureLimiterTest {
 
   @Test
   void aNetworkOfIpv6IsOneAddress() {
-    count("2001:db8::1", AuthFailureLimiter.MOST);
+    count("2001:db8::1", AuthFailureLimiter.MAX_SIZE);
 
     assertThat(wrong.pause(address("2001:db8::2"))).isPresent();
     assertThat(wrong.pause(address("2001:db8:0:1::1"))).isEmpty();
@@ -50,7 +50,7 @@ class AuthFailureLimiterTest {
 
   @Test
   void theTableOfAddressesIsBounded() {
-    count("10.0.0.1", AuthFailureLimiter.MOST);
+    count("10.0.0.1", AuthFailureLimiter.MAX_SIZE);
     for (int i = 0; i < AuthFailureLimiter.ADDRESSES; i++) {
       wrong.count(address("172.16." + i / 256 + "." + i % 256));
     }

@@ -25,7 +25,7 @@ class GrantTest {
         .contains(
             "the token 'shop' is for keys that begin with 'shop/' or 'basket', not for 'shop'");
     assertThat(shop.whyNotKey(Role.READ, ""))
-        .hasValueSatisfying(why -> assertThat(why).endsWith("not for all"));
+        .hasValueSatisfying(reason -> assertThat(reason).endsWith("not for all"));
   }
 
   @Test

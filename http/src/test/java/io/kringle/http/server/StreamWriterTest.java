@@ -20,7 +20,7 @@ class StreamWriterTest {
   private static final String HEARTBEAT = ": still here\n\n";
 
   /** A stream of an event in these pieces, which then is silent. */
-  private record Pieces(Iterator<String> pieces) implements ResponseStream {
+  private record Pieces(Iterator<String> chunks) implements ResponseStream {
     @Override
     public Heartbeat heartbeat() {
       return new Heartbeat(Duration.ZERO, HEARTBEAT.getBytes(StandardCharsets.UTF_8));
@@ -31,8 +31,8 @@ class StreamWriterTest {
 
     @Override
     public Optional<Part> next() {
-      return pieces.hasNext()
-          ? Optional.of(new Part(pieces.next().getBytes(StandardCharsets.UTF_8), () -> {}))
+      return chunks.hasNext()
+          ? Optional.of(new Part(chunks.next().getBytes(StandardCharsets.UTF_8), () -> {}))
           : Optional.empty();
     }
 
@@ -57,7 +57,7 @@ class StreamWriterTest {
 
   /** Each piece fills the connection's buffer, and the flush after it makes room again. */
   @Test
-  void noHeartbeatComesBetweenTwoPiecesOfAnEvent() {
+  void noHeartbeatComesBetweenTwoChunksOfAnEvent() {
     List<String> event =
         IntStream.range(0, 5).mapToObj(i -> ("" + i).repeat(100_000)).collect(Collectors.toList());
     EmbeddedChannel channel = new EmbeddedChannel();

@@ -90,7 +90,7 @@ final class TestServer implements RequestHandler, AutoCloseable {
   }
 
   @Override
-  public Response refuse(int status, String why) {
+  public Response refuse(int status, String reason) {
     return Response.of(status);
   }
 

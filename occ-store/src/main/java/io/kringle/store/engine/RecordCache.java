@@ -15,10 +15,10 @@ import org.jspecify.annotations.Nullable;
  * are asked for meanwhile. So a look-up changes nothing in order to keep an order.
  *
  * <p>Invariants: the younger of the two that are here under one key is the record in the tables;
- * both generations have {@value #MOST_BYTES} bytes at the most.
+ * both generations have {@value #MAX_BYTES} bytes at the most.
  */
 final class RecordCache {
-  private static final int MOST_BYTES = 8 << 20;
+  private static final int MAX_BYTES = 8 << 20;
 
   /** Larger ones are not kept: reading them costs more than finding them. */
   private static final int LARGEST = 16 * 1024;
@@ -51,7 +51,7 @@ final class RecordCache {
     }
     recent.put(key, record);
     recentBytes += key.size() + record.size() + OVERHEAD;
-    if (recentBytes > MOST_BYTES) {
+    if (recentBytes > MAX_BYTES) {
       older = recent;
       recent = new HashMap<>();
       recentBytes = 0;
@@ -65,7 +65,7 @@ final class RecordCache {
         continue;
       }
       if (change instanceof Change.Put put) {
-        // Most items of shelves and ledgers are never read, and would push the others out.
+        // Most items of item collections and ledgers are never read, and would push the others out.
         if (recent.containsKey(put.key()) || older.containsKey(put.key())) {
           read(put.key(), put.value());
         }

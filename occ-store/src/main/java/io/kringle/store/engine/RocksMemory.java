@@ -11,8 +11,8 @@ import static io.kringle.ring.SettingRules.require;
  */
 public record RocksMemory(long cacheBytes, long memtableBytes) {
   private static final long LEAST = 1L << 20;
-  private static final long MOST_CACHE = 1L << 40;
-  private static final long MOST_MEMTABLE = 1L << 30;
+  private static final long MAX_CACHE = 1L << 40;
+  private static final long MAX_MEMTABLE = 1L << 30;
 
   /** As in {@code reference.conf}: several nodes fit on one machine. */
   public static final RocksMemory DEFAULT = new RocksMemory(32L << 20, 16L << 20);
@@ -20,12 +20,12 @@ public record RocksMemory(long cacheBytes, long memtableBytes) {
   /** Checks the ranges. */
   public RocksMemory {
     require(
-        cacheBytes >= LEAST && cacheBytes <= MOST_CACHE,
+        cacheBytes >= LEAST && cacheBytes <= MAX_CACHE,
         "cache",
         "must be between 1 MiB and 1 TiB",
         cacheBytes);
     require(
-        memtableBytes >= LEAST && memtableBytes <= MOST_MEMTABLE,
+        memtableBytes >= LEAST && memtableBytes <= MAX_MEMTABLE,
         "memtable",
         "must be between 1 MiB and 1 GiB",
         memtableBytes);

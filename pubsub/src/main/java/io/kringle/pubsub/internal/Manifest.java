@@ -15,18 +15,18 @@ import java.util.Optional;
  * lie. It is appended when all of them are there.
  *
  * @param size bytes of the message
- * @param pieces the numbers of its pieces in the ledger of pieces, in order
+ * @param chunks the numbers of its pieces in the ledger of pieces, in order
  */
-public record Manifest(int size, List<Long> pieces) {
+public record Manifest(int size, List<Long> chunks) {
   /** Bytes of a piece, but for the last. */
-  public static final int PIECE_BYTES = 512 << 10;
+  public static final int CHUNK_BYTES = 512 << 10;
 
   /** With this each begins, and no message that is whole: one that would, travels in pieces. */
   private static final byte[] MARK = "\0kringle:pieces\0".getBytes(StandardCharsets.US_ASCII);
 
   /** Copies the list. */
   public Manifest {
-    pieces = List.copyOf(pieces);
+    chunks = List.copyOf(chunks);
   }
 
   /** Whether it begins as a manifest does, so that it is not to be published whole. */
@@ -42,21 +42,21 @@ public record Manifest(int size, List<Long> pieces) {
 
   /** How many pieces a message of that size has. */
   public static int count(int size) {
-    return Math.max(1, (size + PIECE_BYTES - 1) / PIECE_BYTES);
+    return Math.max(1, (size + CHUNK_BYTES - 1) / CHUNK_BYTES);
   }
 
   /** One piece of a message, counted from 0. */
-  public static Bytes piece(Bytes message, int number) {
-    int from = number * PIECE_BYTES;
-    int to = Math.min(message.size(), from + PIECE_BYTES);
+  public static Bytes chunk(Bytes message, int number) {
+    int from = number * CHUNK_BYTES;
+    int to = Math.min(message.size(), from + CHUNK_BYTES);
     return Bytes.of(Arrays.copyOfRange(message.array(), from, to));
   }
 
   public Bytes encode() {
     ByteBuffer buffer =
-        ByteBuffer.allocate(MARK.length + Integer.BYTES + Long.BYTES * pieces.size());
+        ByteBuffer.allocate(MARK.length + Integer.BYTES + Long.BYTES * chunks.size());
     buffer.put(MARK).putInt(size);
-    pieces.forEach(buffer::putLong);
+    chunks.forEach(buffer::putLong);
     return Bytes.of(buffer.array());
   }
 
@@ -67,8 +67,8 @@ public record Manifest(int size, List<Long> pieces) {
 
   /** Empty if it is no manifest of a message that can be: such an item is a message of its own. */
   private static Optional<Manifest> of(Bytes payload) {
-    int pieceBytes = payload.size() - MARK.length - Integer.BYTES;
-    if (!isMarked(payload) || pieceBytes < 0) {
+    int chunkBytes = payload.size() - MARK.length - Integer.BYTES;
+    if (!isMarked(payload) || chunkBytes < 0) {
       return Optional.empty();
     }
     ByteBuffer buffer = ByteBuffer.wrap(payload.array());
@@ -76,19 +76,19 @@ public record Manifest(int size, List<Long> pieces) {
     int size = buffer.getInt();
     if (size < 0
         || size > TopicOperations.MAX_MESSAGE_BYTES
-        || pieceBytes != count(size) * Long.BYTES) {
+        || chunkBytes != count(size) * Long.BYTES) {
       return Optional.empty();
     }
-    List<Long> pieces = new ArrayList<>();
+    List<Long> chunks = new ArrayList<>();
     while (buffer.hasRemaining()) {
-      pieces.add(buffer.getLong());
+      chunks.add(buffer.getLong());
     }
-    boolean areNumbers = pieces.stream().allMatch(each -> each > 0 && each <= Ranges.MAX_NUMBER);
-    return areNumbers ? Optional.of(new Manifest(size, pieces)) : Optional.empty();
+    boolean areNumbers = chunks.stream().allMatch(each -> each > 0 && each <= Ranges.MAX_NUMBER);
+    return areNumbers ? Optional.of(new Manifest(size, chunks)) : Optional.empty();
   }
 
   /** How many bytes the piece of this number has, counted from 0. */
-  int pieceBytes(int number) {
-    return Math.min(PIECE_BYTES, size - number * PIECE_BYTES);
+  int chunkBytes(int number) {
+    return Math.min(CHUNK_BYTES, size - number * CHUNK_BYTES);
   }
 }

@@ -28,17 +28,17 @@ import java.util.function.Consumer;
  * <p>The ledger of pieces has the hash of the topic's name after a byte that no UTF-8 has, so it is
  * no topic's. It keeps as much as the topic does, by bytes and by age.
  *
- * <p>Invariant: at most {@value #MOST_PUBLISHED} messages are being cut up, and at most {@value
- * #MOST_READ} put together, on this node; of at most {@link TopicOperations#MAX_MESSAGE_BYTES}
- * bytes each.
+ * <p>Invariant: at most {@value #MAX_PUBLISHED} messages are being cut up, and at most {@value
+ * #MAX_READ} put together, on this node; of at most {@link TopicOperations#MAX_MESSAGE_BYTES} bytes
+ * each.
  */
 public final class MessageChunks {
 
   /** Pieces of one topic, of which there are fewer by their bytes, unless these are set higher. */
-  public static final int MOST_KEPT = 1_000_000;
+  public static final int MAX_KEPT = 1_000_000;
 
-  private static final int MOST_PUBLISHED = 8;
-  private static final int MOST_READ = 2;
+  private static final int MAX_PUBLISHED = 8;
+  private static final int MAX_READ = 2;
   private static final int BEFORE = 0xFF;
 
   private final Ledgers ledgers;
@@ -72,7 +72,7 @@ public final class MessageChunks {
    */
   public void append(
       String topic, Optional<String> once, Bytes message, Consumer<Result<Ledgers.Appended>> done) {
-    if (publishing >= MOST_PUBLISHED) {
+    if (publishing >= MAX_PUBLISHED) {
       done.accept(
           Result.failed(
               Failure.Kind.OVERLOADED, publishing + " large messages are being published"));
@@ -106,7 +106,7 @@ public final class MessageChunks {
     }
     ledgers.append(
         ledger(topic),
-        Manifest.piece(message, there.size()),
+        Manifest.chunk(message, there.size()),
         timeout,
         appended -> {
           if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
@@ -120,10 +120,10 @@ public final class MessageChunks {
   }
 
   /** Whatever became of the piece: without a manifest there is no message. */
-  private static Result<Ledgers.Appended> notPublished(Failure why) {
+  private static Result<Ledgers.Appended> notPublished(Failure reason) {
     Failure.Kind kind =
-        why.kind() == Failure.Kind.OUTCOME_UNKNOWN ? Failure.Kind.UNAVAILABLE : why.kind();
-    return Result.failed(kind, "a piece of the message could not be kept: " + why.message());
+        reason.kind() == Failure.Kind.OUTCOME_UNKNOWN ? Failure.Kind.UNAVAILABLE : reason.kind();
+    return Result.failed(kind, "a piece of the message could not be kept: " + reason.message());
   }
 
   // ---- receiving
@@ -148,7 +148,7 @@ public final class MessageChunks {
   }
 
   private void next() {
-    while (reading < MOST_READ && !waiting.isEmpty()) {
+    while (reading < MAX_READ && !waiting.isEmpty()) {
       reading++;
       waiting.remove().readOn();
     }
@@ -159,21 +159,21 @@ public final class MessageChunks {
     private final Wish wish;
     private final List<Consumer<Result<Optional<Bytes>>>> readers = new ArrayList<>();
     private ByteBuffer message = ByteBuffer.allocate(0);
-    private int pieces;
+    private int chunks;
 
     private Reading(Wish wish) {
       this.wish = wish;
     }
 
     private void readOn() {
-      if (pieces == 0) {
+      if (chunks == 0) {
         message = ByteBuffer.allocate(wish.manifest().size());
       }
-      long piece = wish.manifest().pieces().get(pieces);
-      ledgers.read(wish.ledger(), piece - 1, timeout, page -> read(piece, page));
+      long chunk = wish.manifest().chunks().get(chunks);
+      ledgers.read(wish.ledger(), chunk - 1, timeout, page -> read(chunk, page));
     }
 
-    private void read(long piece, Result<Ledgers.Page> result) {
+    private void read(long chunk, Result<Ledgers.Page> result) {
       if (result instanceof Result.Failed<Ledgers.Page> failed) {
         end(Result.failed(failed.failure()));
         return;
@@ -181,15 +181,15 @@ public final class MessageChunks {
       List<Ledgers.Item> items = ((Result.Ok<Ledgers.Page>) result).value().items();
       boolean isKept =
           !items.isEmpty()
-              && items.get(0).sequence() == piece
-              && items.get(0).payload().size() == wish.manifest().pieceBytes(pieces);
+              && items.get(0).sequence() == chunk
+              && items.get(0).payload().size() == wish.manifest().chunkBytes(chunks);
       if (!isKept) {
         end(Result.ok(Optional.empty()));
         return;
       }
       message.put(items.get(0).payload().array());
-      pieces++;
-      if (pieces < wish.manifest().pieces().size()) {
+      chunks++;
+      if (chunks < wish.manifest().chunks().size()) {
         readOn();
       } else {
         end(Result.ok(Optional.of(Bytes.of(message.array()))));
@@ -205,7 +205,7 @@ public final class MessageChunks {
   }
 
   public void checkInvariants() {
-    if (publishing > MOST_PUBLISHED || reading > MOST_READ || waiting.size() > readings.size()) {
+    if (publishing > MAX_PUBLISHED || reading > MAX_READ || waiting.size() > readings.size()) {
       throw new IllegalStateException(
           publishing + " large messages are published, " + reading + " read");
     }

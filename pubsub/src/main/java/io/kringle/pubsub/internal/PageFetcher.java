@@ -12,21 +12,21 @@ import java.util.function.Consumer;
 
 /**
  * Reads pages of ledgers for all subscribers of this node that are behind: at most {@value
- * #MOST_UNDER_WAY} at a time, the others wait their turn. Subscribers that want the same page share
+ * #MAX_IN_FLIGHT} at a time, the others wait their turn. Subscribers that want the same page share
  * one read, unless that read began before one of them asked: a page is never older than the request
  * for it.
  *
  * <p>Invariant: the pages that subscribers have not yet handed on completely are at most {@value
- * #MOST_KEPT} bytes of payload together.
+ * #MAX_KEPT} bytes of payload together.
  */
 public final class PageFetcher {
-  private static final int MOST_UNDER_WAY = 16;
-  private static final long MOST_KEPT = 16L << 20;
+  private static final int MAX_IN_FLIGHT = 16;
+  private static final long MAX_KEPT = 16L << 20;
 
   private final Ledgers ledgers;
   private final Duration timeout;
   private final Map<Wish, List<Consumer<Result<Ledgers.Page>>>> waiting = new LinkedHashMap<>();
-  private int underWay;
+  private int inFlight;
   private long kept;
 
   private record Wish(Id ledger, long after) {}
@@ -47,25 +47,25 @@ public final class PageFetcher {
   }
 
   private void next() {
-    while (underWay < MOST_UNDER_WAY && !waiting.isEmpty()) {
+    while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
       var first = waiting.entrySet().iterator().next();
       Wish wish = first.getKey();
       List<Consumer<Result<Ledgers.Page>>> readers = first.getValue();
       waiting.remove(wish);
-      underWay++;
+      inFlight++;
       ledgers.read(wish.ledger(), wish.after(), timeout, page -> came(page, readers));
     }
   }
 
   private void came(Result<Ledgers.Page> page, List<Consumer<Result<Ledgers.Page>>> readers) {
-    underWay--;
+    inFlight--;
     readers.forEach(reader -> reader.accept(page));
     next();
   }
 
   /** Whether there is room to keep so much of a page; if so, it is to be given back. */
   public boolean keep(long bytes) {
-    boolean fits = kept + bytes <= MOST_KEPT;
+    boolean fits = kept + bytes <= MAX_KEPT;
     kept += fits ? bytes : 0;
     return fits;
   }
@@ -75,8 +75,8 @@ public final class PageFetcher {
   }
 
   public void checkInvariants() {
-    if (kept < 0 || kept > MOST_KEPT || underWay > MOST_UNDER_WAY) {
-      throw new IllegalStateException(kept + " bytes are kept, " + underWay + " pages under way");
+    if (kept < 0 || kept > MAX_KEPT || inFlight > MAX_IN_FLIGHT) {
+      throw new IllegalStateException(kept + " bytes are kept, " + inFlight + " pages under way");
     }
   }
 }

@@ -17,7 +17,7 @@ public record TopicsContext(
     TopicsConfig config,
     TopicsCounters counters,
     PageFetcher pages,
-    MessageChunks pieces) {
+    MessageChunks chunks) {
 
   public Peer self() {
     return ring.self();

@@ -45,7 +45,7 @@ public sealed interface GroupMessage extends Message {
     public static final long FROM_NOW = -1;
 
     /** Far more than a member may have in hand, or the window of a group. */
-    private static final int MOST_NUMBERS = 1 << 16;
+    private static final int MAX_NUMBERS = 1 << 16;
 
     /** Checks the ranges and copies the lists. */
     public Report {
@@ -55,13 +55,13 @@ public sealed interface GroupMessage extends Message {
       inHand = numbers("inHand", inHand);
       done = numbers("done", done);
       givenBack = numbers("givenBack", givenBack);
-      Ranges.within("attempts", attempts, 0, GroupOptions.MOST_ATTEMPTS);
+      Ranges.within("attempts", attempts, 0, GroupOptions.MAX_ATTEMPTS);
       Ranges.millis("pauseMillis", pauseMillis);
     }
 
     private static List<Long> numbers(String name, List<Long> numbers) {
       numbers.forEach(number -> Ranges.number(name, number));
-      return Ranges.atMost(name, MOST_NUMBERS, numbers);
+      return Ranges.atMost(name, MAX_NUMBERS, numbers);
     }
   }
 

@@ -10,7 +10,7 @@ import io.kringle.ring.Ranges;
 /** What nodes say to each other about messages to all of the ring. */
 public sealed interface RingWideMessage extends Message {
   /** No ring has more nodes; a count beyond it, or the sum of some of them, says nothing. */
-  int MOST_NODES = 1 << 24;
+  int MAX_NODES = 1 << 24;
 
   /**
    * Asked of a node: hear it, and see to it that every other node from {@code from} on and before
@@ -39,7 +39,7 @@ public sealed interface RingWideMessage extends Message {
   record Reached(int nodes, boolean exact, int depth) implements RingWideMessage {
     /** Checks the ranges. */
     public Reached {
-      Ranges.within("nodes", nodes, 0, MOST_NODES);
+      Ranges.within("nodes", nodes, 0, MAX_NODES);
       Ranges.count("depth", depth);
     }
   }

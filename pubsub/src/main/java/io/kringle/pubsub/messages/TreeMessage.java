@@ -14,16 +14,16 @@ import java.util.List;
 public sealed interface TreeMessage extends Message {
 
   /** Subscribers of one topic; a sum of some such counts does not overflow. */
-  int MOST_SUBSCRIBERS = 1 << 24;
+  int MAX_SUBSCRIBERS = 1 << 24;
 
   /** Nodes from the root of a tree down to one of its leaves. */
-  int LONGEST_PATH = 4_096;
+  int MAX_PATH = 4_096;
 
   /** The topic's name. */
   String topic();
 
   private static void checkSubscribers(String name, int count) {
-    Ranges.within(name, count, 0, MOST_SUBSCRIBERS);
+    Ranges.within(name, count, 0, MAX_SUBSCRIBERS);
   }
 
   /**
@@ -93,7 +93,7 @@ public sealed interface TreeMessage extends Message {
     /** Checks the ranges and copies the path. */
     public Beat {
       Ranges.number("last", last);
-      path = Ranges.atMost("path", LONGEST_PATH, path);
+      path = Ranges.atMost("path", MAX_PATH, path);
     }
   }
 

@@ -45,7 +45,7 @@ public final class Broadcasts implements Broadcasting {
   private static final Logger LOG = LoggerFactory.getLogger(Broadcasts.class);
 
   private static final int REMEMBERED = 65_536;
-  private static final long MOST_BYTES = 64L << 20;
+  private static final long MAX_BYTES = 64L << 20;
 
   /** What a message takes beside its payload, about. */
   private static final int OVERHEAD = 512;
@@ -145,7 +145,7 @@ public final class Broadcasts implements Broadcasting {
   }
 
   private boolean isFull(Bytes payload) {
-    return bytesWaiting + payload.size() + OVERHEAD > MOST_BYTES;
+    return bytesWaiting + payload.size() + OVERHEAD > MAX_BYTES;
   }
 
   private MessageId nextId() {
@@ -219,8 +219,8 @@ public final class Broadcasts implements Broadcasting {
       turnedAway++;
       return false;
     }
-    Duration most = within.compareTo(MAX_TIMEOUT) < 0 ? within : MAX_TIMEOUT;
-    known.add(id, true, most.plus(STRAGGLING), now);
+    Duration max = within.compareTo(MAX_TIMEOUT) < 0 ? within : MAX_TIMEOUT;
+    known.add(id, true, max.plus(STRAGGLING), now);
     heard++;
     listener.ifPresent(told -> later(() -> tell(told, message)));
     return true;
@@ -255,7 +255,7 @@ public final class Broadcasts implements Broadcasting {
    */
   public void checkInvariants() {
     known.checkInvariants();
-    if (bytesWaiting < 0 || bytesWaiting > MOST_BYTES) {
+    if (bytesWaiting < 0 || bytesWaiting > MAX_BYTES) {
       throw new IllegalStateException(bytesWaiting + " bytes of broadcasts wait");
     }
   }

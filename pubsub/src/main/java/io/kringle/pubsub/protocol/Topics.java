@@ -82,7 +82,7 @@ import java.util.function.Function;
  * once.
  */
 public final class Topics implements TopicOperations {
-  private static final int MAX_TAKERS = 1_024;
+  private static final int MAX_ACCEPTORS = 1_024;
 
   private final TopicsContext context;
   private final TopicsCounters counters = new TopicsCounters();
@@ -153,23 +153,23 @@ public final class Topics implements TopicOperations {
               Id.ofKey(topic),
               retention,
               context.config().timeouts().publish(),
-              kept -> retainPieces(topic, kept, done));
+              kept -> retainChunks(topic, kept, done));
     } else {
       refuse(topic, done);
     }
   }
 
   /** Of the pieces of large messages as much is kept, whatever their number. */
-  private void retainPieces(
+  private void retainChunks(
       String topic, Result<Retention> kept, Consumer<Result<Retention>> done) {
     if (kept instanceof Result.Ok<Retention> ok) {
-      Retention pieces =
-          new Retention(MessageChunks.MOST_KEPT, ok.value().bytes(), ok.value().age());
+      Retention chunks =
+          new Retention(MessageChunks.MAX_KEPT, ok.value().bytes(), ok.value().age());
       context
           .ledgers()
           .retain(
               MessageChunks.ledger(topic),
-              pieces,
+              chunks,
               context.config().timeouts().publish(),
               result -> later(() -> done.accept(result.map(also -> ok.value()))));
     } else {
@@ -200,7 +200,7 @@ public final class Topics implements TopicOperations {
       Consumer<Result<Ledgers.Appended>> told =
           appended -> acknowledgements.add(() -> done.accept(appended.map(Topics::published)));
       if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES || Manifest.isMarked(payload)) {
-        context.pieces().append(topic, once, payload, told);
+        context.chunks().append(topic, once, payload, told);
       } else {
         Duration timeout = context.config().timeouts().publish();
         context.ledgers().append(Id.ofKey(topic), once, payload, timeout, told);
@@ -231,24 +231,24 @@ public final class Topics implements TopicOperations {
   public void manycast(
       String topic,
       Bytes payload,
-      int takers,
+      int acceptors,
       AnycastOptions options,
       Consumer<Result<ManycastResult>> done) {
-    if (takers < 1 || takers > MAX_TAKERS) {
+    if (acceptors < 1 || acceptors > MAX_ACCEPTORS) {
       Result<ManycastResult> failed =
           Result.failed(
               Failure.Kind.INVALID,
-              "takers must be between 1 and " + MAX_TAKERS + ", was " + takers);
+              "acceptors must be between 1 and " + MAX_ACCEPTORS + ", was " + acceptors);
       later(() -> done.accept(failed));
     } else {
-      offer(topic, payload, takers, options, done, AnycastOutcome::several);
+      offer(topic, payload, acceptors, options, done, AnycastOutcome::several);
     }
   }
 
   private <T> void offer(
       String topic,
       Bytes payload,
-      int takers,
+      int acceptors,
       AnycastOptions options,
       Consumer<Result<T>> done,
       Function<AnycastOutcome, Result<T>> result) {
@@ -261,7 +261,7 @@ public final class Topics implements TopicOperations {
       later(() -> done.accept(Result.failed(Failure.Kind.OVERLOADED, text)));
     } else {
       pending++;
-      Anycast.Request request = new Anycast.Request(topic, nextId(), payload, takers);
+      Anycast.Request request = new Anycast.Request(topic, nextId(), payload, acceptors);
       Consumer<AnycastOutcome> ended =
           outcome -> {
             pending--;
@@ -304,8 +304,8 @@ public final class Topics implements TopicOperations {
     later(() -> done.accept(Result.failed(failure)));
   }
 
-  private <T> void tooLarge(Bytes payload, int most, Consumer<Result<T>> done) {
-    Result<T> result = Result.failed(Failure.Kind.TOO_LARGE, payload + " are more than " + most);
+  private <T> void tooLarge(Bytes payload, int max, Consumer<Result<T>> done) {
+    Result<T> result = Result.failed(Failure.Kind.TOO_LARGE, payload + " are more than " + max);
     later(() -> done.accept(result));
   }
 
@@ -379,19 +379,19 @@ public final class Topics implements TopicOperations {
   public TopicsStats stats() {
     int subscribers = 0;
     int children = 0;
-    int mostChildren = 0;
+    int maxChildren = 0;
     int depth = 0;
     for (Topic topic : topics.all()) {
       subscribers += topic.subscribers().size();
       children += topic.children().size();
-      mostChildren = Math.max(mostChildren, topic.children().size());
+      maxChildren = Math.max(maxChildren, topic.children().size());
       depth = Math.max(depth, topic.depth());
     }
     return new TopicsStats(
         topics.size(),
         subscribers,
         children,
-        mostChildren,
+        maxChildren,
         depth,
         counters.numbered,
         counters.delivered,
@@ -412,7 +412,7 @@ public final class Topics implements TopicOperations {
   public void checkInvariants() {
     topics.checkInvariants();
     context.pages().checkInvariants();
-    context.pieces().checkInvariants();
+    context.chunks().checkInvariants();
     requests.checkInvariants();
     groups.checkInvariants();
     if (pending < 0) {

@@ -76,8 +76,8 @@ class AcceptorsTest {
     List<Listener> listeners = twoSilent(cluster);
     Node asker = cluster.nodes.get(5);
     Outcome<Bytes> outcome = asker.anycast(TOPIC, "work", OPTIONS);
-    Id taker = asked(cluster, listeners).node.peer.id();
-    cluster.simulation.network().partition(List.of(taker), List.of(asker.peer.id()));
+    Id acceptor = asked(cluster, listeners).node.peer.id();
+    cluster.simulation.network().partition(List.of(acceptor), List.of(asker.peer.id()));
     undecided.get(0).accept(DONE);
     cluster.run(11);
     assertThat(kind(outcome)).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);

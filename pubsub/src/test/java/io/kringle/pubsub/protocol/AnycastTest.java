@@ -100,7 +100,7 @@ class AnycastTest {
     Outcome<Bytes> outcome = cluster.nodes.get(0).anycast(TOPIC, "work", options);
     cluster.run(5);
     assertThat(failure(outcome))
-        .isEqualTo(Failure.of(Failure.Kind.NO_TAKER, "no taker: 6 refused"));
+        .isEqualTo(Failure.of(Failure.Kind.NO_ACCEPTOR, "no acceptor: 6 refused"));
     assertThat(listeners).allMatch(listener -> listener.offers.size() == 1);
   }
 
@@ -111,7 +111,7 @@ class AnycastTest {
     cluster.run(5);
     Outcome<Bytes> outcome = cluster.nodes.get(0).anycast(TOPIC, "work");
     cluster.run(1);
-    assertThat(failure(outcome).kind()).isEqualTo(Failure.Kind.NO_TAKER);
+    assertThat(failure(outcome).kind()).isEqualTo(Failure.Kind.NO_ACCEPTOR);
   }
 
   @ParameterizedTest
@@ -129,12 +129,12 @@ class AnycastTest {
   }
 
   @Test
-  void withoutSubscribersThereIsNoTaker() {
+  void withoutSubscribersThereIsNoAcceptor() {
     Cluster cluster = Cluster.fixed(5, 6);
     Outcome<Bytes> outcome = cluster.nodes.get(0).anycast(TOPIC, "work");
     cluster.run(5);
     assertThat(failure(outcome))
-        .isEqualTo(Failure.of(Failure.Kind.NO_TAKER, "no taker: 0 subscribers"));
+        .isEqualTo(Failure.of(Failure.Kind.NO_ACCEPTOR, "no acceptor: 0 subscribers"));
   }
 
   @Test

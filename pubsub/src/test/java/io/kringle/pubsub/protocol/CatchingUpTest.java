@@ -45,18 +45,18 @@ class CatchingUpTest {
       cluster.ledgers.unreadable(0.2);
       publish(cluster.nodes.get(0), MANY);
       cluster.run(1);
-      List<Taker> takers = new ArrayList<>();
+      List<Taker> acceptors = new ArrayList<>();
       for (int i = 0; i < 100; i++) {
         if (i % 10 == 0) {
-          takers.add(cluster.nodes.get(i % 8).subscribe(OLDEST));
+          acceptors.add(cluster.nodes.get(i % 8).subscribe(OLDEST));
         }
         publish(cluster.nodes.get(i % 8), 3);
         cluster.run(0.02);
       }
       cluster.run(40);
-      assertThat(takers)
+      assertThat(acceptors)
           .as(cluster.toString())
-          .allSatisfy(taker -> assertThat(taker.sequences).isEqualTo(numbers(1, MANY + 300)));
+          .allSatisfy(acceptor -> assertThat(acceptor.sequences).isEqualTo(numbers(1, MANY + 300)));
     }
   }
 
@@ -65,16 +65,16 @@ class CatchingUpTest {
     Cluster cluster = Cluster.fixed(31, 5);
     publish(cluster.nodes.get(0), MANY);
     cluster.run(1);
-    List<Taker> takers = new ArrayList<>();
+    List<Taker> acceptors = new ArrayList<>();
     for (long number : List.of(0L, 1L, 300L, MANY - 1L)) {
-      takers.add(cluster.nodes.get(1).subscribe(after(number)).confirmed());
+      acceptors.add(cluster.nodes.get(1).subscribe(after(number)).confirmed());
     }
     publish(cluster.nodes.get(2), 10);
     cluster.run(5);
-    assertThat(takers.get(0).sequences).isEqualTo(numbers(1, MANY + 10));
-    assertThat(takers.get(1).sequences).isEqualTo(numbers(2, MANY + 10));
-    assertThat(takers.get(2).sequences).isEqualTo(numbers(301, MANY + 10));
-    assertThat(takers.get(3).sequences).isEqualTo(numbers(MANY, MANY + 10));
+    assertThat(acceptors.get(0).sequences).isEqualTo(numbers(1, MANY + 10));
+    assertThat(acceptors.get(1).sequences).isEqualTo(numbers(2, MANY + 10));
+    assertThat(acceptors.get(2).sequences).isEqualTo(numbers(301, MANY + 10));
+    assertThat(acceptors.get(3).sequences).isEqualTo(numbers(MANY, MANY + 10));
   }
 
   @Test
@@ -87,7 +87,7 @@ class CatchingUpTest {
     publish(cluster.nodes.get(3), 5);
     cluster.run(5);
     assertThat(List.of(latest, future))
-        .allSatisfy(taker -> assertThat(taker.sequences).isEqualTo(numbers(11, 15)));
+        .allSatisfy(acceptor -> assertThat(acceptor.sequences).isEqualTo(numbers(11, 15)));
   }
 
   @Test
@@ -104,7 +104,7 @@ class CatchingUpTest {
     assertThat(number.missed).containsExactly(new MissedMessages(TOPIC, 21, 80));
     assertThat(oldest.missed).isEmpty();
     assertThat(List.of(number, oldest, almost))
-        .allSatisfy(taker -> assertThat(taker.sequences).isEqualTo(numbers(101, 200)));
+        .allSatisfy(acceptor -> assertThat(acceptor.sequences).isEqualTo(numbers(101, 200)));
     assertThat(cluster.nodes.get(1).topics.stats().skipped()).isEqualTo(80);
   }
 
@@ -114,12 +114,12 @@ class CatchingUpTest {
     publish(cluster.nodes.get(0), 200);
     cluster.run(1);
     cluster.ledgers.trim(Id.ofKey(TOPIC), 201);
-    Taker taker = cluster.nodes.get(1).subscribe(after(150)).confirmed();
+    Taker acceptor = cluster.nodes.get(1).subscribe(after(150)).confirmed();
     cluster.run(5);
-    assertThat(taker.missed).containsExactly(new MissedMessages(TOPIC, 151, 50));
+    assertThat(acceptor.missed).containsExactly(new MissedMessages(TOPIC, 151, 50));
     publish(cluster.nodes.get(0), 1);
     cluster.run(5);
-    assertThat(taker.sequences).containsExactly(201L);
+    assertThat(acceptor.sequences).containsExactly(201L);
   }
 
   @Test
@@ -127,15 +127,15 @@ class CatchingUpTest {
     Cluster cluster = Cluster.fixed(38, 10);
     Node root = cluster.rootOf(TOPIC);
     Node away = cluster.nodes.stream().filter(node -> node != root).findFirst().orElseThrow();
-    Taker taker = away.subscribe(SubscribeOptions.DEFAULT).confirmed();
+    Taker acceptor = away.subscribe(SubscribeOptions.DEFAULT).confirmed();
     cluster.nodes.forEach(node -> cluster.simulation.network().cut(node.peer.id(), away.peer.id()));
     publish(root, MANY);
     cluster.run(1);
     cluster.ledgers.trim(Id.ofKey(TOPIC), MANY + 1);
     cluster.simulation.network().heal();
     cluster.run(20);
-    assertThat(taker.sequences).isEmpty();
-    assertThat(taker.missed).containsExactly(new MissedMessages(TOPIC, 1, MANY));
+    assertThat(acceptor.sequences).isEmpty();
+    assertThat(acceptor.missed).containsExactly(new MissedMessages(TOPIC, 1, MANY));
   }
 
   @Test
@@ -164,16 +164,16 @@ class CatchingUpTest {
       Cluster cluster = Cluster.fixed(seed, 10, TopicsConfig.DEFAULT.withFanOut(2));
       publish(cluster.nodes.get(0), 60);
       cluster.run(0.1);
-      List<Taker> takers = new ArrayList<>();
+      List<Taker> acceptors = new ArrayList<>();
       for (Node node : cluster.nodes) {
-        Taker taker = node.subscribe(after(40)).confirmed();
-        takers.add(taker);
+        Taker acceptor = node.subscribe(after(40)).confirmed();
+        acceptors.add(acceptor);
         publish(node, 1);
       }
       cluster.run(5);
-      assertThat(takers)
+      assertThat(acceptors)
           .as(cluster.toString())
-          .allSatisfy(taker -> assertThat(taker.sequences).isEqualTo(numbers(41, 70)));
+          .allSatisfy(acceptor -> assertThat(acceptor.sequences).isEqualTo(numbers(41, 70)));
     }
   }
 
@@ -182,13 +182,13 @@ class CatchingUpTest {
     Cluster cluster = Cluster.fixed(36, 3);
     publish(cluster.nodes.get(0), MANY);
     cluster.run(1);
-    Taker taker = cluster.nodes.get(1).subscribe(OLDEST).confirmed();
+    Taker acceptor = cluster.nodes.get(1).subscribe(OLDEST).confirmed();
     cluster.simulation.runUntil(
-        () -> taker.sequences.size() >= 50, java.time.Duration.ofSeconds(5));
-    int before = taker.sequences.size();
-    taker.cancel();
+        () -> acceptor.sequences.size() >= 50, java.time.Duration.ofSeconds(5));
+    int before = acceptor.sequences.size();
+    acceptor.cancel();
     cluster.run(5);
-    assertThat(taker.sequences).hasSize(before).hasSizeLessThan(MANY);
+    assertThat(acceptor.sequences).hasSize(before).hasSizeLessThan(MANY);
     assertThat(cluster.nodes.get(1).topics.stats().subscribers()).isZero();
   }
 

@@ -214,9 +214,9 @@ public final class Cluster {
     }
 
     public Taker subscribe(SubscribeOptions options) {
-      Taker taker = new Taker(simulation);
-      topics.subscribe(TOPIC, taker, options, taker);
-      return taker;
+      Taker acceptor = new Taker(simulation);
+      topics.subscribe(TOPIC, acceptor, options, acceptor);
+      return acceptor;
     }
 
     public Outcome<PublishResult> publish(String topic, String text) {
@@ -242,9 +242,9 @@ public final class Cluster {
     }
 
     public Outcome<ManycastResult> manycast(
-        String topic, String text, int takers, AnycastOptions options) {
+        String topic, String text, int acceptors, AnycastOptions options) {
       Outcome<ManycastResult> outcome = new Outcome<>();
-      topics.manycast(topic, Bytes.utf8(text), takers, options, outcome);
+      topics.manycast(topic, Bytes.utf8(text), acceptors, options, outcome);
       return outcome;
     }
 

@@ -119,11 +119,11 @@ class DeadLetterTest {
     Cluster cluster = Cluster.fixed(2, 6);
     LongPredicate isPoison = sequence -> sequence % 2 == 0;
     join(cluster, OPTIONS.maxAttempts(3).concurrency(1_000), isPoison, 1, 3);
-    publish(cluster, 3 * CommittedOffset.MOST_ASIDE);
+    publish(cluster, 3 * CommittedOffset.MAX_ASIDE);
     cluster.run(120);
-    assertThat(handled(isPoison)).isEqualTo(upToBut(3 * CommittedOffset.MOST_ASIDE, isPoison));
+    assertThat(handled(isPoison)).isEqualTo(upToBut(3 * CommittedOffset.MAX_ASIDE, isPoison));
     assertThat(deadLetters(cluster))
-        .hasSize(3 * CommittedOffset.MOST_ASIDE / 2)
+        .hasSize(3 * CommittedOffset.MAX_ASIDE / 2)
         .doesNotHaveDuplicates();
   }
 

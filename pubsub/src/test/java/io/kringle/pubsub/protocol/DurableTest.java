@@ -129,17 +129,17 @@ class DurableTest {
   @Test
   void theNextHolderEndsTheFormerOneHereOrElsewhere() {
     Cluster cluster = Cluster.fixed(5, 5);
-    List<Taker> takers = new ArrayList<>();
+    List<Taker> acceptors = new ArrayList<>();
     for (int node : List.of(1, 1, 2, 2, 1)) {
-      takers.add(cluster.nodes.get(node).subscribe(DURABLE).confirmed());
+      acceptors.add(cluster.nodes.get(node).subscribe(DURABLE).confirmed());
       publish(cluster, 5);
       cluster.run(2);
     }
-    for (int i = 0; i < takers.size(); i++) {
-      assertThat(takers.get(i).sequences).isEqualTo(numbers(5L * i + 1, 5L * i + 5));
-      assertThat(takers.get(i).ends)
+    for (int i = 0; i < acceptors.size(); i++) {
+      assertThat(acceptors.get(i).sequences).isEqualTo(numbers(5L * i + 1, 5L * i + 5));
+      assertThat(acceptors.get(i).ends)
           .extracting(Failure::kind)
-          .isEqualTo(i == takers.size() - 1 ? List.of() : List.of(Failure.Kind.REFUSED));
+          .isEqualTo(i == acceptors.size() - 1 ? List.of() : List.of(Failure.Kind.REFUSED));
     }
     assertThat(cluster.nodes.get(1).topics.stats().subscribers()).isEqualTo(1);
   }
@@ -222,18 +222,18 @@ class DurableTest {
       Cluster cluster = Cluster.real(seed, 10);
       SplittableRandom random = new SplittableRandom(seed);
       cluster.ledgers.unreadable(0.1);
-      List<Taker> takers = new ArrayList<>();
-      takers.add(cluster.live().get(0).subscribe(DURABLE).confirmed());
+      List<Taker> acceptors = new ArrayList<>();
+      acceptors.add(cluster.live().get(0).subscribe(DURABLE).confirmed());
       int published = 0;
       for (int round = 0; round < 25; round++) {
         List<Node> live = cluster.live();
         Node some = live.get(random.nextInt(live.size()));
         if (random.nextInt(3) == 0) {
-          takers.add(some.subscribe(DURABLE));
+          acceptors.add(some.subscribe(DURABLE));
         } else if (random.nextInt(4) == 0 && live.size() > 5) {
           cluster.simulation.kill(some.peer.id());
         } else if (random.nextInt(3) == 0) {
-          takers.get(takers.size() - 1).holding();
+          acceptors.get(acceptors.size() - 1).holding();
         }
         for (int i = random.nextInt(20); i > 0; i--) {
           cluster.live().get(0).publish(TOPIC, "text");
@@ -241,16 +241,16 @@ class DurableTest {
         }
         cluster.run(0.2 + random.nextInt(3));
       }
-      takers.forEach(Taker::release);
-      // Each taker that still waits takes it, or has given up.
+      acceptors.forEach(Taker::release);
+      // Each acceptor that still waits takes it, or has given up.
       cluster.run(15);
-      takers.add(cluster.live().get(0).subscribe(DURABLE).confirmed());
+      acceptors.add(cluster.live().get(0).subscribe(DURABLE).confirmed());
       cluster.run(30);
       TreeSet<Long> all = new TreeSet<>();
-      takers.forEach(taker -> all.addAll(taker.sequences));
+      acceptors.forEach(acceptor -> all.addAll(acceptor.sequences));
       assertThat(all).as(cluster.toString()).hasSize((int) (long) all.last());
       assertThat(all.last()).isGreaterThan(published / 2);
-      assertThat(takers.get(takers.size() - 1).ends).isEmpty();
+      assertThat(acceptors.get(acceptors.size() - 1).ends).isEmpty();
     }
   }
 

@@ -116,8 +116,8 @@ public final class FakeLedgers implements Ledgers {
     }
 
     private void trim(Id ledger) {
-      long most = mosts.getOrDefault(ledger, Integer.MAX_VALUE);
-      long first = of(ledger).size() - most + 1;
+      long max = mosts.getOrDefault(ledger, Integer.MAX_VALUE);
+      long first = of(ledger).size() - max + 1;
       firsts.put(ledger, Math.max(first, firsts.getOrDefault(ledger, 1L)));
     }
 

@@ -244,7 +244,7 @@ class GroupTest {
   }
 
   @Test
-  void aMessageInPiecesComesWholeToOneMember() {
+  void aMessageInChunksComesWholeToOneMember() {
     Cluster cluster = Cluster.fixed(10, 8);
     List<Worker> workers = join(cluster, 1, 2);
     byte[] large = new byte[3 << 20];

@@ -139,30 +139,30 @@ class LargeMessagesTest {
   }
 
   @Test
-  void ofWhichAPieceIsGoneItIsMissed() {
+  void ofWhichAChunkIsGoneItIsMissed() {
     publish(message(1, LARGE));
     publish(Bytes.utf8("small"));
     cluster.ledgers.trim(MessageChunks.ledger(TOPIC), 2);
-    Taker taker = cluster.nodes.get(2).subscribe(OLDEST).confirmed();
+    Taker acceptor = cluster.nodes.get(2).subscribe(OLDEST).confirmed();
     cluster.run(5);
-    assertThat(taker.missed).containsExactly(new MissedMessages(TOPIC, 1, 1));
-    assertThat(taker.sequences).containsExactly(2L);
+    assertThat(acceptor.missed).containsExactly(new MissedMessages(TOPIC, 1, 1));
+    assertThat(acceptor.sequences).containsExactly(2L);
   }
 
   @Test
   void boundsAreThoseOfTheWholeMessage() {
     SubscribeOptions few = SubscribeOptions.DEFAULT.buffer(10, LARGE);
-    Taker taker = cluster.nodes.get(2).subscribe(few).confirmed().holding();
+    Taker acceptor = cluster.nodes.get(2).subscribe(few).confirmed().holding();
     Taker dropping = cluster.nodes.get(3).subscribe(few.whenSlow(WhenSlow.DROP_OLDEST)).confirmed();
     for (int i = 1; i <= 3; i++) {
       publish(message(i, LARGE / 2 + 1));
     }
     cluster.run(5);
-    assertThat(taker.sequences).containsExactly(1L);
+    assertThat(acceptor.sequences).containsExactly(1L);
     assertThat(dropping.sequences).as("who is ready drops nothing").containsExactly(1L, 2L, 3L);
-    taker.release();
+    acceptor.release();
     cluster.run(5);
-    assertThat(taker.sequences).containsExactly(1L, 2L, 3L);
+    assertThat(acceptor.sequences).containsExactly(1L, 2L, 3L);
   }
 
   @Test
@@ -185,7 +185,7 @@ class LargeMessagesTest {
   }
 
   @Test
-  void noPieceLiesWhereATopicDoes() {
+  void noChunkLiesWhereATopicDoes() {
     assertThat(MessageChunks.ledger("a"))
         .isNotEqualTo(Id.ofKey("a"))
         .isNotEqualTo(MessageChunks.ledger("b"));
@@ -194,17 +194,17 @@ class LargeMessagesTest {
   }
 
   @Property(tries = 100)
-  void piecesMakeUpTheMessageAndManifestsComeBackAsTheyWere(
-      @ForAll @IntRange(max = 4 * Manifest.PIECE_BYTES) int size,
+  void chunksMakeUpTheMessageAndManifestsComeBackAsTheyWere(
+      @ForAll @IntRange(max = 4 * Manifest.CHUNK_BYTES) int size,
       @ForAll @LongRange(min = 1, max = 1L << 60) long number) {
     Bytes message = message(size, size);
     int sum = 0;
     for (int i = 0; i < Manifest.count(size); i++) {
-      Bytes piece = Manifest.piece(message, i);
-      assertThat(piece.size()).isLessThanOrEqualTo(Manifest.PIECE_BYTES);
-      assertThat(piece.array())
-          .isEqualTo(Arrays.copyOfRange(message.array(), sum, sum + piece.size()));
-      sum += piece.size();
+      Bytes chunk = Manifest.chunk(message, i);
+      assertThat(chunk.size()).isLessThanOrEqualTo(Manifest.CHUNK_BYTES);
+      assertThat(chunk.array())
+          .isEqualTo(Arrays.copyOfRange(message.array(), sum, sum + chunk.size()));
+      sum += chunk.size();
     }
     assertThat(sum).isEqualTo(size);
     List<Long> numbers = Collections.nCopies(Manifest.count(size), number);

@@ -50,14 +50,14 @@ class ManycastTest {
     for (long seed = 1; seed <= 10; seed++) {
       Cluster cluster = Cluster.fixed(seed, 12);
       List<Listener> listeners = many(cluster);
-      for (int takers : new int[] {1, 2, 5, 13}) {
+      for (int acceptors : new int[] {1, 2, 5, 13}) {
         int before = offers(listeners);
         Outcome<ManycastResult> outcome =
-            cluster.nodes.get(11).manycast(TOPIC, "x", takers, OPTIONS.inOrder(order));
+            cluster.nodes.get(11).manycast(TOPIC, "x", acceptors, OPTIONS.inOrder(order));
         cluster.run(5);
         ManycastResult took = outcome.value();
-        assertThat(took.replies()).as(cluster + " " + took).hasSize(takers);
-        assertThat(took.refused()).isEqualTo(offers(listeners) - before - takers);
+        assertThat(took.replies()).as(cluster + " " + took).hasSize(acceptors);
+        assertThat(took.refused()).isEqualTo(offers(listeners) - before - acceptors);
       }
     }
   }
@@ -106,10 +106,11 @@ class ManycastTest {
   }
 
   @Test
-  void anImpossibleNumberOfTakersIsRefused() {
+  void anImpossibleNumberOfAcceptorsIsRefused() {
     Cluster cluster = Cluster.fixed(5, 1);
-    for (int takers : new int[] {0, 1_025}) {
-      Outcome<ManycastResult> outcome = cluster.nodes.get(0).manycast(TOPIC, "x", takers, OPTIONS);
+    for (int acceptors : new int[] {0, 1_025}) {
+      Outcome<ManycastResult> outcome =
+          cluster.nodes.get(0).manycast(TOPIC, "x", acceptors, OPTIONS);
       cluster.run(1);
       assertThat(Objects.requireNonNull(outcome.result).fold(ok -> null, Failure::kind))
           .isEqualTo(Failure.Kind.INVALID);

@@ -58,7 +58,7 @@ class SlowSubscriberTest {
     slow.release();
     cluster.run(5);
     assertThat(slow.sequences).isEqualTo(numbers(1, MANY));
-    assertThat(slow.mostUndone).isEqualTo(4);
+    assertThat(slow.maxUndone).isEqualTo(4);
     assertThat(slow.missed).isEmpty();
   }
 
@@ -140,19 +140,19 @@ class SlowSubscriberTest {
   void aSubscriberThatBeginsInThePastIsNotTooSlowBeforeItHasCaughtUp() {
     Cluster cluster = Cluster.fixed(7, 4);
     publish(cluster, MANY);
-    List<Taker> takers = new ArrayList<>();
+    List<Taker> acceptors = new ArrayList<>();
     for (WhenSlow policy : List.of(WhenSlow.DROP_OLDEST, WhenSlow.DISCONNECT)) {
       SubscribeOptions options = FEW.from(new Start.Oldest()).whenSlow(policy);
-      takers.add(cluster.nodes.get(1).subscribe(options).confirmed().holding());
+      acceptors.add(cluster.nodes.get(1).subscribe(options).confirmed().holding());
     }
     publish(cluster, 20);
-    takers.forEach(Taker::release);
+    acceptors.forEach(Taker::release);
     cluster.run(5);
-    assertThat(takers)
+    assertThat(acceptors)
         .allSatisfy(
-            taker -> {
-              assertThat(taker.sequences).isEqualTo(numbers(1, MANY + 20));
-              assertThat(taker.ends).isEmpty();
+            acceptor -> {
+              assertThat(acceptor.sequences).isEqualTo(numbers(1, MANY + 20));
+              assertThat(acceptor.ends).isEmpty();
             });
   }
 
@@ -166,19 +166,19 @@ class SlowSubscriberTest {
       cluster.nodes.get(0).topics.publish(TOPIC, Bytes.of(new byte[10_000]), published -> {});
       cluster.run(0.05);
     }
-    List<Taker> takers = new ArrayList<>();
+    List<Taker> acceptors = new ArrayList<>();
     SubscribeOptions oldest = FEW.from(new Start.Oldest());
     for (int i = 0; i < 100; i++) {
-      takers.add(node.subscribe(oldest).holding());
+      acceptors.add(node.subscribe(oldest).holding());
     }
     cluster.run(5);
     for (int i = 0; i < 100; i++) {
-      takers.forEach(taker -> taker.done(1));
+      acceptors.forEach(acceptor -> acceptor.done(1));
       cluster.run(0.1);
     }
-    assertThat(takers)
+    assertThat(acceptors)
         .as("100 pages of 500 000 bytes do not fit, and everyone gets all the same")
-        .allSatisfy(taker -> assertThat(taker.sequences).isEqualTo(numbers(1, 100)));
+        .allSatisfy(acceptor -> assertThat(acceptor.sequences).isEqualTo(numbers(1, 100)));
   }
 
   /** What a subscriber is handed and what it is told it missed are all there was, in order. */
@@ -188,7 +188,7 @@ class SlowSubscriberTest {
       @ForAll WhenSlow policy,
       @ForAll @Size(min = 1, max = 60) List<@IntRange(min = 0, max = 9) Integer> acts) {
     Cluster cluster = Cluster.fixed(seed, 3, BoundsTest.TIGHT);
-    Taker taker = cluster.nodes.get(1).subscribe(FEW.whenSlow(policy)).confirmed();
+    Taker acceptor = cluster.nodes.get(1).subscribe(FEW.whenSlow(policy)).confirmed();
     int published = 0;
     for (int act : acts) {
       if (act < 5) {
@@ -197,23 +197,23 @@ class SlowSubscriberTest {
         published++;
         cluster.run(0.06);
       } else if (act == 5) {
-        taker.holding();
+        acceptor.holding();
       } else if (act == 6) {
-        taker.release();
+        acceptor.release();
       } else if (act == 7) {
         cluster.ledgers.trim(Id.ofKey(TOPIC), Math.max(1, published - 2));
       } else {
-        taker.done(act - 7);
+        acceptor.done(act - 7);
         cluster.run(0.01);
       }
     }
     cluster.run(1);
-    taker.release();
+    acceptor.release();
     cluster.run(2);
-    long told = taker.missed.stream().mapToLong(MissedMessages::count).sum();
-    assertThat(taker.mostUndone).isLessThanOrEqualTo(4);
-    if (taker.ends.isEmpty()) {
-      assertThat(taker.sequences.size() + told).as(taker.toString()).isEqualTo(published);
+    long told = acceptor.missed.stream().mapToLong(MissedMessages::count).sum();
+    assertThat(acceptor.maxUndone).isLessThanOrEqualTo(4);
+    if (acceptor.ends.isEmpty()) {
+      assertThat(acceptor.sequences.size() + told).as(acceptor.toString()).isEqualTo(published);
     } else {
       assertThat(policy).isEqualTo(WhenSlow.DISCONNECT);
     }

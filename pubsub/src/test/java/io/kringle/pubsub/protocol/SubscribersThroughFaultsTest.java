@@ -30,26 +30,26 @@ class SubscribersThroughFaultsTest {
   private static final TopicsConfig FORGETFUL =
       TopicsConfig.DEFAULT.withHistory(new TopicsConfig.HistorySize(256, 1 << 20));
 
-  private final List<Taker> takers = new ArrayList<>();
+  private final List<Taker> acceptors = new ArrayList<>();
   private final List<Node> hosts = new ArrayList<>();
 
   private void subscribe(Cluster cluster, SplittableRandom random) {
     List<Node> live = cluster.live();
     Node host = live.get(random.nextInt(live.size()));
     Start from = random.nextBoolean() ? new Start.Oldest() : new Start.After(0);
-    takers.add(host.subscribe(SubscribeOptions.DEFAULT.buffer(8, 100_000).from(from)));
+    acceptors.add(host.subscribe(SubscribeOptions.DEFAULT.buffer(8, 100_000).from(from)));
     hosts.add(host);
   }
 
   private void someAreSlow(SplittableRandom random) {
-    for (Taker taker : takers) {
+    for (Taker acceptor : acceptors) {
       int luck = random.nextInt(6);
       if (luck == 0) {
-        taker.holding();
+        acceptor.holding();
       } else if (luck == 1) {
-        taker.release();
+        acceptor.release();
       } else {
-        taker.done(random.nextInt(12));
+        acceptor.done(random.nextInt(12));
       }
     }
   }
@@ -69,7 +69,7 @@ class SubscribersThroughFaultsTest {
   }
 
   private void run(long seed) {
-    takers.clear();
+    acceptors.clear();
     hosts.clear();
     Cluster cluster = Cluster.real(seed, SIZE, FORGETFUL);
     SplittableRandom random = new SplittableRandom(seed);
@@ -87,13 +87,13 @@ class SubscribersThroughFaultsTest {
       someAreSlow(random);
       cluster.run(0.3);
     }
-    takers.forEach(Taker::release);
+    acceptors.forEach(Taker::release);
     cluster.run(60);
     long last = published.stream().filter(each -> each.result != null).count();
     List<Long> all = LongStream.rangeClosed(1, last).boxed().toList();
-    for (int i = 0; i < takers.size(); i++) {
-      if (hosts.get(i).isUp() && takers.get(i).refusal() == null) {
-        assertThat(takers.get(i).sequences).as("seed %d, taker %d", seed, i).isEqualTo(all);
+    for (int i = 0; i < acceptors.size(); i++) {
+      if (hosts.get(i).isUp() && acceptors.get(i).refusal() == null) {
+        assertThat(acceptors.get(i).sequences).as("seed %d, acceptor %d", seed, i).isEqualTo(all);
       }
     }
     assertThat(last).isGreaterThan(2L * FORGETFUL.history().messages());

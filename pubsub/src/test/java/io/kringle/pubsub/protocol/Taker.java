@@ -29,7 +29,7 @@ final class Taker
   private @Nullable Result<TopicOperations.Subscription> opened;
   private boolean isHolding;
   private long expected;
-  int mostUndone;
+  int maxUndone;
 
   Taker(Simulation simulation) {
     this.simulation = simulation;
@@ -90,7 +90,7 @@ final class Taker
     sequences.add(event.sequence());
     if (isHolding) {
       undone.add(done);
-      mostUndone = Math.max(mostUndone, undone.size());
+      maxUndone = Math.max(maxUndone, undone.size());
     } else {
       done.run();
       done.run();
@@ -111,8 +111,8 @@ final class Taker
   }
 
   @Override
-  public void ended(Failure why) {
-    ends.add(why);
+  public void ended(Failure reason) {
+    ends.add(reason);
     assertThat(ends).hasSize(1);
   }
 

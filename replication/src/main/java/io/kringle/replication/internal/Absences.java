@@ -19,11 +19,11 @@ import java.util.TreeMap;
  * until it is a leaf it is <em>returning</em>: there for its groups, and still expected by whatever
  * goes by the leaves.
  *
- * <p>Invariant: at most {@value #MOST} words; beyond that the one that ends first is forgotten, and
- * that member is replaced as a dead one is.
+ * <p>Invariant: at most {@value #MAX_SIZE} words; beyond that the one that ends first is forgotten,
+ * and that member is replaced as a dead one is.
  */
 public final class Absences {
-  static final int MOST = 1_024;
+  static final int MAX_SIZE = 1_024;
 
   private final Map<Id, Word> words = new TreeMap<>();
 
@@ -32,7 +32,7 @@ public final class Absences {
   /** A member says now that it is away for so long. */
   public void add(Peer peer, Duration lasts, long now) {
     words.put(peer.id(), new Word(peer.incarnation(), now, now + lasts.toNanos(), false));
-    if (words.size() > MOST) {
+    if (words.size() > MAX_SIZE) {
       words.entrySet().stream()
           .min(Comparator.comparingLong(each -> each.getValue().until()))
           .map(Map.Entry::getKey)

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The shelf handlers of one node, at most one for each {@link ItemCollections.Kind}. */
+/** The collection handlers of one node, at most one for each {@link ItemCollections.Kind}. */
 public final class CollectionHandlers {
   private final Map<ItemCollections.Kind, ItemCollections.Handler> byKind =
       new TreeMap<>(Comparator.comparingInt(ItemCollections.Kind::number));
@@ -20,12 +20,14 @@ public final class CollectionHandlers {
     }
   }
 
-  /** Returns the handler of a shelf; empty if its kind is not registered on this node. */
-  public Optional<ItemCollections.Handler> of(Id shelf) {
-    return Optional.ofNullable(byKind.get(ItemCollections.Kind.of(shelf)));
+  /**
+   * Returns the handler of an item collection; empty if its kind is not registered on this node.
+   */
+  public Optional<ItemCollections.Handler> of(Id collection) {
+    return Optional.ofNullable(byKind.get(ItemCollections.Kind.of(collection)));
   }
 
-  /** Whether a shelf in the range is waiting for its arc's clock. */
+  /** Whether an item collection in the range is waiting for its arc's clock. */
   public boolean hasDeadline(Arc range) {
     return byKind.values().stream().anyMatch(handler -> handler.hasDeadline(range));
   }

@@ -18,11 +18,11 @@ import java.util.TreeMap;
  * together might be a majority of an old configuration, and decide beside the present group.
  *
  * <p>Invariant: a new replica of the arc begins only for a leader with a newer configuration than
- * the one that removed the last replica. At most {@value #MOST} removals are remembered; beyond
+ * the one that removed the last replica. At most {@value #MAX_SIZE} removals are remembered; beyond
  * that the oldest is forgotten.
  */
 public final class RemovedReplicas {
-  static final int MOST = 16_384;
+  static final int MAX_SIZE = 16_384;
 
   private final Codec codec;
   private final Map<Long, RemovedReplica> byArc = new TreeMap<>();
@@ -41,12 +41,12 @@ public final class RemovedReplicas {
   /**
    * Remembers a removal in place of the replica's metadata.
    *
-   * @param epoch of the replica
+   * @param term of the replica
    * @param generation of a committed configuration that this node is no member of
    * @param batch that takes the replica away
    */
-  public void add(long arc, long epoch, long generation, ArcStorage.Batch batch) {
-    add(arc, new RemovedReplica(generation, epoch, ++latest, Optional.empty(), List.of()), batch);
+  public void add(long arc, long term, long generation, ArcStorage.Batch batch) {
+    add(arc, new RemovedReplica(generation, term, ++latest, Optional.empty(), List.of()), batch);
   }
 
   /**
@@ -55,15 +55,15 @@ public final class RemovedReplicas {
    * @param splits which it had been through
    */
   public void add(
-      long arc, long epoch, PastMerge merge, List<PastSplit> splits, ArcStorage.Batch batch) {
+      long arc, long term, PastMerge merge, List<PastSplit> splits, ArcStorage.Batch batch) {
     long generation = merge.whole().generation();
-    add(arc, new RemovedReplica(generation, epoch, ++latest, Optional.of(merge), splits), batch);
+    add(arc, new RemovedReplica(generation, term, ++latest, Optional.of(merge), splits), batch);
   }
 
   private void add(long arc, RemovedReplica removed, ArcStorage.Batch batch) {
     byArc.put(arc, removed);
     batch.putMeta(arc, Bytes.of(codec.encode(removed)));
-    if (byArc.size() > MOST) {
+    if (byArc.size() > MAX_SIZE) {
       long oldest =
           byArc.entrySet().stream()
               .min(Comparator.comparing(each -> each.getValue().number()))

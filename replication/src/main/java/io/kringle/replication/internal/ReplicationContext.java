@@ -42,8 +42,8 @@ public final class ReplicationContext {
   /** Listens to the ledgers that this node leads. */
   private Ledgers.Desk desk = new NoOpLedgerListener();
 
-  /** Answers for the shelves that this node leads. */
-  public final CollectionHandlers shelfHandlers = new CollectionHandlers();
+  /** Answers for the item collections that this node leads. */
+  public final CollectionHandlers collectionHandlers = new CollectionHandlers();
 
   public final ReplicationCounters counters = new ReplicationCounters();
   public final RemovedReplicas removedReplicas;
@@ -79,7 +79,7 @@ public final class ReplicationContext {
 
     /**
      * Whether it is known that this merge will never come: the left arc has gone on in a later
-     * epoch, or has ended otherwise.
+     * term, or has ended otherwise.
      *
      * @param right the arc that waits for it
      * @param border the first id of that
@@ -147,7 +147,7 @@ public final class ReplicationContext {
   /** This node leads an arc from now on, or does no more. */
   public void leadershipChanged() {
     desk.changed();
-    shelfHandlers.leadershipChanged();
+    collectionHandlers.leadershipChanged();
   }
 
   /** Returns the space of this node's storage, as of the last tick or write. */

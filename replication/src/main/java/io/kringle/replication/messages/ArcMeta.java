@@ -9,10 +9,10 @@ import java.util.Optional;
  * What a member keeps on disk about an arc, besides log and records.
  *
  * @param configuration as of {@code applied}; later ones are found in the log
- * @param epoch highest that it has heard of
- * @param vote the candidate that it voted for in that epoch
+ * @param term highest that it has heard of
+ * @param vote the candidate that it voted for in that term
  * @param base index of the last entry that is no longer in the log
- * @param baseEpoch epoch of that entry
+ * @param baseTerm term of that entry
  * @param applied records contain at least the entries up to here, and maybe some of the later ones
  * @param installing a snapshot is being received, so that the records are of no use yet
  * @param cursor key of the last record that was received of it
@@ -22,10 +22,10 @@ import java.util.Optional;
  */
 public record ArcMeta(
     Configuration configuration,
-    long epoch,
+    long term,
     Optional<Peer> vote,
     long base,
-    long baseEpoch,
+    long baseTerm,
     long applied,
     boolean installing,
     Optional<String> cursor,
@@ -38,7 +38,7 @@ public record ArcMeta(
   }
 
   /**
-   * Of a replica that goes on from this one by itself alone. Indexes and epochs begin where its
+   * Of a replica that goes on from this one by itself alone. Indexes and terms begin where its
    * lineage does, so that nothing which others decide has the same.
    */
   public ArcMeta recovered(Configuration alone) {
@@ -58,10 +58,10 @@ public record ArcMeta(
   }
 
   /** Of a replica without records, which is to be filled. */
-  public static ArcMeta toBeFilled(Configuration configuration, long epoch) {
+  public static ArcMeta toBeFilled(Configuration configuration, long term) {
     return new ArcMeta(
         configuration,
-        epoch,
+        term,
         Optional.empty(),
         0,
         0,

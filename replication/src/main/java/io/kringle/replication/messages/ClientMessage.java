@@ -14,8 +14,8 @@ import java.util.Optional;
 
 /**
  * What the origin of an operation and the leader of its key say to each other: here, which node
- * leads and that it can do nothing. Records, ledgers, shelves and watches have sealed interfaces of
- * their own.
+ * leads and that it can do nothing. Records, ledgers, item collections and watches have sealed
+ * interfaces of their own.
  */
 public interface ClientMessage extends Message {
   /**
@@ -71,7 +71,7 @@ public interface ClientMessage extends Message {
    *
    * @param arc number of the replica, which may be another if the arc was recovered or is not split
    *     yet
-   * @param epoch highest that it has heard of
+   * @param term highest that it has heard of
    * @param committed configuration, as of its records
    * @param newest configuration in its log
    * @param splits which the arc has been through
@@ -80,15 +80,15 @@ public interface ClientMessage extends Message {
   record Vouched(
       Peer by,
       long arc,
-      long epoch,
+      long term,
       Configuration committed,
       Configuration newest,
       List<PastSplit> splits,
       @Added boolean leaderless)
       implements Reply {
     public Vouched {
-      FieldRanges.place(committed.generation(), epoch);
-      FieldRanges.place(newest.generation(), epoch);
+      FieldRanges.place(committed.generation(), term);
+      FieldRanges.place(newest.generation(), term);
       splits = List.copyOf(splits);
     }
   }

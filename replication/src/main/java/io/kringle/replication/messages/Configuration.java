@@ -34,7 +34,7 @@ public record Configuration(
     Optional<RecoveryFence> claim,
     @Added Optional<Merging> merging) {
   /** More than any group has, also while all of its members are being replaced. */
-  private static final int MOST_MEMBERS = 31;
+  private static final int MAX_MEMBERS = 31;
 
   public Configuration {
     voters = List.copyOf(voters);
@@ -119,10 +119,10 @@ public record Configuration(
       return new Configuration(from, split.at(), generation + 1, voters, learners, claim);
     }
     if (entry instanceof Entry.PrepareMerge merge) {
-      return merging(Optional.of(new Merging(merge.left(), merge.leftEpoch())));
+      return merging(Optional.of(new Merging(merge.left(), merge.leftTerm())));
     }
     if (entry instanceof Entry.CommitMerge merge) {
-      return merging(Optional.of(new Merging(merge.right(), merge.epoch())));
+      return merging(Optional.of(new Merging(merge.right(), merge.term())));
     }
     return entry instanceof Entry.RollbackMerge ? merging(Optional.empty()) : this;
   }
@@ -150,7 +150,7 @@ public record Configuration(
   public static boolean isSound(List<Peer> voters, List<Peer> learners) {
     long members = (long) voters.size() + learners.size();
     long ids = Stream.concat(voters.stream(), learners.stream()).map(Peer::id).distinct().count();
-    return !voters.isEmpty() && members <= MOST_MEMBERS && ids == members;
+    return !voters.isEmpty() && members <= MAX_MEMBERS && ids == members;
   }
 
   /** Checks that no id is there twice. */

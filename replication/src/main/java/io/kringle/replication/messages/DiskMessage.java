@@ -17,7 +17,7 @@ public sealed interface DiskMessage extends ReplicationMessage {
   }
 
   @Override
-  default long epoch() {
+  default long term() {
     return 0;
   }
 
@@ -46,17 +46,17 @@ public sealed interface DiskMessage extends ReplicationMessage {
    *     more than it has started with; else 0
    * @param disk what the answering node knows of its own disk
    * @param sparing arcs that the answering node leads, and that do without the other's records; at
-   *     most {@value #MOST_SPARING}, and none if nothing was lost
+   *     most {@value #MAX_SPARING}, and none if nothing was lost
    */
   record RestartReply(long life, long sequence, DiskIntegrity disk, @Added List<Long> sparing)
       implements DiskMessage {
     /** Many more than two nodes share in a ring of any size. */
-    public static final int MOST_SPARING = 1_024;
+    public static final int MAX_SPARING = 1_024;
 
     /** Checks the ranges, and copies the list. */
     public RestartReply {
       FieldRanges.notNegative("a sequence number", sequence);
-      FieldRanges.atMost(MOST_SPARING, "the number of arcs", sparing.size());
+      FieldRanges.atMost(MAX_SPARING, "the number of arcs", sparing.size());
       sparing = List.copyOf(sparing);
     }
   }
@@ -64,15 +64,15 @@ public sealed interface DiskMessage extends ReplicationMessage {
   /**
    * A leader tells the voters of its arc what it has heard of their disks.
    *
-   * @param members at most {@value #MOST_HEARD}
+   * @param members at most {@value #MAX_HEARD}
    */
   record DiskReports(List<DiskReport> members) implements DiskMessage {
     /** More than there are voters of any arc. */
-    static final int MOST_HEARD = 64;
+    static final int MAX_HEARD = 64;
 
     /** Checks the number, and copies the list. */
     public DiskReports {
-      FieldRanges.atMost(MOST_HEARD, "the number of members", members.size());
+      FieldRanges.atMost(MAX_HEARD, "the number of members", members.size());
       members = List.copyOf(members);
     }
   }

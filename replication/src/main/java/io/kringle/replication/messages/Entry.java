@@ -17,8 +17,8 @@ import java.util.Optional;
  */
 public sealed interface Entry extends Message {
 
-  /** The epoch in which it was proposed. */
-  long epoch();
+  /** The term in which it was proposed. */
+  long term();
 
   /** Changes configurations, so that only one may be under way (Ongaro 2014, section 4.1). */
   default boolean isChange() {
@@ -61,7 +61,7 @@ public sealed interface Entry extends Message {
       return Optional.of(items.ledger());
     }
     if (this instanceof ChangeCollection change) {
-      return Optional.of(change.shelf());
+      return Optional.of(change.collection());
     }
     return this instanceof KeepItems keep ? Optional.of(keep.ledger()) : Optional.empty();
   }
@@ -72,17 +72,17 @@ public sealed interface Entry extends Message {
   }
 
   /**
-   * Begins an epoch: once it is committed, so is everything before it (Ongaro, Ousterhout 2014,
+   * Begins a term: once it is committed, so is everything before it (Ongaro, Ousterhout 2014,
    * section 8).
    */
-  record Noop(long epoch) implements Entry {}
+  record Noop(long term) implements Entry {}
 
   /**
    * Persists the arc's clock and changes nothing else.
    *
    * @param time of the arc's clock
    */
-  record Tick(long epoch, long time) implements Entry {}
+  record Tick(long term, long time) implements Entry {}
 
   /**
    * A write; whether its condition holds is seen when it is applied.
@@ -90,7 +90,7 @@ public sealed interface Entry extends Message {
    * @param time of the arc's clock
    * @param endedBefore as the origin said, see {@link RecordMessage.WriteRequest}
    */
-  record Put(long epoch, OpId op, Write write, long time, @Added long endedBefore)
+  record Put(long term, OpId op, Write write, long time, @Added long endedBefore)
       implements Entry {}
 
   /**
@@ -98,13 +98,13 @@ public sealed interface Entry extends Message {
    *
    * @param time of the arc's clock
    */
-  record Expire(long epoch, String key, long time) implements Entry {}
+  record Expire(long term, String key, long time) implements Entry {}
 
   /**
    * Tombstones go. No entry between the last one that touched such a record and this one touches
    * it, so all replicas agree about what goes.
    */
-  record Collect(long epoch, List<Gone> tombstones) implements Entry {
+  record Collect(long term, List<Gone> tombstones) implements Entry {
     public Collect {
       tombstones = List.copyOf(tombstones);
     }
@@ -123,14 +123,14 @@ public sealed interface Entry extends Message {
    *
    * @param round names the audit
    */
-  record Audit(long epoch, long round) implements Entry {}
+  record Audit(long term, long round) implements Entry {}
 
   /** {@link AddItems} with a single one, as earlier builds have logged it. */
-  record AddItem(long epoch, OpId op, Id ledger, long at, Bytes payload, long time, long first)
+  record AddItem(long term, OpId op, Id ledger, long at, Bytes payload, long time, long first)
       implements Entry {
     /** What is logged today. */
     public AddItems items() {
-      return new AddItems(epoch, ledger, List.of(op), List.of(payload), at, time, first);
+      return new AddItems(term, ledger, List.of(op), List.of(payload), at, time, first);
     }
   }
 
@@ -144,7 +144,7 @@ public sealed interface Entry extends Message {
    * @param first items before this one go
    */
   record AddItems(
-      long epoch, Id ledger, List<OpId> ops, List<Bytes> payloads, long at, long time, long first)
+      long term, Id ledger, List<OpId> ops, List<Bytes> payloads, long at, long time, long first)
       implements Entry {
     public AddItems {
       ops = List.copyOf(ops);
@@ -159,20 +159,20 @@ public sealed interface Entry extends Message {
    * @param retention that the ledger has from now on; empty: it stays
    * @param first items before this one go
    */
-  record KeepItems(long epoch, Id ledger, Optional<Retention> retention, long first)
+  record KeepItems(long term, Id ledger, Optional<Retention> retention, long first)
       implements Entry {}
 
   /**
-   * Items of a shelf are changed together. What is to be decided was decided by the leader, which
-   * knows what it has proposed before: so this says how they are afterwards, and to apply it twice,
-   * or over a later state, does no harm.
+   * Items of an item collection are changed together. What is to be decided was decided by the
+   * leader, which knows what it has proposed before: so this says how they are afterwards, and to
+   * apply it twice, or over a later state, does no harm.
    *
    * @param time of the arc's clock
    * @param addsData see {@link ItemCollections.Change#addsData}
    */
   record ChangeCollection(
-      long epoch,
-      Id shelf,
+      long term,
+      Id collection,
       List<ItemCollections.Item> puts,
       List<String> removed,
       long time,
@@ -189,7 +189,7 @@ public sealed interface Entry extends Message {
    *
    * @param by the leader that proposed it
    */
-  record ChangeMembers(long epoch, Peer by, List<Peer> voters, List<Peer> learners)
+  record ChangeMembers(long term, Peer by, List<Peer> voters, List<Peer> learners)
       implements Entry {
     public ChangeMembers {
       voters = List.copyOf(voters);
@@ -198,30 +198,30 @@ public sealed interface Entry extends Message {
   }
 
   /** The ids from {@code at} on become an arc of their own, with the same members. */
-  record Split(long epoch, Id at) implements Entry {}
+  record Split(long term, Id at) implements Entry {}
 
   /**
    * The arc is about to become a part of the one before it: from here on its records stay as they
    * are, until it is merged or a {@link RollbackMerge} follows.
    *
    * @param left number of the arc before it
-   * @param leftEpoch in which the leader of that arc may merge the two; no other leader may
+   * @param leftTerm in which the leader of that arc may merge the two; no other leader may
    */
-  record PrepareMerge(long epoch, long left, long leftEpoch) implements Entry {}
+  record PrepareMerge(long term, long left, long leftTerm) implements Entry {}
 
   /** The arc is not merged after all. */
-  record RollbackMerge(long epoch) implements Entry {}
+  record RollbackMerge(long term) implements Entry {}
 
   /**
    * The arc ends here, and so has the one after it: one arc of both begins.
    *
    * @param right number of the arc after it
    * @param prepared index of the {@link PrepareMerge} in the log of that arc
-   * @param preparedEpoch of that entry
+   * @param preparedTerm of that entry
    * @param to first id after both
    * @param generation of the new arc, higher than those of both
    */
   record CommitMerge(
-      long epoch, long right, long prepared, long preparedEpoch, Id to, long generation)
+      long term, long right, long prepared, long preparedTerm, Id to, long generation)
       implements Entry {}
 }

@@ -30,41 +30,41 @@ public final class FieldRanges {
     io.kringle.ring.Ranges.number(what, number);
   }
 
-  static void atLeast(long least, String what, long value) {
-    if (value < least) {
-      throw new IllegalArgumentException(what + " must be at least " + least + ", was " + value);
+  static void atLeast(long min, String what, long value) {
+    if (value < min) {
+      throw new IllegalArgumentException(what + " must be at least " + min + ", was " + value);
     }
   }
 
-  static void atMost(long most, String what, long value) {
-    if (value > most) {
-      throw new IllegalArgumentException(what + " must be at most " + most + ", was " + value);
+  static void atMost(long max, String what, long value) {
+    if (value > max) {
+      throw new IllegalArgumentException(what + " must be at most " + max + ", was " + value);
     }
   }
 
   /**
-   * The generation and the epoch of a message belong together: a recovery begins both anew at the
+   * The generation and the term of a message belong together: a recovery begins both anew at the
    * same number ({@link RecoveryFence}), and neither ever reaches the next lineage's numbers.
    *
    * @param generation 0: the sender has no replica
    */
-  static void place(long generation, long epoch) {
+  static void place(long generation, long term) {
     notNegative("a generation", generation);
-    notNegative("an epoch", epoch);
-    if (generation != 0 && RecoveryFence.lineage(generation) != RecoveryFence.lineage(epoch)) {
+    notNegative("a term", term);
+    if (generation != 0 && RecoveryFence.lineage(generation) != RecoveryFence.lineage(term)) {
       throw new IllegalArgumentException(
-          "epoch " + epoch + " is of another lineage than generation " + generation);
+          "term " + term + " is of another lineage than generation " + generation);
     }
   }
 
   /**
-   * Splits that an arc of this generation and epoch has been through: each is of the same numbers
-   * or lower ones.
+   * Splits that an arc of this generation and term has been through: each is of the same numbers or
+   * lower ones.
    */
-  static List<PastSplit> splits(long generation, long epoch, List<PastSplit> splits) {
+  static List<PastSplit> splits(long generation, long term, List<PastSplit> splits) {
     for (PastSplit split : splits) {
       atMost(generation, "the generation of a split", split.half().generation());
-      atMost(epoch, "the epoch of a split", split.epoch());
+      atMost(term, "the term of a split", split.term());
     }
     return List.copyOf(splits);
   }
@@ -93,22 +93,20 @@ public final class FieldRanges {
 
   /** What is wrong with a record's key; empty: nothing. */
   public static Optional<String> wrongKey(String key) {
-    return Names.validate(key).map(why -> "the key " + Names.abbreviate(key) + " " + why);
+    return Names.validate(key).map(reason -> "the key " + Names.abbreviate(key) + " " + reason);
   }
 
   /** What is wrong with the beginning of keys. */
   public static Optional<String> wrongPrefix(String prefix) {
     return Names.validatePrefix(prefix)
-        .map(why -> "the prefix " + Names.abbreviate(prefix) + " " + why);
+        .map(reason -> "the prefix " + Names.abbreviate(prefix) + " " + reason);
   }
 
   /** What is wrong with the life of a record. */
   public static Optional<String> wrongLife(Optional<Duration> timeToLive) {
     return timeToLive
         .filter(
-            life ->
-                life.compareTo(Records.SHORTEST_LIFE) < 0
-                    || life.compareTo(Records.LONGEST_LIFE) > 0)
+            life -> life.compareTo(Records.MIN_LIFE) < 0 || life.compareTo(Records.MAX_LIFE) > 0)
         .map(life -> "a time to live must be between 1 ms and 100 years, was " + life);
   }
 

@@ -22,9 +22,9 @@ public sealed interface LogMessage extends ReplicationMessage {
   record Append(
       long arc,
       long generation,
-      long epoch,
+      long term,
       long previous,
-      long previousEpoch,
+      long previousTerm,
       List<Bytes> entries,
       long commit,
       long round,
@@ -35,9 +35,9 @@ public sealed interface LogMessage extends ReplicationMessage {
       implements LogMessage, Promise {
     /** Checks the ranges, and copies the list. */
     public Append {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
       FieldRanges.notNegative("an index", previous);
-      FieldRanges.notNegative("an epoch", previousEpoch);
+      FieldRanges.notNegative("a term", previousTerm);
       FieldRanges.notNegative("a commit index", commit);
       FieldRanges.notNegative("a round", round);
       FieldRanges.notNegative("a time", time);
@@ -50,9 +50,9 @@ public sealed interface LogMessage extends ReplicationMessage {
     public Append(
         long arc,
         long generation,
-        long epoch,
+        long term,
         long previous,
-        long previousEpoch,
+        long previousTerm,
         List<Bytes> entries,
         long commit,
         long round,
@@ -62,9 +62,9 @@ public sealed interface LogMessage extends ReplicationMessage {
       this(
           arc,
           generation,
-          epoch,
+          term,
           previous,
-          previousEpoch,
+          previousTerm,
           entries,
           commit,
           round,
@@ -79,9 +79,9 @@ public sealed interface LogMessage extends ReplicationMessage {
       return new Append(
           arc,
           generation,
-          epoch,
+          term,
           previous,
-          previousEpoch,
+          previousTerm,
           entries,
           commit,
           round,
@@ -102,13 +102,13 @@ public sealed interface LogMessage extends ReplicationMessage {
    * @param leased whether the member elects no other leader for the time that it was asked to
    * @param mergeable whether the member can take part in a merge: it knows of them, and has all of
    *     the records
-   * @param knowsShelves whether the member knows of shelves
+   * @param knowsCollections whether the member knows of item collections
    * @param exhausted whether its storage rejects even values that the leader has accepted
    */
   record AppendReply(
       long arc,
       long generation,
-      long epoch,
+      long term,
       boolean accepted,
       long index,
       long commit,
@@ -117,12 +117,12 @@ public sealed interface LogMessage extends ReplicationMessage {
       @Added Optional<DiskState> disk,
       @Added boolean leased,
       @Added boolean mergeable,
-      @Added boolean knowsShelves,
+      @Added boolean knowsCollections,
       @Added boolean exhausted)
       implements LogMessage, Promise {
     /** Checks the ranges. */
     public AppendReply {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
       FieldRanges.atLeast(NOTHING, "an index", index);
       FieldRanges.notNegative("a commit index", commit);
       FieldRanges.notNegative("a round", round);
@@ -132,7 +132,7 @@ public sealed interface LogMessage extends ReplicationMessage {
     public AppendReply(
         long arc,
         long generation,
-        long epoch,
+        long term,
         boolean accepted,
         long index,
         long commit,
@@ -142,7 +142,7 @@ public sealed interface LogMessage extends ReplicationMessage {
       this(
           arc,
           generation,
-          epoch,
+          term,
           accepted,
           index,
           commit,
@@ -160,7 +160,7 @@ public sealed interface LogMessage extends ReplicationMessage {
       return new AppendReply(
           arc,
           generation,
-          epoch,
+          term,
           accepted,
           index,
           commit,
@@ -169,7 +169,7 @@ public sealed interface LogMessage extends ReplicationMessage {
           Optional.of(state),
           leased,
           mergeable,
-          knowsShelves,
+          knowsCollections,
           exhausted);
     }
 

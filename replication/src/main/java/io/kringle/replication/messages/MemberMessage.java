@@ -14,11 +14,11 @@ public sealed interface MemberMessage extends ReplicationMessage {
    *
    * @param from first id of the arc: another arc may have its place by now
    */
-  record StaleCheck(long arc, long generation, long epoch, @Added Optional<Id> from)
+  record StaleCheck(long arc, long generation, long term, @Added Optional<Id> from)
       implements MemberMessage {
     /** Checks the ranges. */
     public StaleCheck {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
     }
   }
 
@@ -31,14 +31,14 @@ public sealed interface MemberMessage extends ReplicationMessage {
   record Removed(
       long arc,
       long generation,
-      long epoch,
+      long term,
       List<PastSplit> splits,
       @Added Optional<PastMerge> merge)
       implements MemberMessage {
     /** Checks the ranges, and copies the list. */
     public Removed {
-      FieldRanges.place(generation, epoch);
-      splits = FieldRanges.splits(generation, epoch, splits);
+      FieldRanges.place(generation, term);
+      splits = FieldRanges.splits(generation, term, splits);
     }
   }
 
@@ -49,11 +49,11 @@ public sealed interface MemberMessage extends ReplicationMessage {
    * @param millis for how long from now, up to {@link ReplicationConfig.Stop#LONGEST}; 0: it is
    *     back
    */
-  record Away(long arc, long generation, long epoch, Peer member, long millis)
+  record Away(long arc, long generation, long term, Peer member, long millis)
       implements MemberMessage {
     /** Checks the range. */
     public Away {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
       FieldRanges.notNegative("millis", millis);
       FieldRanges.atMost(ReplicationConfig.Stop.LONGEST.toMillis(), "millis", millis);
     }
@@ -64,18 +64,18 @@ public sealed interface MemberMessage extends ReplicationMessage {
    *
    * @param spared whether most of the voters are there and up to date without it
    */
-  record AwayNoted(long arc, long generation, long epoch, boolean spared) implements MemberMessage {
+  record AwayNoted(long arc, long generation, long term, boolean spared) implements MemberMessage {
     /** Checks the ranges. */
     public AwayNoted {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
     }
   }
 
   /** I am about to leave the ring: replace me. */
-  record Leave(long arc, long generation, long epoch) implements MemberMessage {
+  record Leave(long arc, long generation, long term) implements MemberMessage {
     /** Checks the ranges. */
     public Leave {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
     }
   }
 }

@@ -9,16 +9,16 @@ import io.kringle.ring.Message;
  * @param left number of the first of both, in whose log it was decided
  * @param right number of the other
  * @param index of the {@link Entry.CommitMerge}; 0 if that is not known any more
- * @param epoch of that entry, or a later one
+ * @param term of that entry, or a later one
  * @param number of the arc of both
  * @param whole the arc of both, as it was born or later
  */
 public record PastMerge(
-    long left, long right, long index, long epoch, long number, Configuration whole)
+    long left, long right, long index, long term, long number, Configuration whole)
     implements Message {
   public PastMerge {
     FieldRanges.notNegative("an index", index);
-    FieldRanges.place(whole.generation(), epoch);
+    FieldRanges.place(whole.generation(), term);
   }
 
   /**
@@ -30,14 +30,14 @@ public record PastMerge(
         left,
         entry.right(),
         index,
-        entry.epoch(),
+        entry.term(),
         PastSplit.numberOfHalf(left, index),
         before.mergedBy(entry));
   }
 
   /** Another arc is known to have the place of this one. */
-  public static PastMerge into(long arc, long successor, long epoch, Configuration whole) {
-    return new PastMerge(arc, arc, 0, epoch, successor, whole);
+  public static PastMerge into(long arc, long successor, long term, Configuration whole) {
+    return new PastMerge(arc, arc, 0, term, successor, whole);
   }
 
   /**

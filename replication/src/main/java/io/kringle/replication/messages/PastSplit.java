@@ -6,13 +6,13 @@ import io.kringle.ring.Message;
  * A split that an arc has been through, for members that missed it.
  *
  * @param index of its entry in the arc's log
- * @param epoch of that entry
+ * @param term of that entry
  * @param half the part that became an arc of its own, as it was born
  */
-public record PastSplit(long index, long epoch, Configuration half) implements Message {
+public record PastSplit(long index, long term, Configuration half) implements Message {
   public PastSplit {
     FieldRanges.notNegative("an index", index);
-    FieldRanges.place(half.generation(), epoch);
+    FieldRanges.place(half.generation(), term);
   }
 
   /**

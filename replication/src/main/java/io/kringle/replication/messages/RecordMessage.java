@@ -17,7 +17,7 @@ import java.util.Optional;
 /** Operations on records, and what becomes of them. */
 public sealed interface RecordMessage extends ClientMessage {
   /** Bytes of UTF-8 for a {@code char}, at the most. */
-  int MOST_UTF_8 = 3;
+  int MAX_UTF_8 = 3;
 
   /** What is asked of one record. */
   sealed interface ByKey extends RecordMessage {
@@ -36,7 +36,7 @@ public sealed interface RecordMessage extends ClientMessage {
 
     @Override
     public int bytes() {
-      return MOST_UTF_8 * key.length();
+      return MAX_UTF_8 * key.length();
     }
   }
 
@@ -100,9 +100,7 @@ public sealed interface RecordMessage extends ClientMessage {
 
     @Override
     public int bytes() {
-      return ENVELOPE_BYTES
-          + MOST_UTF_8 * key().length()
-          + write.value().map(Bytes::size).orElse(0);
+      return ENVELOPE_BYTES + MAX_UTF_8 * key().length() + write.value().map(Bytes::size).orElse(0);
     }
   }
 

@@ -13,23 +13,22 @@ import java.util.random.RandomGenerator;
  *
  * <p>A generation has three parts: how often there was a recovery, 11 bits; a number drawn at the
  * last one, 20 bits, so that of two that did not know of each other one wins; and the changes since
- * then, 32 bits. The first two are the lineage. Of two lineages the higher one is right. Epochs and
+ * then, 32 bits. The first two are the lineage. Of two lineages the higher one is right. Terms and
  * indexes of its log begin at its first generation, far above all that were before.
  *
  * @param arc its number when it was recovered
  * @param from first id of the arc then
  * @param to first id after it
  * @param generation the first one of the lineage
- * @param former the members of before, at most {@value #MOST}
+ * @param former the members of before, at most {@value #MAX_SIZE}
  */
 public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer> former) {
   private static final int CHANGE_BITS = 32;
   private static final int DRAWN_BITS = 20;
-  private static final long MOST_RECOVERIES =
-      (1L << (Long.SIZE - 1 - CHANGE_BITS - DRAWN_BITS)) - 1;
+  private static final long MAX_RECOVERIES = (1L << (Long.SIZE - 1 - CHANGE_BITS - DRAWN_BITS)) - 1;
 
   /** Further members of before are not told, but only answered. */
-  private static final int MOST = 16;
+  private static final int MAX_SIZE = 16;
 
   public RecoveryFence {
     former = List.copyOf(former);
@@ -46,7 +45,7 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
         before.from(),
         before.to(),
         lineage << CHANGE_BITS,
-        former.stream().distinct().limit(MOST).toList());
+        former.stream().distinct().limit(MAX_SIZE).toList());
   }
 
   /** Which recovery a generation comes after; 0: none. */
@@ -59,19 +58,19 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
     return lineage(number + 1) == lineage(number);
   }
 
-  /** An epoch as high as this one, as far as the lineage of a generation has any. */
-  public static long epochWithin(long generation, long epoch) {
-    return Math.min(epoch, lastOfLineage(generation));
+  /** A term as high as this one, as far as the lineage of a generation has any. */
+  public static long termWithin(long generation, long term) {
+    return Math.min(term, lastOfLineage(generation));
   }
 
-  /** The highest generation, or epoch, of the same lineage. */
+  /** The highest generation, or term, of the same lineage. */
   static long lastOfLineage(long generation) {
     return ((lineage(generation) + 1) << CHANGE_BITS) - 1;
   }
 
   /** Whether an arc of this generation can be recovered once more. */
   public static boolean mayFollow(long generation) {
-    return generation >>> (CHANGE_BITS + DRAWN_BITS) < MOST_RECOVERIES;
+    return generation >>> (CHANGE_BITS + DRAWN_BITS) < MAX_RECOVERIES;
   }
 
   public Arc range() {

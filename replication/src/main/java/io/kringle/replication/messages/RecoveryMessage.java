@@ -10,20 +10,20 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
    *
    * @param number of the survey
    */
-  record Survey(long arc, long generation, long epoch, long number, Id from, Id to)
+  record Survey(long arc, long generation, long term, long number, Id from, Id to)
       implements RecoveryMessage {
     /** Checks the ranges. */
     public Survey {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
     }
   }
 
   /** All that overlaps it. */
-  record Surveyed(long arc, long generation, long epoch, long number, List<Holding> replicas)
+  record Surveyed(long arc, long generation, long term, long number, List<Holding> replicas)
       implements RecoveryMessage {
     /** Checks the ranges, and copies the list. */
     public Surveyed {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
       replicas = List.copyOf(replicas);
     }
   }
@@ -33,24 +33,24 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
    *
    * @param generation of its newest configuration
    * @param lastIndex of the last entry in its log
-   * @param lastEpoch of that entry
+   * @param lastTerm of that entry
    * @param filled whether it has all records up to there
    * @param broken whether its disk has failed
    */
   record Holding(
       long arc,
       long generation,
-      long epoch,
+      long term,
       long lastIndex,
-      long lastEpoch,
+      long lastTerm,
       boolean filled,
       boolean broken) {
     /** Checks the ranges. */
     public Holding {
       FieldRanges.notNegative("a generation", generation);
-      FieldRanges.notNegative("an epoch", epoch);
+      FieldRanges.notNegative("a term", term);
       FieldRanges.notNegative("the last index", lastIndex);
-      FieldRanges.notNegative("the last epoch", lastEpoch);
+      FieldRanges.notNegative("the last term", lastTerm);
     }
   }
 
@@ -61,13 +61,13 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
    * @param splits which the arc has been through
    */
   record Recovered(
-      long arc, long generation, long epoch, RecoveryFence claim, List<PastSplit> splits)
+      long arc, long generation, long term, RecoveryFence claim, List<PastSplit> splits)
       implements RecoveryMessage {
     /** Checks the ranges, and copies the list. */
     public Recovered {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
       // The arc has gone on since the recovery, and may have been split.
-      splits = FieldRanges.splits(RecoveryFence.lastOfLineage(generation), epoch, splits);
+      splits = FieldRanges.splits(RecoveryFence.lastOfLineage(generation), term, splits);
     }
   }
 }

@@ -11,11 +11,11 @@ public sealed interface RepairMessage extends ReplicationMessage {
    *
    * @param digests one for each of the equal parts that the arc is divided into, in their order
    */
-  record Audited(long arc, long generation, long epoch, long round, List<Long> digests)
+  record Audited(long arc, long generation, long term, long round, List<Long> digests)
       implements RepairMessage {
     /** Checks the ranges, and copies the list. */
     public Audited {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
       digests = List.copyOf(digests);
     }
   }
@@ -24,10 +24,10 @@ public sealed interface RepairMessage extends ReplicationMessage {
    * The receiver's records of a part of the arc differ from those of most members: it has to repair
    * them.
    */
-  record Differs(long arc, long generation, long epoch, Id from, Id to) implements RepairMessage {
+  record Differs(long arc, long generation, long term, Id from, Id to) implements RepairMessage {
     /** Checks the ranges. */
     public Differs {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
     }
   }
 
@@ -38,11 +38,11 @@ public sealed interface RepairMessage extends ReplicationMessage {
    * @param applied how far the sender has applied its log; only a member that is as far can answer
    */
   record RepairRequest(
-      long arc, long generation, long epoch, Id from, Id to, Optional<String> after, long applied)
+      long arc, long generation, long term, Id from, Id to, Optional<String> after, long applied)
       implements RepairMessage {
     /** Checks the ranges. */
     public RepairRequest {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
       FieldRanges.notNegative("an applied index", applied);
     }
   }
@@ -57,7 +57,7 @@ public sealed interface RepairMessage extends ReplicationMessage {
   record RepairReply(
       long arc,
       long generation,
-      long epoch,
+      long term,
       Id from,
       Id to,
       Optional<String> after,
@@ -67,7 +67,7 @@ public sealed interface RepairMessage extends ReplicationMessage {
       implements RepairMessage {
     /** Checks the ranges, and copies the list. */
     public RepairReply {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
       FieldRanges.notNegative("an applied index", applied);
       records = List.copyOf(records);
     }

@@ -14,8 +14,8 @@ public interface ReplicationMessage extends Message {
   /** The newest configuration that the sender knows of. */
   long generation();
 
-  /** The sender's epoch. */
-  long epoch();
+  /** The sender's term. */
+  long term();
 
   /**
    * Something that others rely on, so that its sender must not forget it. It goes with the state of

@@ -22,10 +22,10 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
   record Offer(
       long arc,
       long generation,
-      long epoch,
+      long term,
       boolean anew,
       long index,
-      long indexEpoch,
+      long indexTerm,
       Configuration configuration,
       List<PastSplit> splits,
       TombstoneWatermark floor,
@@ -33,12 +33,12 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       implements SnapshotMessage {
     /** Checks the ranges, and copies the list. */
     public Offer {
-      FieldRanges.place(generation, epoch);
-      FieldRanges.place(configuration.generation(), epoch);
+      FieldRanges.place(generation, term);
+      FieldRanges.place(configuration.generation(), term);
       FieldRanges.notNegative("an index", index);
-      FieldRanges.notNegative("an epoch", indexEpoch);
+      FieldRanges.notNegative("a term", indexTerm);
       FieldRanges.notNegative("a time", time);
-      splits = FieldRanges.splits(configuration.generation(), epoch, splits);
+      splits = FieldRanges.splits(configuration.generation(), term, splits);
     }
   }
 
@@ -52,18 +52,18 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
   record Chunk(
       long arc,
       long generation,
-      long epoch,
+      long term,
       long index,
-      long indexEpoch,
+      long indexTerm,
       Optional<String> after,
       List<Item> records,
       boolean last)
       implements SnapshotMessage {
     /** Checks the ranges, and copies the list. */
     public Chunk {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
       FieldRanges.notNegative("an index", index);
-      FieldRanges.notNegative("an epoch", indexEpoch);
+      FieldRanges.notNegative("a term", indexTerm);
       records = List.copyOf(records);
     }
   }
@@ -86,9 +86,9 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
   record SnapshotStatus(
       long arc,
       long generation,
-      long epoch,
+      long term,
       long index,
-      long indexEpoch,
+      long indexTerm,
       Id to,
       Optional<String> cursor,
       boolean complete,
@@ -96,28 +96,28 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       implements SnapshotMessage, Promise {
     /** Checks the ranges. */
     public SnapshotStatus {
-      FieldRanges.place(generation, epoch);
+      FieldRanges.place(generation, term);
       FieldRanges.notNegative("an index", index);
-      FieldRanges.notNegative("an epoch", indexEpoch);
+      FieldRanges.notNegative("a term", indexTerm);
     }
 
     /** Before it is sent. */
     public SnapshotStatus(
         long arc,
         long generation,
-        long epoch,
+        long term,
         long index,
-        long indexEpoch,
+        long indexTerm,
         Id to,
         Optional<String> cursor,
         boolean complete) {
-      this(arc, generation, epoch, index, indexEpoch, to, cursor, complete, Optional.empty());
+      this(arc, generation, term, index, indexTerm, to, cursor, complete, Optional.empty());
     }
 
     @Override
     public SnapshotStatus on(DiskState state) {
       return new SnapshotStatus(
-          arc, generation, epoch, index, indexEpoch, to, cursor, complete, Optional.of(state));
+          arc, generation, term, index, indexTerm, to, cursor, complete, Optional.of(state));
     }
   }
 }

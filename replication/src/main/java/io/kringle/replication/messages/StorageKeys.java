@@ -10,15 +10,15 @@ import java.util.regex.Pattern;
 
 /**
  * Where things lie: a record at the hash of its key, a ledger with its items at the ledger's id,
- * and the items of a shelf at the shelf's, under keys that say so. Those begin with U+10FFFF, which
- * is no character and so begins no key of a record.
+ * and the items of an item collection at the collection's, under keys that say so. Those begin with
+ * U+10FFFF, which is no character and so begins no key of a record.
  */
 public final class StorageKeys {
   private static final String LEDGER = Names.RESERVED;
   private static final int HEX = 2 * Id.BYTES;
-  private static final String SHELF = LEDGER + "s";
+  private static final String COLLECTION = LEDGER + "s";
 
-  /** Of a ledger, one of its items, or one of a shelf. */
+  /** Of a ledger, one of its items, or one of an item collection. */
   private static final Pattern RESERVED_KEY =
       Pattern.compile(LEDGER + "s?([0-9a-f]{" + HEX + "})(?:.*)", Pattern.DOTALL);
 
@@ -41,15 +41,15 @@ public final class StorageKeys {
     return ofLedger(ledger) + HexFormat.of().toHexDigits(sequence);
   }
 
-  /** Of an item of a shelf. In the order of the items' keys. */
-  public static String ofShelfItem(Id shelf, String key) {
-    return SHELF + shelf + key;
+  /** Of an item of an item collection. In the order of the items' keys. */
+  public static String ofCollectionItem(Id collection, String key) {
+    return COLLECTION + collection + key;
   }
 
-  /** The key that an item of a shelf has there; empty if it is something else. */
-  public static Optional<String> keyOnShelf(String key) {
-    return key.startsWith(SHELF)
-        ? Optional.of(key.substring(SHELF.length() + HEX))
+  /** The key that an item of an item collection has there; empty if it is something else. */
+  public static Optional<String> keyOnCollection(String key) {
+    return key.startsWith(COLLECTION)
+        ? Optional.of(key.substring(COLLECTION.length() + HEX))
         : Optional.empty();
   }
 

@@ -9,6 +9,6 @@ public sealed interface Stored extends Message
   /** The log entry that touched it last; entries up to that one have had their effect. */
   long index();
 
-  /** An item of a shelf. */
+  /** An item of an item collection. */
   record CollectionItem(long index, Bytes value) implements Stored {}
 }

@@ -52,7 +52,7 @@ public record StoredState(
   static final int REMEMBERED = 16;
 
   private static final long NEVER = 0;
-  private static final long AT_ONCE = 1;
+  private static final long CONCURRENCY = 1;
 
   public StoredState {
     done = List.copyOf(done);
@@ -192,7 +192,7 @@ public record StoredState(
     try {
       return Math.addExact(time, life.toMillis());
     } catch (ArithmeticException beyondTheClock) {
-      return life.isNegative() ? AT_ONCE : NEVER;
+      return life.isNegative() ? CONCURRENCY : NEVER;
     }
   }
 

@@ -108,7 +108,7 @@ public final class Replication {
   private final DiskGossip diskGossip;
   private final Records records;
   private final Ledgers ledgers;
-  private final ItemCollections shelves;
+  private final ItemCollections collections;
   private boolean hasStarted;
 
   /** A protocol that does nothing before {@link #start}. */
@@ -143,7 +143,7 @@ public final class Replication {
     OperationClient client = new OperationClient(node, server);
     this.records = new RingRecords(node, client, server, groups.all());
     this.ledgers = new RingLedgers(node, client, server);
-    this.shelves = new RingCollections(node, client, server);
+    this.collections = new RingCollections(node, client, server);
   }
 
   /** Recovers what storage holds, and begins to listen. Called once, before anything else. */
@@ -313,7 +313,7 @@ public final class Replication {
    *     #stay}, {@code OVERLOADED} if the node is leaving already
    */
   public void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
-    if (departure.isUnderWay()) {
+    if (departure.isInFlight()) {
       done.accept(Result.failed(Failure.Kind.OVERLOADED, "the node is leaving already"));
     } else {
       departure.begin(forced, within, done);
@@ -379,9 +379,9 @@ public final class Replication {
     return ledgers;
   }
 
-  /** The shelves of the ring, as seen from here. */
-  public ItemCollections shelves() {
-    return shelves;
+  /** The item collections of the ring, as seen from here. */
+  public ItemCollections collections() {
+    return collections;
   }
 
   /**
@@ -500,7 +500,7 @@ public final class Replication {
     public boolean isOff(Merging merging, long right, Id border) {
       RaftGroup left = groups.byArc().get(merging.with());
       return left != null
-          ? left.replica.hasOutlived(merging.epoch())
+          ? left.replica.hasOutlived(merging.term())
           : node.removedReplicas
               .find(merging.with())
               .map(RemovedReplica::merge)

@@ -30,8 +30,8 @@ import java.util.Optional;
 
 /**
  * One replica without any other node, for tests of a single part of its group. The part that is
- * tested is set as the field of its type, and hears of the disk, of applied entries and of epochs
- * as in a real group; the other parts are absent.
+ * tested is set as the field of its type, and hears of the disk, of applied entries and of terms as
+ * in a real group; the other parts are absent.
  */
 public final class ReplicaFixture
     implements RoleTransitions, Replica.Owner, LogApplier.Listener, ReplicationContext.Replicas {
@@ -98,10 +98,10 @@ public final class ReplicaFixture
         1);
   }
 
-  /** The replica has entries of these epochs after those that it had, all of them durable. */
-  public void haveLog(long... epochs) {
-    for (long epoch : epochs) {
-      replica.append(new Entry.Noop(epoch));
+  /** The replica has entries of these terms after those that it had, all of them durable. */
+  public void haveLog(long... terms) {
+    for (long term : terms) {
+      replica.append(new Entry.Noop(term));
     }
     save();
   }
@@ -114,18 +114,18 @@ public final class ReplicaFixture
   // As in a group.
 
   @Override
-  public void follow(long epoch, Optional<Peer> leader) {
-    if (epoch > replica.epoch()) {
-      replica.enterEpoch(epoch);
-      follower.ifPresent(Follower::forgetEpoch);
+  public void follow(long term, Optional<Peer> leader) {
+    if (term > replica.term()) {
+      replica.enterTerm(term);
+      follower.ifPresent(Follower::forgetTerm);
     }
     replica.follow(leader);
     election.ifPresent(Election::followed);
   }
 
   @Override
-  public void beginEpoch() {
-    replica.enterEpoch(replica.epoch() + 1);
+  public void beginTerm() {
+    replica.enterTerm(replica.term() + 1);
     replica.voteFor(node.self());
     replica.follow(Optional.empty());
   }

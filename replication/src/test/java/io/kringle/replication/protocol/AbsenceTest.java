@@ -174,7 +174,7 @@ final class AbsenceTest {
             .node
             .self();
     away.replication.received(
-        leader, new MemberMessage.AwayNoted(noted.arc(), noted.generation(), noted.epoch(), false));
+        leader, new MemberMessage.AwayNoted(noted.arc(), noted.generation(), noted.term(), false));
     return true;
   }
 

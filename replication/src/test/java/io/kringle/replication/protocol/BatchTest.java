@@ -73,12 +73,12 @@ final class BatchTest {
   }
 
   private static Result<List<Result<Versioned>>> readAll(Cluster.Node node, List<String> keys) {
-    return node.call(done -> node.replication.records().readAll(keys, Cluster.PATIENCE, done));
+    return node.call(done -> node.replication.records().readAll(keys, Cluster.TIMEOUT, done));
   }
 
   private static Result<List<Result<WriteOutcome>>> writeAll(
       Cluster.Node node, List<Write> writes) {
-    return node.call(done -> node.replication.records().writeAll(writes, Cluster.PATIENCE, done));
+    return node.call(done -> node.replication.records().writeAll(writes, Cluster.TIMEOUT, done));
   }
 
   private void count(Cluster cluster) {
@@ -222,7 +222,7 @@ final class BatchTest {
   }
 
   @Test
-  void largeValuesGoInPiecesThatFitAFrame() {
+  void largeValuesGoInChunksThatFitAFrame() {
     Cluster cluster = settled(3);
     Bytes value = Bytes.of(new byte[200_000]);
     Bytes largestValue = Bytes.of(new byte[940_000]);
@@ -290,7 +290,7 @@ final class BatchTest {
                 kind(each) == Failure.Kind.UNAVAILABLE
                     || kind(each) == Failure.Kind.OUTCOME_UNKNOWN);
     assertThat(Duration.ofNanos(cluster.simulation.now() - began))
-        .isLessThan(Cluster.PATIENCE.multipliedBy(2).plusMillis(200));
+        .isLessThan(Cluster.TIMEOUT.multipliedBy(2).plusMillis(200));
   }
 
   @Test
@@ -302,7 +302,7 @@ final class BatchTest {
     Cluster.Answer<List<Result<WriteOutcome>>> answer = new Cluster.Answer<>();
     node.later(
         Duration.ZERO,
-        () -> node.replication.records().writeAll(writes(keys), Cluster.PATIENCE, answer));
+        () -> node.replication.records().writeAll(writes(keys), Cluster.TIMEOUT, answer));
     cluster.run(Duration.ofMillis(2));
     cluster.node(3).kill();
     cluster.run(answer::isThere, Duration.ofSeconds(10));

@@ -30,7 +30,7 @@ final class CheckerTest {
   private static final int KEYS = 6;
   private static final int MAX_NODES = 7;
   private static final Id LEDGER = Id.ofKey("ledger");
-  private static final Id SHELF = CountingHandler.KIND.shelf("shelf");
+  private static final Id COLLECTION = CountingHandler.KIND.collection("collection");
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   /** Seeds that found a fault once: 80, who came back before it was missed counted as leaving. */
@@ -77,7 +77,10 @@ final class CheckerTest {
     private boolean busy = true;
     private final LedgerHistory ledger = new LedgerHistory();
 
-    /** What questions to a shelf were told: each another number, and the same one for ever. */
+    /**
+     * What questions to an item collection were told: each another number, and the same one for
+     * ever.
+     */
     private final Map<Long, Long> numbered = new LinkedHashMap<>();
 
     private int values;
@@ -95,7 +98,8 @@ final class CheckerTest {
                   .withReplaceAfter(Duration.ofSeconds(1 + random.nextInt(5))));
       cluster.assembled =
           node ->
-              node.shelves().register(CountingHandler.KIND, new CountingHandler(node.shelves()));
+              node.collections()
+                  .register(CountingHandler.KIND, new CountingHandler(node.collections()));
       for (int i = 0; i < KEYS; i++) {
         histories.add(new History("key " + i));
       }
@@ -135,16 +139,16 @@ final class CheckerTest {
         histories.get(i).read(began, cluster.simulation.now(), last);
       }
       assertThat(numbered.values()).as("numbers of questions").doesNotHaveDuplicates();
-      for (long question : List.copyOf(numbered.keySet())) {
-        Cluster.Node node = cluster.live().get((int) (question % cluster.live().size()));
+      for (long request : List.copyOf(numbered.keySet())) {
+        Cluster.Node node = cluster.live().get((int) (request % cluster.live().size()));
         Result<Message> again =
             node.call(
                 done ->
                     node.replication
-                        .shelves()
-                        .ask(SHELF, CountingHandler.question(question), TIMEOUT, done));
+                        .collections()
+                        .ask(COLLECTION, CountingHandler.request(request), TIMEOUT, done));
         assertThat(again.map(CountingHandler::answered))
-            .isEqualTo(Result.ok(numbered.get(question)));
+            .isEqualTo(Result.ok(numbered.get(request)));
       }
       cluster
           .live()
@@ -211,18 +215,18 @@ final class CheckerTest {
               });
     }
 
-    private void ask(Cluster.Node node, long question) {
+    private void ask(Cluster.Node node, long request) {
       node.replication
-          .shelves()
+          .collections()
           .ask(
-              SHELF,
-              CountingHandler.question(question),
+              COLLECTION,
+              CountingHandler.request(request),
               TIMEOUT,
-              result -> result.map(answer -> told(question, CountingHandler.answered(answer))));
+              result -> result.map(answer -> told(request, CountingHandler.answered(answer))));
     }
 
-    private long told(long question, long number) {
-      assertThat(numbered.putIfAbsent(question, number)).isIn(null, number);
+    private long told(long request, long number) {
+      assertThat(numbered.putIfAbsent(request, number)).isIn(null, number);
       return number;
     }
 

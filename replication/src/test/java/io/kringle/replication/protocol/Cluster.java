@@ -53,7 +53,7 @@ import java.util.random.RandomGenerator;
  * each node.
  */
 public final class Cluster {
-  static final Duration PATIENCE = Duration.ofSeconds(5);
+  static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   final Simulation simulation;
   final RandomGenerator random;
@@ -208,7 +208,7 @@ public final class Cluster {
       for (RaftGroup group : groups()) {
         if (group.replica.isLeader()) {
           Peer known =
-              leaders.putIfAbsent(new Place(group.replica.arc, group.replica.epoch()), peer);
+              leaders.putIfAbsent(new Place(group.replica.arc, group.replica.term()), peer);
           if (known != null && !Configuration.same(known, peer)) {
             throw new IllegalStateException("two leaders of " + group + ": " + known);
           }
@@ -285,26 +285,26 @@ public final class Cluster {
     }
 
     Result<WriteOutcome> put(String key, WriteCondition condition, String value) {
-      return wait(write(new Write(key, condition, Optional.of(Bytes.utf8(value))), PATIENCE));
+      return wait(write(new Write(key, condition, Optional.of(Bytes.utf8(value))), TIMEOUT));
     }
 
     Result<WriteOutcome> delete(String key) {
-      return wait(write(new Write(key, WriteCondition.NONE, Optional.empty()), PATIENCE));
+      return wait(write(new Write(key, WriteCondition.NONE, Optional.empty()), TIMEOUT));
     }
 
     Result<Versioned> get(String key) {
-      return wait(read(key, PATIENCE));
+      return wait(read(key, TIMEOUT));
     }
 
     Result<Versioned> getStale(String key) {
       Answer<Versioned> answer = new Answer<>();
-      world.after(Duration.ZERO, () -> replication.records().readStale(key, PATIENCE, answer));
+      world.after(Duration.ZERO, () -> replication.records().readStale(key, TIMEOUT, answer));
       return wait(answer);
     }
 
     Result<Scan.Page> scan(Scan scan) {
       Answer<Scan.Page> answer = new Answer<>();
-      world.after(Duration.ZERO, () -> replication.records().scan(scan, PATIENCE, answer));
+      world.after(Duration.ZERO, () -> replication.records().scan(scan, TIMEOUT, answer));
       return wait(answer);
     }
 
@@ -475,14 +475,14 @@ public final class Cluster {
     }
   }
 
-  /** The leaders of the newest epochs, one for each arc. */
+  /** The leaders of the newest terms, one for each arc. */
   List<RaftGroup> leaders() {
     Map<Long, RaftGroup> newest = new TreeMap<>();
     for (Node node : live()) {
       for (RaftGroup group : node.groups()) {
         if (group.replica.isLeader()) {
           newest.merge(
-              group.replica.arc, group, (a, b) -> a.replica.epoch() > b.replica.epoch() ? a : b);
+              group.replica.arc, group, (a, b) -> a.replica.term() > b.replica.term() ? a : b);
         }
       }
     }
@@ -583,11 +583,11 @@ public final class Cluster {
       for (RaftGroup group : node.groups()) {
         text.append(
             String.format(
-                "  %x %s epoch %d %s leader %s gen %d voters %s learners %s log %d-%d commit %d"
+                "  %x %s term %d %s leader %s gen %d voters %s learners %s log %d-%d commit %d"
                     + " applied %d%s%n",
                 group.replica.arc,
                 group.replica.range(),
-                group.replica.epoch(),
+                group.replica.term(),
                 group.replica.isLeader() ? "LEADS" : "",
                 group.replica.leader().map(Peer::toString).orElse("-"),
                 group.replica.generation(),

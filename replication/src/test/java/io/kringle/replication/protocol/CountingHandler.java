@@ -24,36 +24,36 @@ final class CountingHandler implements ItemCollections.Handler {
   static final ItemCollections.Kind KIND = new ItemCollections.Kind(7);
 
   private static final String COUNT = "count";
-  private final ItemCollections shelves;
+  private final ItemCollections collections;
   private final Map<Id, Counter> counters = new HashMap<>();
 
-  /** Shelves that were met on a walk. */
+  /** Item collections that were met on a walk. */
   final Set<Id> found = new LinkedHashSet<>();
 
-  CountingHandler(ItemCollections shelves) {
-    this.shelves = shelves;
+  CountingHandler(ItemCollections collections) {
+    this.collections = collections;
   }
 
-  /** What is known of a shelf in one term. */
+  /** What is known of an item collection in one term. */
   private final class Counter {
-    final ItemCollections.Term term;
-    final Id shelf;
+    final ItemCollections.LeaderTerm term;
+    final Id collection;
     long count;
-    final Map<Long, List<Consumer<Message>>> underWay = new HashMap<>();
+    final Map<Long, List<Consumer<Message>>> inFlight = new HashMap<>();
 
-    Counter(Id shelf, ItemCollections.Term term) {
-      this.shelf = shelf;
+    Counter(Id collection, ItemCollections.LeaderTerm term) {
+      this.collection = collection;
       this.term = term;
-      this.count = shelves.item(shelf, COUNT).map(CountingHandler::number).orElse(0L);
+      this.count = collections.item(collection, COUNT).map(CountingHandler::number).orElse(0L);
     }
 
-    void number(long question, Consumer<Message> answer) {
-      Optional<Bytes> known = shelves.item(shelf, key(question));
+    void number(long request, Consumer<Message> answer) {
+      Optional<Bytes> known = collections.item(collection, key(request));
       if (known.isPresent()) {
         answer.accept(answer(CountingHandler.number(known.get())));
         return;
       }
-      List<Consumer<Message>> waiting = underWay.get(question);
+      List<Consumer<Message>> waiting = inFlight.get(request);
       if (waiting != null) {
         waiting.add(answer);
         return;
@@ -61,30 +61,30 @@ final class CountingHandler implements ItemCollections.Handler {
       long mine = count + 1;
       ItemCollections.Change change =
           new ItemCollections.Change(
-              List.of(item(COUNT, mine), item(key(question), mine)), List.of(), true);
-      if (shelves
-          .change(shelf, change, isDecided -> decided(question, mine, isDecided))
+              List.of(item(COUNT, mine), item(key(request), mine)), List.of(), true);
+      if (collections
+          .change(collection, change, isDecided -> decided(request, mine, isDecided))
           .isEmpty()) {
         count = mine;
-        underWay.put(question, new ArrayList<>(List.of(answer)));
+        inFlight.put(request, new ArrayList<>(List.of(answer)));
       }
     }
 
-    private void decided(long question, long number, boolean isDecided) {
-      List<Consumer<Message>> waiting = underWay.remove(question);
+    private void decided(long request, long number, boolean isDecided) {
+      List<Consumer<Message>> waiting = inFlight.remove(request);
       if (isDecided) {
         waiting.forEach(answer -> answer.accept(answer(number)));
       }
     }
   }
 
-  /** What is asked of a shelf. */
-  static Message question(long number) {
+  /** What is asked of an item collection. */
+  static Message request(long number) {
     return new LedgerMessage.ReadLedger(Id.ZERO, number);
   }
 
-  private static long number(Message question) {
-    return ((LedgerMessage.ReadLedger) question).after();
+  private static long number(Message request) {
+    return ((LedgerMessage.ReadLedger) request).after();
   }
 
   private static Message answer(long number) {
@@ -96,8 +96,8 @@ final class CountingHandler implements ItemCollections.Handler {
     return ((LedgerMessage.Added) answer).sequence();
   }
 
-  private static String key(long question) {
-    return "of " + question;
+  private static String key(long request) {
+    return "of " + request;
   }
 
   private static long number(Bytes value) {
@@ -109,22 +109,22 @@ final class CountingHandler implements ItemCollections.Handler {
   }
 
   @Override
-  public void asked(Id shelf, Message question, Consumer<Message> answer) {
-    ItemCollections.Term now = shelves.term(shelf).orElseThrow();
-    Counter counter = counters.get(shelf);
+  public void asked(Id collection, Message request, Consumer<Message> answer) {
+    ItemCollections.LeaderTerm now = collections.term(collection).orElseThrow();
+    Counter counter = counters.get(collection);
     if (counter == null || !counter.term.equals(now)) {
-      counter = new Counter(shelf, now);
-      counters.put(shelf, counter);
+      counter = new Counter(collection, now);
+      counters.put(collection, counter);
     }
-    counter.number(number(question), answer);
+    counter.number(number(request), answer);
   }
 
   @Override
   public void changed() {}
 
   @Override
-  public void found(Id shelf) {
-    found.add(shelf);
+  public void found(Id collection) {
+    found.add(collection);
   }
 
   @Override

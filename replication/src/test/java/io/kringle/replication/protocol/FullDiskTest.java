@@ -82,14 +82,14 @@ final class FullDiskTest {
   @Test
   void nothingIsAppliedOverWhatADiskHasNotTaken() {
     Cluster.Node leader = leader();
-    Cluster.Answer<WriteOutcome> first = leader.write(value("first"), Cluster.PATIENCE);
+    Cluster.Answer<WriteOutcome> first = leader.write(value("first"), Cluster.TIMEOUT);
     cluster.run(Duration.ofMillis(2));
-    Cluster.Answer<WriteOutcome> second = leader.write(value("second"), Cluster.PATIENCE);
+    Cluster.Answer<WriteOutcome> second = leader.write(value("second"), Cluster.TIMEOUT);
     cluster.run(Duration.ofMillis(2));
     leader.disk.fail();
     // The others answer to both meanwhile, so that both are committed in one moment.
     cluster.simulation.pause(leader.peer.id(), Duration.ofMillis(500));
-    cluster.run(Cluster.PATIENCE);
+    cluster.run(Cluster.TIMEOUT);
     assertThat(first.get()).isEqualTo(Result.ok(new WriteOutcome.Written(2, false)));
     assertThat(second.get()).isEqualTo(Result.ok(new WriteOutcome.Written(3, false)));
     assertThat(leader()).isNotEqualTo(leader);

@@ -42,7 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The real ring, router and codec below. */
 final class FullStackTest {
   private static final Id RING = Id.ofKey("the ring");
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private final KryoCodec wire = codec();
   private Simulation simulation = new Simulation(77, message -> wire.decode(wire.encode(message)));
@@ -122,16 +122,14 @@ final class FullStackTest {
       replication
           .records()
           .write(
-              new Write(key, WriteCondition.NONE, Optional.of(Bytes.utf8(value))),
-              PATIENCE,
-              answer);
+              new Write(key, WriteCondition.NONE, Optional.of(Bytes.utf8(value))), TIMEOUT, answer);
       simulation.runUntil(answer::isThere, Duration.ofSeconds(10));
       return answer.get();
     }
 
     Result<Versioned> get(String key) {
       Cluster.Answer<Versioned> answer = new Cluster.Answer<>();
-      replication.records().read(key, PATIENCE, answer);
+      replication.records().read(key, TIMEOUT, answer);
       simulation.runUntil(answer::isThere, Duration.ofSeconds(10));
       return answer.get();
     }

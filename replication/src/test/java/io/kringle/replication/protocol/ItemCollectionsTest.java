@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Items that change together, and the handler at their leader. */
 final class ItemCollectionsTest {
-  private static final Id SHELF = CountingHandler.KIND.shelf("shelf");
+  private static final Id COLLECTION = CountingHandler.KIND.collection("collection");
   private static final Duration LONG = Duration.ofSeconds(60);
 
   private final Cluster cluster = new Cluster(5);
@@ -44,13 +44,13 @@ final class ItemCollectionsTest {
     assertThat(cluster.settles(LONG)).as(cluster::describe).isTrue();
   }
 
-  private static ItemCollections shelves(Cluster.Node node) {
-    return node.replication.shelves();
+  private static ItemCollections collections(Cluster.Node node) {
+    return node.replication.collections();
   }
 
   private Cluster.Node leader() {
     return cluster.live().stream()
-        .filter(node -> shelves(node).term(SHELF).isPresent())
+        .filter(node -> collections(node).term(COLLECTION).isPresent())
         .findFirst()
         .orElseThrow();
   }
@@ -63,7 +63,7 @@ final class ItemCollectionsTest {
   private Optional<Failure> change(Cluster.Node at, List<Item> puts, String... removed) {
     List<Boolean> decided = new ArrayList<>();
     Optional<Failure> refusal =
-        shelves(at).change(SHELF, new Change(puts, List.of(removed)), decided::add);
+        collections(at).change(COLLECTION, new Change(puts, List.of(removed)), decided::add);
     if (refusal.isEmpty()) {
       assertThat(cluster.run(() -> !decided.isEmpty(), LONG)).isTrue();
       assertThat(decided).containsExactly(true);
@@ -72,7 +72,7 @@ final class ItemCollectionsTest {
   }
 
   private static List<Item> all(Cluster.Node node) {
-    return shelves(node).items(SHELF, "", 1 << 20);
+    return collections(node).items(COLLECTION, "", 1 << 20);
   }
 
   @Test
@@ -82,8 +82,8 @@ final class ItemCollectionsTest {
     long before = leader.groups().get(0).replica.node.storage.count(Arc.CIRCLE);
     assertThat(change(leader, List.of(item("b", "2"), item("a", "1"), item("ü", "3")))).isEmpty();
     assertThat(all(leader)).containsExactly(item("a", "1"), item("b", "2"), item("ü", "3"));
-    assertThat(shelves(leader).items(SHELF, "a", 1)).containsExactly(item("b", "2"));
-    assertThat(shelves(leader).item(SHELF, "b")).contains(Bytes.utf8("2"));
+    assertThat(collections(leader).items(COLLECTION, "a", 1)).containsExactly(item("b", "2"));
+    assertThat(collections(leader).item(COLLECTION, "b")).contains(Bytes.utf8("2"));
 
     assertThat(change(leader, List.of(item("c", "4")), "a", "none")).isEmpty();
     assertThat(all(leader)).containsExactly(item("b", "2"), item("c", "4"), item("ü", "3"));
@@ -97,7 +97,7 @@ final class ItemCollectionsTest {
     grow(4);
     Cluster.Node other =
         cluster.live().stream()
-            .filter(node -> shelves(node).term(SHELF).isEmpty())
+            .filter(node -> collections(node).term(COLLECTION).isEmpty())
             .findFirst()
             .orElseThrow();
     assertThat(change(other, List.of(item("a", "1"))))
@@ -119,11 +119,11 @@ final class ItemCollectionsTest {
     assertThat(change(leader(), items)).isEmpty();
     grow(7);
     assertThat(all(leader())).isEqualTo(items);
-    ItemCollections.Term term = shelves(leader()).term(SHELF).orElseThrow();
+    ItemCollections.LeaderTerm term = collections(leader()).term(COLLECTION).orElseThrow();
     leader().kill();
     cluster.run(Duration.ofSeconds(30));
     assertThat(all(leader())).isEqualTo(items);
-    assertThat(shelves(leader()).term(SHELF)).isPresent().isNotEqualTo(Optional.of(term));
+    assertThat(collections(leader()).term(COLLECTION)).isPresent().isNotEqualTo(Optional.of(term));
     cluster.restartAll();
     settle();
     assertThat(cluster.replicasAgree()).isTrue();
@@ -132,7 +132,7 @@ final class ItemCollectionsTest {
 
   /** As an older node answers: what it does not know must not be in its log. */
   @Test
-  void nothingIsChangedWhileAMemberDoesNotKnowOfShelves() {
+  void nothingIsChangedWhileAMemberDoesNotKnowOfCollections() {
     cluster.grow(3);
     settle();
     Cluster.Node leader = leader();
@@ -140,7 +140,7 @@ final class ItemCollectionsTest {
     Cluster.Node old =
         cluster.live().stream().filter(node -> node != leader).findFirst().orElseThrow();
     leader.groups().stream()
-        .filter(group -> group.replica.range().contains(SHELF))
+        .filter(group -> group.replica.range().contains(COLLECTION))
         .forEach(
             group ->
                 group
@@ -151,7 +151,7 @@ final class ItemCollectionsTest {
                         new LogMessage.AppendReply(
                             group.replica.arc,
                             group.replica.generation(),
-                            group.replica.epoch(),
+                            group.replica.term(),
                             true,
                             group.replica.log.last(),
                             group.replica.commit(),
@@ -162,18 +162,20 @@ final class ItemCollectionsTest {
                             true,
                             false,
                             false)));
-    assertThat(shelves(leader).change(SHELF, change, decided -> {}))
+    assertThat(collections(leader).change(COLLECTION, change, decided -> {}))
         .get()
         .extracting(Failure::message)
         .asString()
-        .contains("does not know of shelves");
+        .contains("does not know of item collections");
   }
 
-  private Cluster.Answer<Message> ask(Cluster.Node at, long question) {
+  private Cluster.Answer<Message> ask(Cluster.Node at, long request) {
     Cluster.Answer<Message> answer = new Cluster.Answer<>();
     at.later(
         Duration.ZERO,
-        () -> shelves(at).ask(SHELF, CountingHandler.question(question), Cluster.PATIENCE, answer));
+        () ->
+            collections(at)
+                .ask(COLLECTION, CountingHandler.request(request), Cluster.TIMEOUT, answer));
     return answer;
   }
 
@@ -181,28 +183,30 @@ final class ItemCollectionsTest {
   @Test
   void theHandlerAtTheLeaderDecidesEachQuestionOnce() {
     cluster.assembled =
-        node -> node.shelves().register(CountingHandler.KIND, new CountingHandler(node.shelves()));
+        node ->
+            node.collections()
+                .register(CountingHandler.KIND, new CountingHandler(node.collections()));
     grow(5);
     List<Cluster.Answer<Message>> answers = new ArrayList<>();
-    for (int question = 0; question < 400; question++) {
-      answers.add(ask(cluster.live().get(question % cluster.live().size()), question / 2));
+    for (int request = 0; request < 400; request++) {
+      answers.add(ask(cluster.live().get(request % cluster.live().size()), request / 2));
       cluster.run(Duration.ofMillis(20));
-      if (question == 100 || question == 300) {
+      if (request == 100 || request == 300) {
         leader().kill();
-      } else if (question == 200) {
+      } else if (request == 200) {
         cluster.restartAll();
       }
     }
     cluster.run(LONG);
     Set<Long> numbers = new LinkedHashSet<>();
-    for (int question = 0; question < answers.size(); question += 2) {
+    for (int request = 0; request < answers.size(); request += 2) {
       List<Long> both = new ArrayList<>();
-      for (Cluster.Answer<Message> answer : answers.subList(question, question + 2)) {
+      for (Cluster.Answer<Message> answer : answers.subList(request, request + 2)) {
         if (answer.isThere() && answer.get() instanceof Result.Ok<Message> ok) {
           both.add(CountingHandler.answered(ok.value()));
         }
       }
-      assertThat(new LinkedHashSet<>(both)).as("question %d", question / 2).hasSizeLessThan(2);
+      assertThat(new LinkedHashSet<>(both)).as("question %d", request / 2).hasSizeLessThan(2);
       both.stream().limit(1).forEach(number -> assertThat(numbers.add(number)).isTrue());
     }
     assertThat(numbers).hasSizeGreaterThan(120);
@@ -213,7 +217,9 @@ final class ItemCollectionsTest {
   @Test
   void aHandlerDoesNotAnswerWhileAnotherLeads() {
     cluster.assembled =
-        node -> node.shelves().register(CountingHandler.KIND, new CountingHandler(node.shelves()));
+        node ->
+            node.collections()
+                .register(CountingHandler.KIND, new CountingHandler(node.collections()));
     grow(3);
     Cluster.Answer<Message> first = ask(leader(), 7);
     assertThat(cluster.run(first::isThere, LONG)).isTrue();
@@ -223,10 +229,12 @@ final class ItemCollectionsTest {
     int both = 0;
     for (int i = 0; i < 200; i++) {
       long leaders =
-          cluster.live().stream().filter(node -> shelves(node).term(SHELF).isPresent()).count();
+          cluster.live().stream()
+              .filter(node -> collections(node).term(COLLECTION).isPresent())
+              .count();
       both += leaders == 2 ? 1 : 0;
       if (cluster.live().stream()
-          .anyMatch(node -> node != old && shelves(node).term(SHELF).isPresent())) {
+          .anyMatch(node -> node != old && collections(node).term(COLLECTION).isPresent())) {
         late.add(ask(old, 7));
       }
       cluster.run(Duration.ofMillis(50));
@@ -236,7 +244,7 @@ final class ItemCollectionsTest {
     assertThat(late).noneMatch(answer -> answer.isThere() && answer.get().isOk());
   }
 
-  /** Its first entry takes longer than it takes to look for shelves. */
+  /** Its first entry takes longer than it takes to look for item collections. */
   @Test
   void aLeaderThatMayDecideNothingYetIsToldSoon() {
     Latencies slow = (from, to) -> Duration.ofMillis(30).toNanos();
@@ -244,39 +252,39 @@ final class ItemCollectionsTest {
     List<CountingHandler> handlers = new ArrayList<>();
     distant.assembled =
         node -> {
-          CountingHandler handler = new CountingHandler(node.shelves());
-          node.shelves().register(CountingHandler.KIND, handler);
+          CountingHandler handler = new CountingHandler(node.collections());
+          node.collections().register(CountingHandler.KIND, handler);
           handlers.add(handler);
         };
     distant.grow(3);
     distant.settles(LONG);
     Cluster.Node leader =
         distant.live().stream()
-            .filter(node -> shelves(node).term(SHELF).isPresent())
+            .filter(node -> collections(node).term(COLLECTION).isPresent())
             .findFirst()
             .orElseThrow();
     assertThat(
-            shelves(leader)
-                .change(SHELF, new Change(List.of(item("a", "1")), List.of()), decided -> {}))
+            collections(leader)
+                .change(COLLECTION, new Change(List.of(item("a", "1")), List.of()), decided -> {}))
         .isEmpty();
     distant.run(Duration.ofSeconds(5));
     handlers.clear();
     List.copyOf(distant.live()).forEach(Cluster.Node::kill);
     distant.restartAll();
     distant.run(Duration.ofSeconds(15));
-    assertThat(handlers).anyMatch(handler -> handler.found.contains(SHELF));
+    assertThat(handlers).anyMatch(handler -> handler.found.contains(COLLECTION));
   }
 
   @Test
-  void theLeaderIsToldOfAShelfThatItNeverHeardOf() {
+  void theLeaderIsToldOfACollectionThatItNeverHeardOf() {
     grow(3);
     assertThat(change(leader(), List.of(item("a", "1")))).isEmpty();
     leader().kill();
     cluster.run(Duration.ofSeconds(20));
-    CountingHandler handler = new CountingHandler(shelves(leader()));
-    shelves(leader()).register(CountingHandler.KIND, handler);
+    CountingHandler handler = new CountingHandler(collections(leader()));
+    collections(leader()).register(CountingHandler.KIND, handler);
     cluster.run(Duration.ofMinutes(11));
-    assertThat(handler.found).containsExactly(SHELF);
+    assertThat(handler.found).containsExactly(COLLECTION);
   }
 
   @ParameterizedTest(name = "at the leader: {0}")
@@ -291,8 +299,8 @@ final class ItemCollectionsTest {
             .filter(node -> node.equals(leader()) == isAtLeader)
             .findFirst()
             .orElseThrow();
-    damaged.disk.rot(StorageKeys.ofShelfItem(SHELF, "a"));
-    damaged.disk.forget(StorageKeys.ofShelfItem(SHELF, "b"));
+    damaged.disk.rot(StorageKeys.ofCollectionItem(COLLECTION, "a"));
+    damaged.disk.forget(StorageKeys.ofCollectionItem(COLLECTION, "b"));
     assertThat(cluster.replicasAgree()).isFalse();
     cluster.run(ReplicationConfig.DEFAULT.auditEvery().multipliedBy(2));
     assertThat(cluster.replicasAgree()).isTrue();
@@ -316,23 +324,23 @@ final class ItemCollectionsTest {
   }
 
   @Test
-  void aHandlerSeesOnlyShelvesOfItsKind() {
+  void aHandlerSeesOnlyCollectionsOfItsKind() {
     grow(1);
-    ItemCollections shelves = shelves(leader());
+    ItemCollections collections = collections(leader());
     ItemCollections.Kind otherKind = new ItemCollections.Kind(8);
-    Id other = otherKind.shelf("shelf");
-    CountingHandler first = new CountingHandler(shelves);
-    CountingHandler second = new CountingHandler(shelves);
-    shelves.register(CountingHandler.KIND, first);
-    shelves.register(otherKind, second);
+    Id other = otherKind.collection("collection");
+    CountingHandler first = new CountingHandler(collections);
+    CountingHandler second = new CountingHandler(collections);
+    collections.register(CountingHandler.KIND, first);
+    collections.register(otherKind, second);
     change(leader(), List.of(item("a", "1")));
-    shelves.change(other, new Change(List.of(item("a", "2")), List.of()), decided -> {});
+    collections.change(other, new Change(List.of(item("a", "2")), List.of()), decided -> {});
 
     cluster.run(Duration.ofMinutes(11));
 
     assertThat(all(leader())).containsExactly(item("a", "1"));
-    assertThat(first.found).containsExactly(SHELF);
+    assertThat(first.found).containsExactly(COLLECTION);
     assertThat(second.found).containsExactly(other);
-    assertThatIllegalStateException().isThrownBy(() -> shelves.register(otherKind, first));
+    assertThatIllegalStateException().isThrownBy(() -> collections.register(otherKind, first));
   }
 }

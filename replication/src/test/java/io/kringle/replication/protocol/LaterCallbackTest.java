@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
  * lease, knows many an answer at once. A caller may change its state after the call.
  */
 class LaterCallbackTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(5);
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
   private static final Id LEDGER = Id.ofKey("ledger");
   private static final Bytes TOO_LARGE = Bytes.of(new byte[ReplicationConfig.MAX_RECORD_BYTES + 1]);
 
@@ -43,22 +43,22 @@ class LaterCallbackTest {
   private static Map<String, Call> calls(Records records, Ledgers ledgers) {
     Bytes small = Bytes.utf8("small");
     Map<String, Call> calls = new LinkedHashMap<>();
-    calls.put("read", done -> records.read("a", PATIENCE, done::accept));
-    calls.put("read nothing", done -> records.read("", PATIENCE, done::accept));
-    calls.put("readStale", done -> records.readStale("a", PATIENCE, done::accept));
-    calls.put("write", done -> records.write(write("a", small), PATIENCE, done::accept));
-    calls.put("write much", done -> records.write(write("a", TOO_LARGE), PATIENCE, done::accept));
-    calls.put("readAll", done -> records.readAll(List.of("a", "b"), PATIENCE, done::accept));
-    calls.put("readAll of none", done -> records.readAll(List.of(), PATIENCE, done::accept));
+    calls.put("read", done -> records.read("a", TIMEOUT, done::accept));
+    calls.put("read nothing", done -> records.read("", TIMEOUT, done::accept));
+    calls.put("readStale", done -> records.readStale("a", TIMEOUT, done::accept));
+    calls.put("write", done -> records.write(write("a", small), TIMEOUT, done::accept));
+    calls.put("write much", done -> records.write(write("a", TOO_LARGE), TIMEOUT, done::accept));
+    calls.put("readAll", done -> records.readAll(List.of("a", "b"), TIMEOUT, done::accept));
+    calls.put("readAll of none", done -> records.readAll(List.of(), TIMEOUT, done::accept));
     calls.put(
-        "writeAll", done -> records.writeAll(List.of(write("a", small)), PATIENCE, done::accept));
-    calls.put("scan", done -> records.scan(new Scan(Scan.START, "", 1), PATIENCE, done::accept));
-    calls.put("locate", done -> records.locate("a", PATIENCE, done::accept));
-    calls.put("append", done -> ledgers.append(LEDGER, small, PATIENCE, done::accept));
-    calls.put("append much", done -> ledgers.append(LEDGER, TOO_LARGE, PATIENCE, done::accept));
-    calls.put("appendAt", done -> ledgers.appendAt(LEDGER, 7, small, PATIENCE, done::accept));
-    calls.put("page", done -> ledgers.read(LEDGER, 0, PATIENCE, done::accept));
-    calls.put("retain", done -> ledgers.retain(LEDGER, Retention.DEFAULT, PATIENCE, done::accept));
+        "writeAll", done -> records.writeAll(List.of(write("a", small)), TIMEOUT, done::accept));
+    calls.put("scan", done -> records.scan(new Scan(Scan.START, "", 1), TIMEOUT, done::accept));
+    calls.put("locate", done -> records.locate("a", TIMEOUT, done::accept));
+    calls.put("append", done -> ledgers.append(LEDGER, small, TIMEOUT, done::accept));
+    calls.put("append much", done -> ledgers.append(LEDGER, TOO_LARGE, TIMEOUT, done::accept));
+    calls.put("appendAt", done -> ledgers.appendAt(LEDGER, 7, small, TIMEOUT, done::accept));
+    calls.put("page", done -> ledgers.read(LEDGER, 0, TIMEOUT, done::accept));
+    calls.put("retain", done -> ledgers.retain(LEDGER, Retention.DEFAULT, TIMEOUT, done::accept));
     return calls;
   }
 

@@ -63,14 +63,14 @@ final class LedgerBatchTest {
             at.replication
                 .ledgers()
                 .append(
-                    LEDGER, Optional.of(text), Bytes.utf8(text), Cluster.PATIENCE, answers.get(i));
+                    LEDGER, Optional.of(text), Bytes.utf8(text), Cluster.TIMEOUT, answers.get(i));
           }
         });
     return answers;
   }
 
   private List<Long> numbers(List<Cluster.Answer<Appended>> answers) {
-    cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), Cluster.PATIENCE);
+    cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), Cluster.TIMEOUT);
     return answers.stream().map(each -> valueOf(each.get()).sequence()).toList();
   }
 
@@ -81,7 +81,7 @@ final class LedgerBatchTest {
   private Page read(Cluster.Node at, long after) {
     return valueOf(
         at.<Page>call(
-            answer -> at.replication.ledgers().read(LEDGER, after, Cluster.PATIENCE, answer)));
+            answer -> at.replication.ledgers().read(LEDGER, after, Cluster.TIMEOUT, answer)));
   }
 
   private static <T> T valueOf(Result<T> result) {
@@ -127,7 +127,7 @@ final class LedgerBatchTest {
     leader()
         .<Retention>call(
             answer ->
-                leader().replication.ledgers().retain(LEDGER, three, Cluster.PATIENCE, answer));
+                leader().replication.ledgers().retain(LEDGER, three, Cluster.TIMEOUT, answer));
     numbers(begin(follower(), texts("a", 5)));
     assertThat(read(follower(), 0))
         .isEqualTo(new Page(4, 6, List.of(item(4, "a3"), item(5, "a4"), item(6, "a5"))));
@@ -155,7 +155,7 @@ final class LedgerBatchTest {
   }
 
   @Test
-  void turnsKeepTheirOrderHoweverMuchIsUnderWay() {
+  void turnsKeepTheirOrderHoweverMuchIsInFlight() {
     Cluster.Node client = follower();
     List<Cluster.Answer<Appended>> answers = new ArrayList<>();
     for (int turn = 0; turn < 12; turn++) {
@@ -251,12 +251,12 @@ final class LedgerBatchTest {
     Cluster.Node client = follower();
     cluster.live().stream().filter(node -> node != client).forEach(Cluster.Node::kill);
     List<Cluster.Answer<Appended>> early = begin(client, texts("early ", 1_000));
-    cluster.run(Cluster.PATIENCE.dividedBy(2));
+    cluster.run(Cluster.TIMEOUT.dividedBy(2));
     List<Cluster.Answer<Appended>> late = begin(client, texts("late ", 1_000));
-    cluster.run(Cluster.PATIENCE.dividedBy(2).plusMillis(10));
+    cluster.run(Cluster.TIMEOUT.dividedBy(2).plusMillis(10));
     assertThat(early).allMatch(Cluster.Answer::isThere);
     assertThat(late).noneMatch(Cluster.Answer::isThere);
-    cluster.run(Cluster.PATIENCE.dividedBy(2));
+    cluster.run(Cluster.TIMEOUT.dividedBy(2));
     assertThat(late).allMatch(answer -> answer.isThere() && answer.get() instanceof Result.Failed);
   }
 }

@@ -63,7 +63,7 @@ final class LedgerTest {
     at.later(
         Duration.ZERO,
         () ->
-            at.replication.ledgers().append(LEDGER, Bytes.utf8(payload), Cluster.PATIENCE, answer));
+            at.replication.ledgers().append(LEDGER, Bytes.utf8(payload), Cluster.TIMEOUT, answer));
     return answer;
   }
 
@@ -73,14 +73,14 @@ final class LedgerTest {
                 answer ->
                     at.replication
                         .ledgers()
-                        .append(LEDGER, Bytes.utf8(payload), Cluster.PATIENCE, answer)))
+                        .append(LEDGER, Bytes.utf8(payload), Cluster.TIMEOUT, answer)))
         .sequence();
   }
 
   private Page read(Cluster.Node at, long after) {
     return valueOf(
         at.<Page>call(
-            answer -> at.replication.ledgers().read(LEDGER, after, Cluster.PATIENCE, answer)));
+            answer -> at.replication.ledgers().read(LEDGER, after, Cluster.TIMEOUT, answer)));
   }
 
   private void retain(Retention retention) {
@@ -88,7 +88,7 @@ final class LedgerTest {
     assertThat(
             at.<Retention>call(
                 answer ->
-                    at.replication.ledgers().retain(LEDGER, retention, Cluster.PATIENCE, answer)))
+                    at.replication.ledgers().retain(LEDGER, retention, Cluster.TIMEOUT, answer)))
         .isEqualTo(Result.ok(retention));
   }
 
@@ -144,7 +144,7 @@ final class LedgerTest {
                             ledger,
                             Optional.of(key),
                             Bytes.utf8(payload),
-                            Cluster.PATIENCE,
+                            Cluster.TIMEOUT,
                             answer)))
         .sequence();
   }
@@ -170,7 +170,7 @@ final class LedgerTest {
         answer ->
             at.replication
                 .ledgers()
-                .appendAt(LEDGER, sequence, Bytes.utf8(payload), Cluster.PATIENCE, answer));
+                .appendAt(LEDGER, sequence, Bytes.utf8(payload), Cluster.TIMEOUT, answer));
   }
 
   @Test
@@ -286,7 +286,7 @@ final class LedgerTest {
       for (int i = 0; i < atATime; i++) {
         answers.add(begin(anyNode(), "another"));
       }
-      cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), Cluster.PATIENCE);
+      cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), Cluster.TIMEOUT);
       assertThat(answers).allMatch(each -> each.get() instanceof Result.Ok);
     }
     return (leader().disk.reads() - before) / 400;
@@ -378,10 +378,7 @@ final class LedgerTest {
     leader.later(
         Duration.ZERO,
         () ->
-            group
-                .leadership()
-                .orElseThrow()
-                .change(new Entry.Split(group.replica.epoch(), LEDGER)));
+            group.leadership().orElseThrow().change(new Entry.Split(group.replica.term(), LEDGER)));
     cluster.run(Duration.ofSeconds(2));
 
     assertThat(leads).startsWith(false).endsWith(true);
@@ -416,11 +413,8 @@ final class LedgerTest {
     leader.later(
         Duration.ZERO,
         () ->
-            leader
-                .replication
-                .ledgers()
-                .retain(LEDGER, Retention.DEFAULT, Cluster.PATIENCE, bound));
-    cluster.run(Cluster.PATIENCE.plusSeconds(1));
+            leader.replication.ledgers().retain(LEDGER, Retention.DEFAULT, Cluster.TIMEOUT, bound));
+    cluster.run(Cluster.TIMEOUT.plusSeconds(1));
     assertThat(List.of(outcome(item.get()), outcome(bound.get())))
         .containsOnly(Failure.Kind.OUTCOME_UNKNOWN.name());
   }

@@ -4,12 +4,12 @@ import io.kringle.replication.ReplicationConfig;
 
 /** Configurations under which members are filled slowly, in small pieces. */
 final class LimitedTransfer {
-  private static final int AT_ONCE = 2;
+  private static final int CONCURRENCY = 2;
 
   private LimitedTransfer() {}
 
   /** The same configuration with other limits on what is sent to fill a member. */
-  static ReplicationConfig of(ReplicationConfig config, int bytesPerSecond, int pieceBytes) {
+  static ReplicationConfig of(ReplicationConfig config, int bytesPerSecond, int chunkBytes) {
     return new ReplicationConfig(
         config.replicas(),
         config.stop(),
@@ -20,6 +20,6 @@ final class LimitedTransfer {
         config.auditEvery(),
         config.mergeAfter(),
         config.log(),
-        new ReplicationConfig.Transfer(bytesPerSecond, pieceBytes, AT_ONCE));
+        new ReplicationConfig.Transfer(bytesPerSecond, chunkBytes, CONCURRENCY));
   }
 }

@@ -40,7 +40,7 @@ class ManyArcsTest {
    * An arc is found in a tree, which is four times as deep for {@link #MANY}, and in no cache. That
    * makes a write 1.4 times as long in a JVM that has just started, and 3.2 times in a warm one.
    */
-  private static final double MOST_GROWTH = 5;
+  private static final double MAX_GROWTH = 5;
 
   private final ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
@@ -88,7 +88,7 @@ class ManyArcsTest {
     private void split(long arc, Id border) {
       RaftGroup group = replication.groups.byArc().get(arc);
       int before = replication.groups.all().size();
-      Entry split = new Entry.Split(group.replica.epoch(), border);
+      Entry split = new Entry.Split(group.replica.term(), border);
       world.after(Duration.ZERO, () -> group.leadership().orElseThrow().change(split));
       simulation.runUntil(() -> replication.groups.all().size() > before, Duration.ofSeconds(10));
     }
@@ -131,11 +131,11 @@ class ManyArcsTest {
       ofMany[i] = many.nanosOfWrites();
     }
 
-    double growth = (double) least(ofMany) / least(ofFew);
-    assertThat(growth).isLessThan(MOST_GROWTH);
+    double growth = (double) min(ofMany) / min(ofFew);
+    assertThat(growth).isLessThan(MAX_GROWTH);
   }
 
-  private static long least(long[] nanos) {
+  private static long min(long[] nanos) {
     return IntStream.range(0, nanos.length).mapToLong(i -> nanos[i]).min().orElseThrow();
   }
 }

@@ -173,13 +173,13 @@ final class MergeTest {
             .findFirst()
             .orElseThrow();
     long arc = right.replica.arc;
-    long epoch = right.replica.epoch();
+    long term = right.replica.term();
     long prepared = right.replica.log.last();
     cluster.lost =
         message ->
             message instanceof LogMessage.Append append
                 && append.arc() == arc
-                && append.epoch() == epoch
+                && append.term() == term
                 && append.commit() >= prepared;
     assertThat(cluster.run(() -> right.replica.log.last() > prepared, SETTLING)).isTrue();
     assertThat(right.replica.log.entry(prepared + 1)).isInstanceOf(Entry.RollbackMerge.class);
@@ -189,7 +189,7 @@ final class MergeTest {
             message ->
                 message instanceof ElectionMessage.RequestVote vote
                     && vote.arc() == arc
-                    && vote.lastEpoch() == epoch
+                    && vote.lastTerm() == term
                     && vote.lastIndex() > prepared);
     for (Cluster.Node node : cluster.live()) {
       node.groups().stream()
@@ -305,7 +305,7 @@ final class MergeTest {
       Cluster.Node node = live.get(Math.floorMod(key.hashCode(), live.size()));
       Cluster.Answer<WriteOutcome> answer =
           node.write(
-              new Write(key, WriteCondition.NONE, Optional.of(Bytes.utf8("x"))), Cluster.PATIENCE);
+              new Write(key, WriteCondition.NONE, Optional.of(Bytes.utf8("x"))), Cluster.TIMEOUT);
       poll(key, answer, 0);
     }
 

@@ -134,19 +134,19 @@ final class MessagesTest {
     cluster.grow(1);
     cluster.run(Duration.ofSeconds(1));
     RaftGroup group = cluster.node(0).groups().iterator().next();
-    long epoch = group.replica.epoch();
+    long term = group.replica.term();
     Bytes noEntry =
         Bytes.of(
             group.replica.node.codec.encode(
-                new ElectionMessage.Ping(group.replica.arc, group.replica.generation(), epoch)));
-    Bytes good = Bytes.of(group.replica.node.codec.encode(new Entry.Noop(epoch + 1)));
+                new ElectionMessage.Ping(group.replica.arc, group.replica.generation(), term)));
+    Bytes good = Bytes.of(group.replica.node.codec.encode(new Entry.Noop(term + 1)));
     LogMessage.Append append =
         new LogMessage.Append(
             group.replica.arc,
             group.replica.generation(),
-            epoch + 1,
+            term + 1,
             group.replica.log.last(),
-            group.replica.log.lastEpoch(),
+            group.replica.log.lastTerm(),
             List.of(good, noEntry),
             0,
             0,
@@ -162,7 +162,7 @@ final class MessagesTest {
     assertThat(group.replica.isLeader()).isTrue();
   }
 
-  /** A message about this group, of an epoch and a generation that are long over. */
+  /** A message about this group, of a term and a generation that are long over. */
   private static ReplicationMessage outdated(Class<?> type, RaftGroup group) {
     List<Object> values = new ArrayList<>();
     for (RecordComponent component : type.getRecordComponents()) {

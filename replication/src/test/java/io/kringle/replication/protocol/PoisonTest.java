@@ -56,7 +56,7 @@ final class PoisonTest {
     RaftGroup leader = leader();
     Write write = living(Duration.ofSeconds(seconds));
     leader.replica.append(
-        new Entry.Put(leader.replica.epoch(), OP, write, leader.replica.clock.now(), 0));
+        new Entry.Put(leader.replica.term(), OP, write, leader.replica.clock.now(), 0));
     cluster.run(Duration.ofSeconds(5));
     assertThat(cluster.replicasAgree()).as(cluster.describe()).isTrue();
 

@@ -40,7 +40,7 @@ final class RecordLifeTest {
   private Result<WriteOutcome> put(String key, Duration life) {
     Write write =
         new Write(key, WriteCondition.NONE, Optional.of(Bytes.utf8("v")), Optional.of(life));
-    Cluster.Answer<WriteOutcome> answer = cluster.node(0).write(write, Cluster.PATIENCE);
+    Cluster.Answer<WriteOutcome> answer = cluster.node(0).write(write, Cluster.TIMEOUT);
     cluster.run(answer::isThere, Duration.ofSeconds(10));
     return answer.get();
   }
@@ -102,7 +102,7 @@ final class RecordLifeTest {
 
   private Result<WriteOutcome> put(WriteCondition condition, Optional<String> type) {
     Write write = new Write("k", condition, Optional.of(Bytes.utf8("v")), Optional.empty(), type);
-    Cluster.Answer<WriteOutcome> answer = cluster.node(0).write(write, Cluster.PATIENCE);
+    Cluster.Answer<WriteOutcome> answer = cluster.node(0).write(write, Cluster.TIMEOUT);
     cluster.run(answer::isThere, Duration.ofSeconds(10));
     return answer.get();
   }
@@ -201,7 +201,7 @@ final class RecordLifeTest {
                     WriteCondition.NONE,
                     Optional.of(Bytes.utf8("w")),
                     Optional.of(Duration.ofMinutes(1))),
-                Cluster.PATIENCE);
+                Cluster.TIMEOUT);
     cluster.run(answer::isThere, Duration.ofSeconds(10));
     assertThat(answer.get().isOk()).isTrue();
     cluster.heal();

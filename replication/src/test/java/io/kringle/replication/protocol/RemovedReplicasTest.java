@@ -87,10 +87,10 @@ class RemovedReplicasTest {
     return new SnapshotMessage.Offer(
         arc,
         configuration.generation(),
-        then.epoch(),
+        then.term(),
         true,
         then.applied(),
-        then.epoch(),
+        then.term(),
         configuration,
         List.of(),
         TombstoneWatermark.NONE,
@@ -144,7 +144,7 @@ class RemovedReplicasTest {
         .anySatisfy(
             reply -> {
               assertThat(reply.accepted()).isFalse();
-              assertThat(reply.epoch()).isGreaterThanOrEqualTo(then.epoch());
+              assertThat(reply.term()).isGreaterThanOrEqualTo(then.term());
             });
   }
 

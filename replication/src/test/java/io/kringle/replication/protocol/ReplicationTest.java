@@ -201,7 +201,7 @@ final class ReplicationTest {
         .records()
         .read(
             "counter",
-            Cluster.PATIENCE,
+            Cluster.TIMEOUT,
             read -> {
               Versioned now = read.fold(ok -> ok, failed -> Versioned.NEVER);
               int next = now.value().map(v -> Integer.parseInt(v.toUtf8())).orElse(0) + 1;
@@ -211,7 +211,7 @@ final class ReplicationTest {
                   .write(
                       new Write(
                           "counter", WriteCondition.version(now.version()), Optional.of(value)),
-                      Cluster.PATIENCE,
+                      Cluster.TIMEOUT,
                       written -> {
                         count[0] +=
                             written.fold(o -> o instanceof WriteOutcome.Written ? 1 : 0, f -> 0);
@@ -235,7 +235,7 @@ final class ReplicationTest {
     Cluster.Answer<WriteOutcome> answer =
         client.write(
             new Write("key 0", WriteCondition.NONE, Optional.of(Bytes.utf8("once"))),
-            Cluster.PATIENCE);
+            Cluster.TIMEOUT);
     cluster.run(Duration.ofMillis(1_500));
     assertThat(answer.isThere()).isFalse();
     assertThat(leader.get("key 0")).isEqualTo(value(2, "once"));
@@ -355,7 +355,7 @@ final class ReplicationTest {
     cluster.grow(4);
     settle(cluster);
     Cluster.Answer<ArcStatus> answer = new Cluster.Answer<>();
-    cluster.node(0).replication.records().locate("key 1", Cluster.PATIENCE, answer);
+    cluster.node(0).replication.records().locate("key 1", Cluster.TIMEOUT, answer);
     cluster.run(answer::isThere, Duration.ofSeconds(5));
     ArcStatus status = answer.get().fold(ok -> ok, failed -> null);
     Peer leader = leaderOf(cluster, "key 1").peer;

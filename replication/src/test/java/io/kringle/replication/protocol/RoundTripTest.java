@@ -144,7 +144,7 @@ final class RoundTripTest {
     List<Cluster.Answer<WriteOutcome>> answers = new ArrayList<>();
     for (int i = 0; i < 10; i++) {
       Write write = new Write(KEY, WriteCondition.NONE, Optional.of(Bytes.utf8("value " + i)));
-      answers.add(leader.write(write, Cluster.PATIENCE));
+      answers.add(leader.write(write, Cluster.TIMEOUT));
     }
     assertThat(cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), QUIET))
         .isTrue();

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A walk over all records, page by page. */
 class ScanTest {
-  private static final int MOST_PAGES = 10_000;
+  private static final int MAX_PAGES = 10_000;
 
   private final List<String> met = new ArrayList<>();
 
@@ -41,7 +41,7 @@ class ScanTest {
   private void walk(Cluster cluster, String prefix, int limit, Runnable meanwhile) {
     Optional<Scan.Position> at = Optional.of(Scan.START);
     for (int pages = 0; at.isPresent(); pages++) {
-      assertThat(pages).isLessThan(MOST_PAGES);
+      assertThat(pages).isLessThan(MAX_PAGES);
       Cluster.Node node = cluster.live().get(pages % cluster.live().size());
       Scan.Page page =
           node.scan(new Scan(at.get(), prefix, limit))
@@ -95,7 +95,7 @@ class ScanTest {
             WriteCondition.NONE,
             Optional.of(Bytes.utf8("brief")),
             Optional.of(Duration.ofMillis(100)));
-    cluster.node(1).write(brief, Cluster.PATIENCE);
+    cluster.node(1).write(brief, Cluster.TIMEOUT);
     cluster.run(Duration.ofSeconds(1));
     walk(cluster, "key 2", 4, () -> {});
     assertThat(met)
@@ -140,7 +140,7 @@ class ScanTest {
                               .append(
                                   Id.ofKey(ledger),
                                   Bytes.of(new byte[bytes]),
-                                  Cluster.PATIENCE,
+                                  Cluster.TIMEOUT,
                                   answer))
                   .isOk())
           .isTrue();
@@ -185,7 +185,7 @@ class ScanTest {
       Cluster.Node at = cluster.node(0);
       assertThat(
               at.<WriteOutcome>call(
-                      answer -> at.replication.records().write(large, Cluster.PATIENCE, answer))
+                      answer -> at.replication.records().write(large, Cluster.TIMEOUT, answer))
                   .isOk())
           .isTrue();
     }
@@ -202,7 +202,7 @@ class ScanTest {
   void aPageHasALimit() {
     assertThatThrownBy(() -> new Scan(Scan.START, "", 0))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> new Scan(Scan.START, "", Scan.MOST + 1))
+    assertThatThrownBy(() -> new Scan(Scan.START, "", Scan.MAX_SIZE + 1))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

@@ -55,7 +55,7 @@ final class SenderVerificationTest {
         return new MemberMessage.Removed(
             group.replica.arc,
             Integer.MAX_VALUE,
-            group.replica.epoch(),
+            group.replica.term(),
             List.of(),
             Optional.empty());
       }
@@ -90,39 +90,39 @@ final class SenderVerificationTest {
             LAST_OF_LINEAGE,
             false,
             1_000_000,
-            group.replica.epoch(),
+            group.replica.term(),
             false);
       }
     },
-    VOTE_OF_THE_NEXT_EPOCH {
+    VOTE_OF_THE_NEXT_TERM {
       @Override
       ReplicationMessage of(RaftGroup group, Peer from) {
         return new ElectionMessage.RequestVote(
             group.replica.arc,
             group.replica.generation(),
-            group.replica.epoch() + 1,
+            group.replica.term() + 1,
             false,
             1_000_000,
-            group.replica.epoch(),
+            group.replica.term(),
             false);
       }
     },
     ENTRIES {
       @Override
       ReplicationMessage of(RaftGroup group, Peer from) {
-        return entries(group, group.replica.epoch() + 1);
+        return entries(group, group.replica.term() + 1);
       }
     },
-    ENTRIES_OF_THE_LAST_EPOCH {
+    ENTRIES_OF_THE_LAST_TERM {
       @Override
       ReplicationMessage of(RaftGroup group, Peer from) {
         return entries(group, LAST_OF_LINEAGE);
       }
     },
-    ENTRIES_OF_THE_SAME_EPOCH {
+    ENTRIES_OF_THE_SAME_TERM {
       @Override
       ReplicationMessage of(RaftGroup group, Peer from) {
-        return entries(group, group.replica.epoch());
+        return entries(group, group.replica.term());
       }
     },
     OFFER {
@@ -131,31 +131,31 @@ final class SenderVerificationTest {
         return offer(
             group.replica.arc,
             group.replica.configuration(),
-            group.replica.epoch() + 1,
+            group.replica.term() + 1,
             from,
             group.replica.node.self());
       }
     },
-    OFFER_OF_THE_SAME_EPOCH {
+    OFFER_OF_THE_SAME_TERM {
       @Override
       ReplicationMessage of(RaftGroup group, Peer from) {
         return offer(
             group.replica.arc,
             group.replica.configuration(),
-            group.replica.epoch(),
+            group.replica.term(),
             from,
             group.replica.node.self());
       }
     },
-    PIECE {
+    CHUNK {
       @Override
       ReplicationMessage of(RaftGroup group, Peer from) {
         return new SnapshotMessage.Chunk(
             group.replica.arc,
             group.replica.generation(),
-            group.replica.epoch() + 1,
+            group.replica.term() + 1,
             group.replica.log.last(),
-            group.replica.epoch(),
+            group.replica.term(),
             Optional.empty(),
             List.of(),
             true);
@@ -176,7 +176,7 @@ final class SenderVerificationTest {
             group.replica.generation(),
             LAST_OF_LINEAGE,
             false,
-            group.replica.epoch() + 1,
+            group.replica.term() + 1,
             true);
       }
     },
@@ -206,7 +206,7 @@ final class SenderVerificationTest {
       @Override
       ReplicationMessage of(RaftGroup group, Peer from) {
         return new ElectionMessage.TimeoutNow(
-            group.replica.arc, group.replica.generation(), group.replica.epoch());
+            group.replica.arc, group.replica.generation(), group.replica.term());
       }
     },
     DIFFERENCE {
@@ -215,7 +215,7 @@ final class SenderVerificationTest {
         return new RepairMessage.Differs(
             group.replica.arc,
             group.replica.generation(),
-            group.replica.epoch(),
+            group.replica.term(),
             group.replica.range().from(),
             group.replica.range().to());
       }
@@ -223,15 +223,15 @@ final class SenderVerificationTest {
 
     abstract ReplicationMessage of(RaftGroup group, Peer from);
 
-    private static ReplicationMessage entries(RaftGroup group, long epoch) {
+    private static ReplicationMessage entries(RaftGroup group, long term) {
       Write write = new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("forged")));
-      Entry entry = new Entry.Put(epoch, new OpId(66, 66), write, 0, 0);
+      Entry entry = new Entry.Put(term, new OpId(66, 66), write, 0, 0);
       return new LogMessage.Append(
           group.replica.arc,
           group.replica.generation(),
-          epoch,
+          term,
           group.replica.log.last(),
-          group.replica.log.lastEpoch(),
+          group.replica.log.lastTerm(),
           List.of(Bytes.of(group.replica.node.codec.encode(entry))),
           group.replica.log.last() + 1,
           1,
@@ -242,7 +242,7 @@ final class SenderVerificationTest {
   }
 
   private static SnapshotMessage.Offer offer(
-      long arc, Configuration before, long epoch, Peer from, Peer to) {
+      long arc, Configuration before, long term, Peer from, Peer to) {
     Configuration configuration =
         new Configuration(
             before.from(),
@@ -254,10 +254,10 @@ final class SenderVerificationTest {
     return new SnapshotMessage.Offer(
         arc,
         configuration.generation(),
-        epoch,
+        term,
         true,
         1_000_000,
-        epoch,
+        term,
         configuration,
         List.of(),
         TombstoneWatermark.NONE,
@@ -289,7 +289,7 @@ final class SenderVerificationTest {
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     assertThat(cluster.node(0).put("k", "v")).isInstanceOf(Result.Ok.class);
     RaftGroup leader = leader();
-    long epoch = leader.replica.epoch();
+    long term = leader.replica.term();
     List<RaftGroup> replicas = replicas(leader.replica.arc);
 
     for (int time = 0; time < 3; time++) {
@@ -304,8 +304,7 @@ final class SenderVerificationTest {
     }
 
     assertThat(replicas(leader.replica.arc)).as("the replicas").isEqualTo(replicas);
-    assertThat(replicas)
-        .allMatch(group -> group.replica.isAlive() && group.replica.epoch() == epoch);
+    assertThat(replicas).allMatch(group -> group.replica.isAlive() && group.replica.term() == term);
     assertThat(cluster.node(1).put("k", WriteCondition.version(1), "w"))
         .isEqualTo(Result.ok(new WriteOutcome.Written(2, false)));
     assertThat(cluster.settles(Duration.ofSeconds(10))).isTrue();
@@ -327,7 +326,7 @@ final class SenderVerificationTest {
   }
 
   @Test
-  void aMemberWhoseEpochLeapsIsNotFollowed() {
+  void aMemberWhoseTermLeapsIsNotFollowed() {
     cluster.grow(3);
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     RaftGroup leader = leader();
@@ -374,14 +373,14 @@ final class SenderVerificationTest {
             .orElseThrow();
     long last = member.replica.log.last();
     for (Id elsewhere : List.of(leader.replica.range().from(), leader.replica.range().to())) {
-      Entry entry = new Entry.Split(leader.replica.epoch(), elsewhere);
+      Entry entry = new Entry.Split(leader.replica.term(), elsewhere);
       LogMessage.Append forged =
           new LogMessage.Append(
               leader.replica.arc,
               leader.replica.generation(),
-              leader.replica.epoch(),
+              leader.replica.term(),
               last,
-              member.replica.log.lastEpoch(),
+              member.replica.log.lastTerm(),
               List.of(Bytes.of(leader.replica.node.codec.encode(entry))),
               last,
               1,
@@ -406,11 +405,11 @@ final class SenderVerificationTest {
                 new MemberMessage.Removed(
                     1, half.generation(), 7, List.of(split), Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("epoch of a split");
+        .hasMessageContaining("term of a split");
   }
 
   @Test
-  void anArcWhoseEpochsAreUsedUpIsRecovered() {
+  void anArcWhoseTermsAreUsedUpIsRecovered() {
     cluster.grow(3);
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     assertThat(cluster.node(0).put("k", "v")).isInstanceOf(Result.Ok.class);
@@ -429,7 +428,7 @@ final class SenderVerificationTest {
   }
 
   @Test
-  void anEpochThatAnOlderBuildHasTakenOverFromAStrangerEndsWithItsLineage() {
+  void anTermThatAnOlderBuildHasTakenOverFromAStrangerEndsWithItsLineage() {
     cluster.grow(1);
     cluster.run(Duration.ofSeconds(1));
     RaftGroup group = cluster.node(0).groups().get(0);
@@ -440,7 +439,7 @@ final class SenderVerificationTest {
             Long.MAX_VALUE,
             Optional.empty(),
             now.base(),
-            now.baseEpoch(),
+            now.baseTerm(),
             now.applied(),
             false,
             Optional.empty(),
@@ -453,7 +452,7 @@ final class SenderVerificationTest {
         new RaftGroup(node, new Transfers(node.world, node.config.transfer()), 7, poisoned);
     read.election.standNow();
 
-    assertThat(read.replica.epoch()).isEqualTo(LAST_OF_LINEAGE);
+    assertThat(read.replica.term()).isEqualTo(LAST_OF_LINEAGE);
     assertThat(read.replica.isLeader()).isFalse();
   }
 

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** An arc without a majority costs the others nothing. */
 final class StuckArcTest {
   private static final int OPERATIONS = 200_000;
-  private static final int AT_ONCE = 4_000;
+  private static final int CONCURRENCY = 4_000;
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   private final Cluster cluster = new Cluster(29);
@@ -38,11 +38,11 @@ final class StuckArcTest {
     Cluster.Node origin = cluster.node(healthy.replica.node.self());
     Cluster.Answer<Versioned> waits = origin.read(keyIn(stuck), TIMEOUT);
 
-    for (int done = 0; done < OPERATIONS; done += AT_ONCE) {
+    for (int done = 0; done < OPERATIONS; done += CONCURRENCY) {
       String key = keyIn(healthy);
       List<Cluster.Answer<Versioned>> answers = new ArrayList<>();
-      IntStream.range(0, AT_ONCE).forEach(i -> answers.add(origin.read(key, TIMEOUT)));
-      cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), Cluster.PATIENCE);
+      IntStream.range(0, CONCURRENCY).forEach(i -> answers.add(origin.read(key, TIMEOUT)));
+      cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), Cluster.TIMEOUT);
       assertThat(answers)
           .as("after %s operations", done)
           .allMatch(answer -> answer.get() instanceof Result.Ok<Versioned>);

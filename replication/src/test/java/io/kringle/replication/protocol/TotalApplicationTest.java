@@ -187,7 +187,7 @@ final class TotalApplicationTest {
               ledger,
               random.nextBoolean()
                   ? Optional.empty()
-                  : Optional.of(new Retention(1, Long.MAX_VALUE, Records.LONGEST_LIFE)),
+                  : Optional.of(new Retention(1, Long.MAX_VALUE, Records.MAX_LIFE)),
               number.getAsLong());
     };
   }

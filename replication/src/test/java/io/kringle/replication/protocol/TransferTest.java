@@ -24,10 +24,10 @@ final class TransferTest {
   private static final int RATE = 100_000;
 
   /** Sent in vain at the most, for each arc and each misfortune: a piece whose answer was lost. */
-  private static final int PIECE = 4;
+  private static final int CHUNK = 4;
 
   private static final ReplicationConfig CONFIG =
-      LimitedTransfer.of(ReplicationConfig.DEFAULT, RATE, PIECE * BYTES)
+      LimitedTransfer.of(ReplicationConfig.DEFAULT, RATE, CHUNK * BYTES)
           .withReplaceAfter(Duration.ofSeconds(30))
           .withLog(40, 1_000_000);
 
@@ -137,7 +137,7 @@ final class TransferTest {
   }
 
   private static ReplicationConfig slowly(int rate) {
-    return LimitedTransfer.of(CONFIG, rate, PIECE * BYTES);
+    return LimitedTransfer.of(CONFIG, rate, CHUNK * BYTES);
   }
 
   /** Of the two that are left, only the one without records knows that the split is committed. */
@@ -159,7 +159,7 @@ final class TransferTest {
                     && append.arc() == arc
                     && append.commit() >= split
                     && append.previous() >= split);
-    Entry entry = new Entry.Split(led.replica.epoch(), led.replica.range().from().next());
+    Entry entry = new Entry.Split(led.replica.term(), led.replica.range().from().next());
     leader.later(Duration.ZERO, () -> led.leadership().orElseThrow().change(entry));
     assertThat(cluster.run(() -> filling.replica.applied() >= split, Duration.ofMinutes(1)))
         .isTrue();
@@ -185,7 +185,7 @@ final class TransferTest {
     assertThat(cluster.run(() -> !isInstalling(receiver), Duration.ofMinutes(1))).isTrue();
     assertThat(sentByTheDead + sent())
         .as("records sent")
-        .isBetween(undisturbed, undisturbed + 3L * PIECE);
+        .isBetween(undisturbed, undisturbed + 3L * CHUNK);
     leader.restart();
     settle();
     expectAll("w");
@@ -204,7 +204,7 @@ final class TransferTest {
       receiver.restart();
     }
     settle();
-    assertThat(sent()).as("records sent").isBetween(undisturbed, undisturbed + 3L * 4 * PIECE);
+    assertThat(sent()).as("records sent").isBetween(undisturbed, undisturbed + 3L * 4 * CHUNK);
     expectAll("w");
   }
 
@@ -244,7 +244,7 @@ final class TransferTest {
     cluster.run(Duration.ofSeconds(3));
     newcomer.restart();
     settle();
-    assertThat(sent()).as("records sent").isBetween(undisturbed, undisturbed + 4L * PIECE);
+    assertThat(sent()).as("records sent").isBetween(undisturbed, undisturbed + 4L * CHUNK);
   }
 
   private static long largestHeld(Cluster.Node node) {

@@ -133,7 +133,7 @@ final class WatchTest {
   }
 
   @Test
-  void manyRecordsComeInPiecesEachOnce() {
+  void manyRecordsComeInChunksEachOnce() {
     grow(3);
     String value = "v".repeat(20_000);
     for (int i = 0; i < 150; i++) {
@@ -270,11 +270,11 @@ final class WatchTest {
     Records records = cluster.node(0).replication.records();
     WatchListener deaf = (events, taken) -> taken.run();
     List<Watch> open = new ArrayList<>();
-    for (int i = 0; i < WatchClient.MOST; i++) {
+    for (int i = 0; i < WatchClient.MAX_SIZE; i++) {
       WatchTarget what =
-          i < WatchClient.MOST_PREFIXES ? WatchTarget.prefix("p" + i) : WatchTarget.key("k" + i);
+          i < WatchClient.MAX_PREFIXES ? WatchTarget.prefix("p" + i) : WatchTarget.key("k" + i);
       open.add(records.watch(what, deaf).fold(watch -> watch, failure -> null));
-      if (i == WatchClient.MOST_PREFIXES) {
+      if (i == WatchClient.MAX_PREFIXES) {
         assertThat(kind(records.watch(WatchTarget.prefix("q"), deaf)))
             .isEqualTo(Failure.Kind.OVERLOADED);
       }

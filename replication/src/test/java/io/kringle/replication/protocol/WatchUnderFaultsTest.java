@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 final class WatchUnderFaultsTest {
   private static final int SEEDS = 12;
   private static final int KEYS = 8;
-  private static final int MOST_NODES = 8;
+  private static final int MAX_NODES = 8;
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   @Test
@@ -220,7 +220,7 @@ final class WatchUnderFaultsTest {
           cluster.simulation.pause(paused, Duration.ofMillis(random.nextInt(6_000)));
         }
         default -> {
-          if (cluster.size() < MOST_NODES) {
+          if (cluster.size() < MAX_NODES) {
             note("join " + cluster.size());
             cluster.add();
           }

@@ -24,7 +24,7 @@ import java.util.function.LongConsumer;
  */
 public record ProofOfWork(int bits) {
   /** More than any node should have to work for: days on one processor. */
-  public static final int MOST_BITS = 40;
+  public static final int MAX_BITS = 40;
 
   /** How many nonces are tried between two looks around. */
   private static final long ROUND = 1 << 16;

@@ -21,13 +21,13 @@ import java.util.Set;
  * and one gives way ({@link OtherRing#provisional}).
  *
  * <p>Invariant: {@code waiting} has at most one entry for each seed, and {@code strangers} {@value
- * #MOST_STRANGERS}.
+ * #MAX_STRANGERS}.
  */
 final class FoundingQuorum {
   /** How old an answer may be that counts: longer than the longest pause between two requests. */
   static final Duration FRESH = Duration.ofSeconds(5);
 
-  private static final int MOST_STRANGERS = 8;
+  private static final int MAX_STRANGERS = 8;
 
   private final Peer self;
   private final Set<Endpoint> seeds;
@@ -72,7 +72,7 @@ final class FoundingQuorum {
   }
 
   private void addStranger(Endpoint endpoint) {
-    if (strangers.size() < MOST_STRANGERS) {
+    if (strangers.size() < MAX_STRANGERS) {
       strangers.add(endpoint);
     }
   }

@@ -33,10 +33,10 @@ final class GapSearch {
   private static final int WIDE = 24;
 
   /** With fewer leaves, the ring is so small that distances say little. */
-  private static final int FEWEST_LEAVES = 8;
+  private static final int MIN_LEAVES = 8;
 
   /** How many remembered peers in a gap are probed at a time, the nearest first. */
-  private static final int AT_ONCE = 4;
+  private static final int CONCURRENCY = 4;
 
   private static final Duration FIRST = Duration.ofSeconds(1);
   private static final Duration RAREST = Duration.ofSeconds(60);
@@ -105,7 +105,7 @@ final class GapSearch {
           .map(RememberedPeers.Remembered::peer)
           .filter(gap::holds)
           .sorted(Comparator.comparing(gap::distance))
-          .limit(AT_ONCE)
+          .limit(CONCURRENCY)
           .forEach(probes::begin);
       pathfinder.get().towards(gap.somewhere(world), gap::holds).ifPresent(probes::begin);
     }
@@ -146,14 +146,14 @@ final class GapSearch {
   private List<Gap> wideGaps() {
     LeafSet leaves = leafSet.leaves();
     List<Gap> wide = new ArrayList<>();
-    if (leaves.peers().size() >= FEWEST_LEAVES) {
+    if (leaves.peers().size() >= MIN_LEAVES) {
       Id self = leaves.self().id();
-      double most = WIDE * medianDistance(leaves);
+      double max = WIDE * medianDistance(leaves);
       for (Gap gap :
           List.of(
               new Gap(self, leaves.successor().id(), true),
               new Gap(self, leaves.predecessor().id(), false))) {
-        if (share(gap.length()) > most) {
+        if (share(gap.length()) > max) {
           wide.add(gap);
         }
       }

@@ -13,14 +13,14 @@ import java.util.function.Predicate;
 /**
  * Forwards join requests towards the joining node's id, and answers those that end at this node.
  *
- * <p>Invariant: {@code contested} holds at most {@value #MOST_CONTESTED} requests, each under the
+ * <p>Invariant: {@code contested} holds at most {@value #MAX_CONTESTED} requests, each under the
  * leaf that has the id which the joining node claims; that leaf is under probe.
  */
 final class JoinHandler {
-  private static final int MOST_CONTESTED = 16;
+  private static final int MAX_CONTESTED = 16;
 
   /** Hops after this many are not written down; prefix routing needs far fewer. */
-  private static final int LONGEST_PATH = Id.DIGITS;
+  private static final int MAX_PATH = Id.DIGITS;
 
   private final Peer self;
   private final LeafTraffic traffic;
@@ -60,14 +60,14 @@ final class JoinHandler {
             .find(joiner.id())
             .filter(leaf -> !leaf.endpoint().equals(joiner.endpoint()));
     if (holder.isPresent()) {
-      contest(holder.get(), request);
+      duplicateCheck(holder.get(), request);
     } else {
       passOn(request, ringId);
     }
   }
 
-  private void contest(Peer holder, RingMessage.JoinRequest request) {
-    if (contested.size() < MOST_CONTESTED || contested.containsKey(holder)) {
+  private void duplicateCheck(Peer holder, RingMessage.JoinRequest request) {
+    if (contested.size() < MAX_CONTESTED || contested.containsKey(holder)) {
       contested.put(holder, request);
       probes.begin(holder);
     } else {
@@ -99,7 +99,7 @@ final class JoinHandler {
             peer ->
                 !peer.id().equals(target)
                     && !request.path().contains(peer)
-                    && !probes.isUnderWay(peer));
+                    && !probes.isInFlight(peer));
     if (next.isEmpty()) {
       answer(request, ringId);
     } else if (request.hopsLeft() <= 0) {
@@ -127,7 +127,7 @@ final class JoinHandler {
 
   private RingMessage.JoinRequest step(RingMessage.JoinRequest request) {
     List<Peer> path = new ArrayList<>(request.path());
-    if (path.size() < LONGEST_PATH) {
+    if (path.size() < MAX_PATH) {
       path.add(self);
     }
     return new RingMessage.JoinRequest(request.joiner(), request.hopsLeft() - 1, path);

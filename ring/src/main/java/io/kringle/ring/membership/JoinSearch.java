@@ -31,7 +31,7 @@ final class JoinSearch {
    * How many reasons are kept from nodes that are no doors themselves, but answered a forwarded
    * request.
    */
-  private static final int MOST_OTHERS = 16;
+  private static final int MAX_OTHERS = 16;
 
   private final World world;
   private final RingMessage.JoinRequest request;
@@ -56,10 +56,10 @@ final class JoinSearch {
    * How to ask.
    *
    * @param shuffled whether doors are asked in random order rather than in the given one
-   * @param atOnce how many doors are asked at the same time
-   * @param patience how long to wait before the next are asked
+   * @param concurrency how many doors are asked at the same time
+   * @param timeout how long to wait before the next are asked
    */
-  record Manner(boolean shuffled, int atOnce, Duration patience) {}
+  record Manner(boolean shuffled, int concurrency, Duration timeout) {}
 
   JoinSearch(World world, RingMessage.JoinRequest request, Manner manner, List<Endpoint> doors) {
     this.world = world;
@@ -86,11 +86,11 @@ final class JoinSearch {
   }
 
   private void ask() {
-    outstanding = Math.min(manner.atOnce(), waiting.size());
+    outstanding = Math.min(manner.concurrency(), waiting.size());
     for (int i = 0; i < outstanding; i++) {
       world.contact(waiting.remove(), request);
     }
-    setTimer(manner.patience(), this::next);
+    setTimer(manner.timeout(), this::next);
   }
 
   private void next() {
@@ -139,7 +139,7 @@ final class JoinSearch {
    * failed, the next ones are asked.
    */
   void refused(Endpoint door, String reason) {
-    if (doors.contains(door) || reasons.size() < doors.size() + MOST_OTHERS) {
+    if (doors.contains(door) || reasons.size() < doors.size() + MAX_OTHERS) {
       reasons.put(door, reason);
     }
     if (outstanding > 0) {

@@ -32,10 +32,12 @@ final class PartitionSearch {
   /** A node that has room for more leaves looks at most this many times as rarely as at first. */
   private static final int FEW = 2;
 
-  /** Losing one leaf in so many within {@link #AT_ONCE} is more than the usual coming and going. */
+  /**
+   * Losing one leaf in so many within {@link #CONCURRENCY} is more than the usual coming and going.
+   */
   private static final int ONE_IN = 4;
 
-  private static final Duration AT_ONCE = Duration.ofSeconds(30);
+  private static final Duration CONCURRENCY = Duration.ofSeconds(30);
 
   private final World world;
   private final RingConfig config;
@@ -51,7 +53,7 @@ final class PartitionSearch {
 
   private boolean elsewhereIsNext;
 
-  /** When leaves were lost, within {@link #AT_ONCE} of each other; at most one leaf set's. */
+  /** When leaves were lost, within {@link #CONCURRENCY} of each other; at most one leaf set's. */
   private final Deque<Long> losses = new ArrayDeque<>();
 
   private Optional<Timer> timer = Optional.empty();
@@ -68,7 +70,7 @@ final class PartitionSearch {
     this.request = request;
     this.leafSet = leafSet;
     this.remembered = remembered;
-    this.interval = config.reunion().shortest();
+    this.interval = config.partitionHealing().shortest();
   }
 
   /**
@@ -78,7 +80,7 @@ final class PartitionSearch {
   void start(List<Endpoint> seedsToTry) {
     seeds = List.copyOf(seedsToTry);
     running = true;
-    interval = leafSet.leaves().peers().isEmpty() ? config.reunion().shortest() : rarest();
+    interval = leafSet.leaves().peers().isEmpty() ? config.partitionHealing().shortest() : rarest();
     schedule();
   }
 
@@ -90,7 +92,7 @@ final class PartitionSearch {
   /** A leaf was lost. With enough others lately, it may be the ring that was cut. */
   void lost() {
     losses.addLast(world.now());
-    while (world.now() - losses.getFirst() > AT_ONCE.toNanos()
+    while (world.now() - losses.getFirst() > CONCURRENCY.toNanos()
         || losses.size() > config.leafSetSize()) {
       losses.removeFirst();
     }
@@ -102,8 +104,8 @@ final class PartitionSearch {
 
   /** There may be more to find. */
   private void lookSoon() {
-    boolean wasSlow = interval.compareTo(config.reunion().shortest()) > 0;
-    interval = config.reunion().shortest();
+    boolean wasSlow = interval.compareTo(config.partitionHealing().shortest()) > 0;
+    interval = config.partitionHealing().shortest();
     if (running && wasSlow) {
       schedule();
     }
@@ -127,9 +129,9 @@ final class PartitionSearch {
     slowDown(rarest().dividedBy(2));
   }
 
-  private void slowDown(Duration most) {
+  private void slowDown(Duration max) {
     Duration twice = interval.multipliedBy(2);
-    interval = twice.compareTo(most) < 0 ? twice : most;
+    interval = twice.compareTo(max) < 0 ? twice : max;
   }
 
   private void schedule() {
@@ -178,8 +180,8 @@ final class PartitionSearch {
    */
   private Duration rarest() {
     return leafSet.leaves().isWholeRing()
-        ? config.reunion().shortest().multipliedBy(FEW)
-        : config.reunion().longest().multipliedBy(factor());
+        ? config.partitionHealing().shortest().multipliedBy(FEW)
+        : config.partitionHealing().longest().multipliedBy(factor());
   }
 
   /**

@@ -23,9 +23,9 @@ final class Probes {
   private final World world;
   private final RingConfig config;
   private final LeafTraffic traffic;
-  private final Supplier<RingMessage.Probe> question;
+  private final Supplier<RingMessage.Probe> request;
   private final Verdict verdict;
-  private final Map<Peer, Probe> underWay = new LinkedHashMap<>();
+  private final Map<Peer, Probe> inFlight = new LinkedHashMap<>();
 
   /** Decides on a peer that did not answer. */
   interface Verdict {
@@ -45,18 +45,18 @@ final class Probes {
       World world,
       RingConfig config,
       LeafTraffic traffic,
-      Supplier<RingMessage.Probe> question,
+      Supplier<RingMessage.Probe> request,
       Verdict verdict) {
     this.world = world;
     this.config = config;
     this.traffic = traffic;
-    this.question = question;
+    this.request = request;
     this.verdict = verdict;
   }
 
   /** Probes {@code peer}, unless that is being done already. */
   void begin(Peer peer) {
-    if (!underWay.containsKey(peer) && underWay.size() < CAPACITY) {
+    if (!inFlight.containsKey(peer) && inFlight.size() < CAPACITY) {
       ask(peer, world.now(), config.probe().tries() - 1, 0);
     }
   }
@@ -66,15 +66,15 @@ final class Probes {
    * connection counts as the second one.
    */
   void beginDoubting(Peer peer) {
-    if (!underWay.containsKey(peer) && underWay.size() < CAPACITY) {
+    if (!inFlight.containsKey(peer) && inFlight.size() < CAPACITY) {
       ask(peer, world.now(), config.probe().triesInDoubt() - 1, 1);
     }
   }
 
   /** Sends the peer what this node knows now, as a probe. */
   void tell(Peer peer) {
-    if (underWay.containsKey(peer)) {
-      traffic.send(peer, question.get());
+    if (inFlight.containsKey(peer)) {
+      traffic.send(peer, request.get());
     } else {
       begin(peer);
     }
@@ -82,8 +82,8 @@ final class Probes {
 
   private void ask(Peer peer, long startedAt, int triesLeft, int refusals) {
     Timer timer = world.after(config.probe().timeout(), () -> timedOut(peer));
-    underWay.put(peer, new Probe(startedAt, timer, triesLeft, refusals));
-    traffic.send(peer, question.get());
+    inFlight.put(peer, new Probe(startedAt, timer, triesLeft, refusals));
+    traffic.send(peer, request.get());
   }
 
   /**
@@ -91,7 +91,7 @@ final class Probes {
    * listen there.
    */
   void answered(Peer peer) {
-    for (Peer probed : List.copyOf(underWay.keySet())) {
+    for (Peer probed : List.copyOf(inFlight.keySet())) {
       if (probed.endpoint().equals(peer.endpoint())) {
         end(probed);
       }
@@ -100,14 +100,14 @@ final class Probes {
 
   /** A peer that is not looked for any more. */
   void end(Peer peer) {
-    Probe probe = underWay.remove(peer);
+    Probe probe = inFlight.remove(peer);
     if (probe != null) {
       probe.timer().cancel();
     }
   }
 
   private void timedOut(Peer peer) {
-    Probe probe = underWay.remove(peer);
+    Probe probe = inFlight.remove(peer);
     if (probe == null) {
       return;
     }
@@ -126,7 +126,7 @@ final class Probes {
    * it is dead.
    */
   void unreachable(Peer peer, String reason) {
-    Probe probe = underWay.remove(peer);
+    Probe probe = inFlight.remove(peer);
     if (probe == null) {
       return;
     }
@@ -138,27 +138,27 @@ final class Probes {
     }
   }
 
-  boolean isUnderWay(Peer peer) {
-    return underWay.containsKey(peer);
+  boolean isInFlight(Peer peer) {
+    return inFlight.containsKey(peer);
   }
 
   boolean isEmpty() {
-    return underWay.isEmpty();
+    return inFlight.isEmpty();
   }
 
   int size() {
-    return underWay.size();
+    return inFlight.size();
   }
 
   void clear() {
-    underWay.values().forEach(probe -> probe.timer().cancel());
-    underWay.clear();
+    inFlight.values().forEach(probe -> probe.timer().cancel());
+    inFlight.clear();
   }
 
   void checkInvariants(Peer self) {
-    if (underWay.size() > CAPACITY
-        || underWay.keySet().stream().anyMatch(peer -> peer.id().equals(self.id()))) {
-      throw new IllegalStateException(self + " probes itself or too many: " + underWay.keySet());
+    if (inFlight.size() > CAPACITY
+        || inFlight.keySet().stream().anyMatch(peer -> peer.id().equals(self.id()))) {
+      throw new IllegalStateException(self + " probes itself or too many: " + inFlight.keySet());
     }
   }
 }

@@ -27,7 +27,7 @@ import java.util.function.Supplier;
 final class ReturnAnnouncer {
   private static final Duration AGAIN = Duration.ofSeconds(1);
   private static final Duration GLANCE = Duration.ofSeconds(1);
-  private static final long AT_ONCE = Duration.ofSeconds(30).toNanos();
+  private static final long CONCURRENCY = Duration.ofSeconds(30).toNanos();
 
   private final World world;
   private final RingConfig config;
@@ -86,7 +86,8 @@ final class ReturnAnnouncer {
   /** A leaf was found dead. When it was the last of several, this node was probably cut off. */
   void lost(Peer leaf) {
     lately.addLast(new Loss(leaf, world.now()));
-    while (lately.size() > config.leafSetSize() || world.now() - lately.getFirst().at() > AT_ONCE) {
+    while (lately.size() > config.leafSetSize()
+        || world.now() - lately.getFirst().at() > CONCURRENCY) {
       lately.removeFirst();
     }
     if (leafSet.leaves().peers().isEmpty() && watch.isPresent()) {

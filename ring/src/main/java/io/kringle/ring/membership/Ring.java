@@ -259,7 +259,7 @@ public final class Ring implements RingView {
   /** The connection to a peer was lost or refused. */
   public void unreachable(Peer peer, String reason) {
     if (membership.isMember()) {
-      if (probes.isUnderWay(peer)) {
+      if (probes.isInFlight(peer)) {
         probes.unreachable(peer, reason);
       } else if (leafSet.isLeaf(peer)) {
         probes.beginDoubting(peer);
@@ -381,7 +381,7 @@ public final class Ring implements RingView {
 
   @Override
   public void suspect(Peer peer) {
-    boolean unseen = !failedPeers.contains(peer) && !probes.isUnderWay(peer);
+    boolean unseen = !failedPeers.contains(peer) && !probes.isInFlight(peer);
     if (membership.isMember() && unseen && !leafSet.isSelf(peer)) {
       probes.begin(peer);
       leafSet.besides(peer).forEach(leaf -> traffic.send(leaf, new RingMessage.Doubted(peer)));

@@ -17,7 +17,7 @@ import java.time.Duration;
  * @param joinTimeout how long a node tries to find its way into a ring
  * @param resumeAlone how long a node that returns with its data looks for the others before it
  *     serves alone
- * @param reunion how often a node looks for parts of the ring that it does not see
+ * @param partitionHealing how often a node looks for parts of the ring that it does not see
  */
 public record RingConfig(
     int leafSetSize,
@@ -25,7 +25,7 @@ public record RingConfig(
     Probe probe,
     Duration joinTimeout,
     Duration resumeAlone,
-    Reunion reunion) {
+    Reunion partitionHealing) {
   private static final int MAX_LEAF_SET = 64;
 
   /** By how many times {@link Probe#timeout} a heartbeat may be late. */
@@ -111,12 +111,12 @@ public record RingConfig(
 
   /** The same with another patience on the way into a ring. */
   public RingConfig withJoinTimeout(Duration timeout) {
-    return new RingConfig(leafSetSize, heartbeat, probe, timeout, resumeAlone, reunion);
+    return new RingConfig(leafSetSize, heartbeat, probe, timeout, resumeAlone, partitionHealing);
   }
 
   /** The same for a node that looks for others so long when it returns. */
   public RingConfig withResumeAlone(Duration time) {
-    return new RingConfig(leafSetSize, heartbeat, probe, joinTimeout, time, reunion);
+    return new RingConfig(leafSetSize, heartbeat, probe, joinTimeout, time, partitionHealing);
   }
 
   /** How long a successor may be silent before it is probed: a heartbeat may be a little late. */

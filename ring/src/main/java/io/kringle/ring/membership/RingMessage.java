@@ -13,7 +13,7 @@ import java.util.List;
  */
 public sealed interface RingMessage extends Message {
   /** Peers in one message; several times the largest leaf set. */
-  int MOST_PEERS = 512;
+  int MAX_PEERS = 512;
 
   /**
    * Asks the way to the place of {@code joiner}; passed on towards its id.
@@ -29,7 +29,7 @@ public sealed interface RingMessage extends Message {
     /** Checks the ranges and copies the path. */
     public JoinRequest {
       Ranges.count("hopsLeft", hopsLeft);
-      path = Ranges.atMost("path", MOST_PEERS, path);
+      path = Ranges.atMost("path", MAX_PEERS, path);
     }
 
     static JoinRequest of(Peer joiner) {
@@ -47,8 +47,8 @@ public sealed interface RingMessage extends Message {
   record JoinReply(Id ringId, List<Peer> leaves, List<Peer> path) implements RingMessage {
     /** Checks the ranges and copies the lists. */
     public JoinReply {
-      leaves = Ranges.atMost("leaves", MOST_PEERS, leaves);
-      path = Ranges.atMost("path", MOST_PEERS, path);
+      leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
+      path = Ranges.atMost("path", MAX_PEERS, path);
     }
   }
 
@@ -59,12 +59,12 @@ public sealed interface RingMessage extends Message {
    * @param reason one line for a person
    */
   record JoinRefused(boolean forGood, String reason) implements RingMessage {
-    private static final int MOST_CHARACTERS = 1_000;
+    private static final int MAX_CHARACTERS = 1_000;
 
     /** Cuts the reason, which comes from others and goes into logs. */
     public JoinRefused {
-      if (reason.length() > MOST_CHARACTERS) {
-        reason = reason.substring(0, MOST_CHARACTERS);
+      if (reason.length() > MAX_CHARACTERS) {
+        reason = reason.substring(0, MAX_CHARACTERS);
       }
     }
   }
@@ -91,7 +91,7 @@ public sealed interface RingMessage extends Message {
   record Probe(boolean active, List<Peer> leaves) implements RingMessage {
     /** Checks the ranges and copies the leaves. */
     public Probe {
-      leaves = Ranges.atMost("leaves", MOST_PEERS, leaves);
+      leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
     }
   }
 
@@ -104,7 +104,7 @@ public sealed interface RingMessage extends Message {
   record ProbeReply(boolean active, List<Peer> leaves) implements RingMessage {
     /** Checks the ranges and copies the leaves. */
     public ProbeReply {
-      leaves = Ranges.atMost("leaves", MOST_PEERS, leaves);
+      leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
     }
   }
 
@@ -133,7 +133,7 @@ public sealed interface RingMessage extends Message {
   record Failed(List<Peer> peers) implements RingMessage {
     /** Checks the ranges and copies the list. */
     public Failed {
-      peers = Ranges.atMost("peers", MOST_PEERS, peers);
+      peers = Ranges.atMost("peers", MAX_PEERS, peers);
     }
   }
 
@@ -146,7 +146,7 @@ public sealed interface RingMessage extends Message {
   record Leaving(List<Peer> leaves, @Added boolean forGood) implements RingMessage {
     /** Checks the ranges and copies the leaves. */
     public Leaving {
-      leaves = Ranges.atMost("leaves", MOST_PEERS, leaves);
+      leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
     }
   }
 }

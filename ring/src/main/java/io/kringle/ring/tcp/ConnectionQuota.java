@@ -86,8 +86,8 @@ final class ConnectionQuota {
       greeting.values().stream()
           .max(Comparator.comparing(List::size))
           .ifPresent(
-              most ->
-                  most.get(0)
+              max ->
+                  max.get(0)
                       .introduction()
                       .refuse(
                           "too many connections have not shaken hands, and this one was the"
@@ -112,9 +112,9 @@ final class ConnectionQuota {
     if (count(connection -> !isHalfOpen(connection)) >= limits.maxConnections()) {
       hurryOldestParting();
     }
-    int most = limits.maxConnections();
-    most -= isStranger ? most / RESERVED_PART : 0;
-    boolean isFull = count(connection -> !isHalfOpen(connection)) >= most;
+    int max = limits.maxConnections();
+    max -= isStranger ? max / RESERVED_PART : 0;
+    boolean isFull = count(connection -> !isHalfOpen(connection)) >= max;
     if (isFull && !closeIdle(stranger()) && (isStranger || !closeAny())) {
       return Optional.of("no room for more connections");
     }

@@ -17,15 +17,15 @@ import java.util.function.BiConsumer;
  * Unreachable} if this node cannot reach it.
  *
  * <p>Bounds: an address is dialled once in {@link #FRESH}, however often it is claimed, and at most
- * {@value #MOST} addresses are within that time, so that a node cannot be used to flood or scan
+ * {@value #MAX_SIZE} addresses are within that time, so that a node cannot be used to flood or scan
  * others. Beyond that a newcomer is accepted without a trial. So is a newcomer that claims an
  * address which is being dialled, or was reached, for another node. A trial takes {@link
- * TcpConfig.Timeouts#contest} at most.
+ * TcpConfig.Timeouts#duplicateCheck} at most.
  */
 // Justification: the cancelled timeout of a trial that is over has nothing to say.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DialBacks {
-  private static final int MOST = 64;
+  private static final int MAX_SIZE = 64;
   private static final long FRESH = TimeUnit.SECONDS.toNanos(5);
 
   private final TransportContext context;
@@ -50,10 +50,10 @@ final class DialBacks {
       Endpoint to = hello.advertised();
       AddressProbe echo =
           new AddressProbe(hello, new PeerProof(context.identification()), this::end);
-      long patience = context.config().timeouts().contest().toMillis();
+      long timeout = context.config().timeouts().duplicateCheck().toMillis();
       Runnable giveUp = () -> echo.end(Optional.of(new Unreachable(false, "no answer in time")));
-      context.loop().schedule(giveUp, patience, TimeUnit.MILLISECONDS);
-      sockets.connect(to, echo, why -> echo.end(Optional.of(why.asVerdict())));
+      context.loop().schedule(giveUp, timeout, TimeUnit.MILLISECONDS);
+      sockets.connect(to, echo, reason -> echo.end(Optional.of(reason.asVerdict())));
     }
 
     private void end(Optional<Unreachable> outcome) {
@@ -106,7 +106,7 @@ final class DialBacks {
     Trial known = trials.get(hello.advertised());
     if (known != null) {
       return join(known, newcomer, hello);
-    } else if (trials.size() >= MOST) {
+    } else if (trials.size() >= MAX_SIZE) {
       return false;
     }
     Trial trial = new Trial(hello);

@@ -18,13 +18,13 @@ import java.util.function.Predicate;
  * run on copies of one data directory, or one node has moved. The newcomer waits in its handshake
  * while this node asks the process known first whether it is alive. If that answers, the newcomer
  * is refused. If it cannot be reached, or does not answer within {@link
- * TcpConfig.Timeouts#contest}, the node has moved, and the newcomer is accepted.
+ * TcpConfig.Timeouts#duplicateCheck}, the node has moved, and the newcomer is accepted.
  *
  * <p>Bounds: every contest is one of the connections in their handshake; the latest {@value
- * #MOST_MOVED} that have moved are remembered.
+ * #MAX_MOVED} that have moved are remembered.
  */
 final class DuplicateIdResolver {
-  private static final int MOST_MOVED = 1_024;
+  private static final int MAX_MOVED = 1_024;
 
   private final TransportContext context;
   private final Asking asking;
@@ -61,7 +61,7 @@ final class DuplicateIdResolver {
       return false;
     }
     Peer first = known.get();
-    long patience = context.config().timeouts().contest().toMillis();
+    long patience = context.config().timeouts().duplicateCheck().toMillis();
     Runnable giveUp = () -> isGone(first.endpoint());
     Future<?> timeout = context.loop().schedule(giveUp, patience, TimeUnit.MILLISECONDS);
     open.add(new Contest(newcomer, hello, first, timeout));
@@ -77,33 +77,36 @@ final class DuplicateIdResolver {
 
   /** A peer has shown that it is alive. */
   void lives(Peer peer) {
-    for (Contest contest : take(each -> each.first().equals(peer))) {
-      contest.newcomer().introduction().refuseDouble(contest.hello(), peer.endpoint());
+    for (Contest duplicateCheck : take(each -> each.first().equals(peer))) {
+      duplicateCheck
+          .newcomer()
+          .introduction()
+          .refuseDouble(duplicateCheck.hello(), peer.endpoint());
     }
   }
 
   /** No process can be reached at an endpoint. */
   void isGone(Endpoint endpoint) {
-    for (Contest contest : take(each -> each.first().endpoint().equals(endpoint))) {
-      Hello hello = contest.hello();
+    for (Contest duplicateCheck : take(each -> each.first().endpoint().equals(endpoint))) {
+      Hello hello = duplicateCheck.hello();
       moved.remove(hello.id());
       moved.put(hello.id(), hello.advertised());
-      if (moved.size() > MOST_MOVED) {
+      if (moved.size() > MAX_MOVED) {
         moved.remove(moved.keySet().iterator().next());
       }
-      contest.newcomer().introduction().letIn(hello);
+      duplicateCheck.newcomer().introduction().letIn(hello);
     }
   }
 
   private List<Contest> take(Predicate<Contest> which) {
     List<Contest> taken = open.stream().filter(which).toList();
     open.removeAll(taken);
-    taken.forEach(contest -> contest.timeout().cancel(false));
+    taken.forEach(duplicateCheck -> duplicateCheck.timeout().cancel(false));
     return taken;
   }
 
   /** The connection of a newcomer was closed during its contest. */
   void closed(Connection newcomer) {
-    take(contest -> contest.newcomer() == newcomer);
+    take(duplicateCheck -> duplicateCheck.newcomer() == newcomer);
   }
 }

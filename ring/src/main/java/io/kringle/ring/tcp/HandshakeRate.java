@@ -10,15 +10,15 @@ import java.util.Map;
 
 /**
  * Bounds how often an address may begin a handshake, as each costs this node milliseconds of
- * signatures: {@value #AT_ONCE} at once, then one every {@link #EVERY}. Addresses of IPv6 count by
- * their first 64 bits, as one customer has all of the others.
+ * signatures: {@value #CONCURRENCY} at once, then one every {@link #EVERY}. Addresses of IPv6 count
+ * by their first 64 bits, as one customer has all of the others.
  *
- * <p>Bounds: the {@value #MOST} addresses that came last are remembered.
+ * <p>Bounds: the {@value #MAX_SIZE} addresses that came last are remembered.
  */
 final class HandshakeRate {
-  static final int AT_ONCE = 100;
+  static final int CONCURRENCY = 100;
   private static final Duration EVERY = Duration.ofMillis(20);
-  private static final int MOST = 4_096;
+  private static final int MAX_SIZE = 4_096;
   private static final int NETWORK_BYTES = 8;
 
   /** When the handshakes of an address will be paid for, in nanoseconds; the latest last. */
@@ -29,9 +29,9 @@ final class HandshakeRate {
     InetAddress network = network(from);
     Long before = paidAt.remove(network);
     long paid = before == null || before - now < 0 ? now : before;
-    boolean isAllowed = paid - now < EVERY.toNanos() * AT_ONCE;
+    boolean isAllowed = paid - now < EVERY.toNanos() * CONCURRENCY;
     paidAt.put(network, isAllowed ? paid + EVERY.toNanos() : paid);
-    if (paidAt.size() > MOST) {
+    if (paidAt.size() > MAX_SIZE) {
       paidAt.remove(paidAt.keySet().iterator().next());
     }
     return isAllowed;

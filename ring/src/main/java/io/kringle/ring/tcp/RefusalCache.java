@@ -11,11 +11,11 @@ import java.util.Optional;
  * for a lost peer again and again, and such a node would give the same answer each time, and write
  * it into its log.
  *
- * <p>Bounds: a refusal counts for {@link #FRESH}, and the latest {@value #MOST} are remembered.
+ * <p>Bounds: a refusal counts for {@link #FRESH}, and the latest {@value #MAX_SIZE} are remembered.
  */
 final class RefusalCache {
   private static final Duration FRESH = Duration.ofSeconds(2);
-  private static final int MOST = 1_024;
+  private static final int MAX_SIZE = 1_024;
 
   private final Map<Endpoint, Refused> refused = new LinkedHashMap<>();
 
@@ -27,7 +27,7 @@ final class RefusalCache {
         end instanceof ConnectionEnd.Refused || end instanceof ConnectionEnd.Untrusted;
     if (isLasting && !refused.containsKey(to)) {
       refused.put(to, new Refused(end, now));
-      if (refused.size() > MOST) {
+      if (refused.size() > MAX_SIZE) {
         refused.remove(refused.keySet().iterator().next());
       }
     }

@@ -80,8 +80,8 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
    * @param connect until a TCP connection stands
    * @param handshake until both sides have shaken hands; also, until a connection that is being
    *     closed in order is closed
-   * @param contest how long a node may take to show that it lives, when another one claims to be
-   *     it; shorter than {@code handshake}
+   * @param duplicateCheck how long a node may take to show that it lives, when another one claims
+   *     to be it; shorter than {@code handshake}
    * @param frame from the first byte of a frame to its last
    * @param ping how long a connection may be without traffic before an empty frame is sent
    * @param stalled how long a peer may take nothing of what waits for it before it counts as
@@ -95,7 +95,7 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
   public record Timeouts(
       Duration connect,
       Duration handshake,
-      Duration contest,
+      Duration duplicateCheck,
       Duration frame,
       Duration ping,
       Duration stalled,
@@ -118,7 +118,7 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
     /** Checks the ranges. */
     public Timeouts {
       requireTime("connect", connect);
-      requireTime("contest", contest);
+      requireTime("duplicate-check", duplicateCheck);
       requireTime("handshake", handshake);
       requireTime("frame", frame);
       requireTime("ping", ping);
@@ -127,7 +127,10 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
       requireTime("idle", idle);
       requireTime("close", close);
       require(
-          contest.compareTo(handshake) < 0, "contest", "must be shorter than handshake", contest);
+          duplicateCheck.compareTo(handshake) < 0,
+          "duplicate-check",
+          "must be shorter than handshake",
+          duplicateCheck);
       require(silence.compareTo(ping) > 0, "silence", "must be longer than ping", silence);
     }
 

@@ -220,11 +220,11 @@ class RememberedPeersTest {
    * Lets some hours pass: with an odd dice a hundred in which peer 0 is reached, else a thousand
    * alone. How many of them count.
    */
-  private static int busyHours(RememberedPeers memory, int dice, boolean reached) {
+  private static int busyHours(RememberedPeers memory, int random, boolean reached) {
     memory.anHourPassed();
     int counted = reached ? 1 : 0;
     for (int hour = 1; hour < 1_000; hour++) {
-      if (dice % 2 == 1 && hour < 100) {
+      if (random % 2 == 1 && hour < 100) {
         memory.reached(peer(0));
         counted++;
       }

@@ -75,7 +75,7 @@ class CrowdTest {
         new Hello(
             false, 1, 1, 0, id(number), 1, number, 1, Optional.empty(), Optional.empty(), NOWHERE));
     hello.readBytes(socket.getOutputStream(), hello.readableBytes());
-    socket.setSoTimeout((int) TestNode.PATIENCE.toMillis());
+    socket.setSoTimeout((int) TestNode.TIMEOUT.toMillis());
     int unused = socket.getInputStream().read();
     return socket;
   }
@@ -205,8 +205,8 @@ class CrowdTest {
     for (int i = 0; i < 10; i++) {
       talk(stranger(node, i));
     }
-    String why = "no more than 5 connections from one address";
-    eventually(() -> node.stats().lastRefusal().equals(Optional.of(why)));
+    String reason = "no more than 5 connections from one address";
+    eventually(() -> node.stats().lastRefusal().equals(Optional.of(reason)));
     exchange(friend, node, 1);
   }
 

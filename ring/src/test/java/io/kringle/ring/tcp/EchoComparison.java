@@ -116,7 +116,7 @@ final class EchoComparison {
 
   /** Something that can be timed. */
   private abstract static class Subject {
-    private static final int LOOK_EVERY = 256;
+    private static final int POLL_INTERVAL = 256;
 
     private final EventLoop client;
     private final int inFlight;
@@ -147,7 +147,7 @@ final class EchoComparison {
     final void replied(int count) {
       long before = replies;
       replies += count;
-      boolean look = before / LOOK_EVERY != replies / LOOK_EVERY;
+      boolean look = before / POLL_INTERVAL != replies / POLL_INTERVAL;
       long passed = look ? System.nanoTime() - began : 0;
       if (began != 0 && passed < ROUND.toNanos()) {
         request(count);

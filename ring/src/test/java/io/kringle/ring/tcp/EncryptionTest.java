@@ -81,7 +81,7 @@ class EncryptionTest {
     assertThat(
             loops
                 .shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                .awaitUninterruptibly(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .awaitUninterruptibly(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .isTrue();
   }
 

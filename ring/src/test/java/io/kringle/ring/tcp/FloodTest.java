@@ -178,7 +178,7 @@ class FloodTest {
     slowest();
     Duration elsewhere = floodElsewhere(hello);
     CompletableFuture<Long> flood = flood(node.endpoint().port(), hello);
-    eventually(() -> node.stats().refusedHandshakes() > 2 * HandshakeRate.AT_ONCE);
+    eventually(() -> node.stats().refusedHandshakes() > 2 * HandshakeRate.CONCURRENCY);
     Duration here = slowest();
 
     long begun = System.nanoTime();
@@ -215,7 +215,7 @@ class FloodTest {
               Optional.empty(),
               new Endpoint("127.0.0.3", 1)));
       hello.readBytes(socket.getOutputStream(), hello.readableBytes());
-      socket.setSoTimeout((int) TestNode.PATIENCE.toMillis());
+      socket.setSoTimeout((int) TestNode.TIMEOUT.toMillis());
       assertThat(socket.getInputStream().readNBytes(5)).startsWith('K', 'R', 'N', 'G').endsWith(2);
     }
   }

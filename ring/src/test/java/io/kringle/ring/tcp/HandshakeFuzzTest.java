@@ -53,7 +53,7 @@ class HandshakeFuzzTest {
   private static final long SEED = Long.getLong("fuzz.seed", System.nanoTime());
   private static final int MUTATIONS = Integer.getInteger("fuzz.mutations", 1);
   private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-  private static final int TIMEOUT_MILLIS = (int) TestNode.PATIENCE.toMillis();
+  private static final int TIMEOUT_MILLIS = (int) TestNode.TIMEOUT.toMillis();
   private static final int HEADER = 7;
   private static final String TEXT = "text of a\nstranger";
   private static final RingKey RING = RingKey.create("test", Instant.EPOCH);

@@ -53,7 +53,7 @@ class HostilePeersTest {
     assertThat(
             loops
                 .shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                .awaitUninterruptibly(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .awaitUninterruptibly(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .isTrue();
   }
 
@@ -101,7 +101,7 @@ class HostilePeersTest {
       assertThat(((Refusal) readGreeting(socket)).reason()).contains("version mismatch", "7 to 9");
     }
     assertThat(node.stats().lastRefusal())
-        .hasValueSatisfying(why -> assertThat(why).contains("version mismatch"));
+        .hasValueSatisfying(reason -> assertThat(reason).contains("version mismatch"));
   }
 
   @Test
@@ -145,7 +145,7 @@ class HostilePeersTest {
       assertClosed(socket);
     }
     assertThat(node.stats().lastRefusal())
-        .hasValueSatisfying(why -> assertThat(why).contains("no handshake within"));
+        .hasValueSatisfying(reason -> assertThat(reason).contains("no handshake within"));
   }
 
   @Test
@@ -275,7 +275,7 @@ class HostilePeersTest {
 
   private Socket connect() throws IOException {
     Socket socket = new Socket(InetAddress.getLoopbackAddress(), node.endpoint().port());
-    socket.setSoTimeout(Math.toIntExact(TestNode.PATIENCE.toMillis()));
+    socket.setSoTimeout(Math.toIntExact(TestNode.TIMEOUT.toMillis()));
     return socket;
   }
 

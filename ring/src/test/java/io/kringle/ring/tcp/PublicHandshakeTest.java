@@ -43,7 +43,7 @@ class PublicHandshakeTest {
     assertThat(
             loops
                 .shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                .awaitUninterruptibly(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .awaitUninterruptibly(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .isTrue();
   }
 

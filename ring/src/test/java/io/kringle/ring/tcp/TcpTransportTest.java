@@ -43,7 +43,7 @@ class TcpTransportTest {
     assertThat(
             loops
                 .shutdownGracefully(0, 1, TimeUnit.SECONDS)
-                .awaitUninterruptibly(TestNode.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+                .awaitUninterruptibly(TestNode.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
         .isTrue();
   }
 
@@ -256,7 +256,7 @@ class TcpTransportTest {
         .contains(TestNode.RING.toString())
         .contains(Id.ofKey("other").toString());
     assertThat(b.stats().lastRefusal())
-        .hasValueSatisfying(why -> assertThat(why).contains("other ring id"));
+        .hasValueSatisfying(reason -> assertThat(reason).contains("other ring id"));
     assertThat(b.stats().refusedHandshakes()).isEqualTo(1);
     assertThat(b.received).isEmpty();
   }
@@ -309,7 +309,7 @@ class TcpTransportTest {
     eventually(() -> a.contactRefused.size() == 1);
     assertThat(a.contactRefused.get(0).reason()).contains("same node id");
     assertThat(twin.stats().lastRefusal())
-        .hasValueSatisfying(why -> assertThat(why).contains("same node id"));
+        .hasValueSatisfying(reason -> assertThat(reason).contains("same node id"));
   }
 
   @Test

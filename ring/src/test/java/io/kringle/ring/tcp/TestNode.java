@@ -29,7 +29,7 @@ import org.awaitility.Awaitility;
 /** A transport that records what it receives. */
 final class TestNode implements Inbound, AutoCloseable {
   /** Ends a test that hangs; says nothing about speed. */
-  static final Duration PATIENCE = Duration.ofMinutes(2);
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   static final Id RING = Id.ofKey("ring");
   static final Endpoint ANY = new Endpoint("127.0.0.1", 0);
@@ -161,7 +161,7 @@ final class TestNode implements Inbound, AutoCloseable {
 
   /** For tests that wait for no handshake to time out: the first of a JVM may take seconds. */
   static TcpConfig impatientOnceConnected() {
-    return impatient(PATIENCE);
+    return impatient(TIMEOUT);
   }
 
   /** Parts from others as soon as there is nothing to say for this long. */
@@ -173,7 +173,7 @@ final class TestNode implements Inbound, AutoCloseable {
         new TcpConfig.Timeouts(
             usual.connect(),
             usual.handshake(),
-            usual.contest(),
+            usual.duplicateCheck(),
             usual.frame(),
             usual.ping(),
             usual.stalled(),
@@ -247,14 +247,14 @@ final class TestNode implements Inbound, AutoCloseable {
 
   static void eventually(Callable<Boolean> condition) {
     Awaitility.with()
-        .timeout(PATIENCE)
+        .timeout(TIMEOUT)
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofMillis(3))
         .until(condition);
   }
 
   static <T> T await(CompletableFuture<T> future) {
-    return future.orTimeout(PATIENCE.toSeconds(), TimeUnit.SECONDS).join();
+    return future.orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
   /** Has been of no ring, and is of this one from now on. */

@@ -2,7 +2,7 @@ package io.kringle.services.internal;
 
 import io.kringle.replication.ItemCollections;
 
-/** The kinds of shelf of this module. The numbers are persisted and must not be reused. */
+/** The kinds of collection of this module. The numbers are persisted and must not be reused. */
 public final class CollectionKinds {
   /** The tasks and schedules of a queue. */
   public static final ItemCollections.Kind QUEUE = new ItemCollections.Kind(1);

@@ -17,20 +17,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The items of a shelf as they will be when all changes under way are decided: by this its leader
- * decides, see {@link ItemCollections#change}.
+ * The items of an item collection as they will be when all changes under way are decided: by this
+ * its leader decides, see {@link ItemCollections#change}.
  */
 public final class CollectionView {
   private static final int PAGE_BYTES = 128 * 1024;
 
   /** A first page has room for as many items of this size as are wanted. */
-  private static final int USUAL_BYTES = 256;
+  private static final int DEFAULT_BYTES = 256;
 
   private final ServicesContext node;
-  private final Id shelf;
+  private final Id collection;
 
   /** What items will be, by changes under way; empty: gone. */
-  private final NavigableMap<String, Proposed> underWay = new TreeMap<>();
+  private final NavigableMap<String, Proposed> inFlight = new TreeMap<>();
 
   /** How many changes were proposed, and how many of these are decided. */
   private long changes;
@@ -47,10 +47,10 @@ public final class CollectionView {
   /** An item and its key. */
   public record Found<T>(String key, T item) {}
 
-  /** The shelf as its items say. */
-  public CollectionView(ServicesContext node, Id shelf) {
+  /** The collection as its items say. */
+  public CollectionView(ServicesContext node, Id collection) {
     this.node = node;
-    this.shelf = shelf;
+    this.collection = collection;
   }
 
   /** Nothing is to change yet. */
@@ -121,9 +121,11 @@ public final class CollectionView {
 
   /** An item of this type; empty if there is none. */
   public <T extends Message> Optional<T> find(Class<T> type, String key) {
-    Proposed proposed = underWay.get(key);
+    Proposed proposed = inFlight.get(key);
     Optional<Message> item =
-        proposed != null ? proposed.item() : node.shelves().item(shelf, key).flatMap(this::read);
+        proposed != null
+            ? proposed.item()
+            : node.collections().item(collection, key).flatMap(this::read);
     return item.filter(type::isInstance).map(type::cast);
   }
 
@@ -149,28 +151,28 @@ public final class CollectionView {
    *
    * @param prefix that their keys have
    * @param from the first that may be among them
-   * @param most so many at the most
+   * @param max so many at the most
    */
   public <T extends Message> List<Found<T>> from(
-      Class<T> type, String prefix, String from, int most) {
+      Class<T> type, String prefix, String from, int max) {
     List<Found<T>> found = new ArrayList<>();
     String after = before(from);
     boolean isMore = true;
     // A page reads past the prefix, and perhaps across many deleted rows, which is slow. So a read
     // of all items first checks whether there is any.
     int pageBytes =
-        most == Integer.MAX_VALUE ? 1 : (int) Math.min(PAGE_BYTES, (long) most * USUAL_BYTES);
-    while (isMore && found.size() < most) {
-      List<ItemCollections.Item> page = node.shelves().items(shelf, after, pageBytes);
+        max == Integer.MAX_VALUE ? 1 : (int) Math.min(PAGE_BYTES, (long) max * DEFAULT_BYTES);
+    while (isMore && found.size() < max) {
+      List<ItemCollections.Item> page = node.collections().items(collection, after, pageBytes);
       String last = page.isEmpty() ? prefix + '\uffff' : page.get(page.size() - 1).key();
       TreeMap<String, Optional<Message>> here = new TreeMap<>();
       page.forEach(item -> here.put(item.key(), Optional.empty()));
       for (ItemCollections.Item item : page) {
-        if (item.key().startsWith(prefix) && !underWay.containsKey(item.key())) {
+        if (item.key().startsWith(prefix) && !inFlight.containsKey(item.key())) {
           here.put(item.key(), read(item.value()));
         }
       }
-      underWay
+      inFlight
           .subMap(after, false, last, true)
           .forEach((key, proposed) -> here.put(key, proposed.item()));
       here.forEach(
@@ -183,7 +185,7 @@ public final class CollectionView {
       isMore = !page.isEmpty() && last.startsWith(prefix);
       after = last;
     }
-    return found.size() > most ? found.subList(0, most) : found;
+    return found.size() > max ? found.subList(0, max) : found;
   }
 
   /** A key behind which {@code key} is the next one, as keys are here. */
@@ -210,9 +212,9 @@ public final class CollectionView {
         });
     long change = changes + 1;
     Optional<Failure> refusal =
-        node.shelves()
+        node.collections()
             .change(
-                shelf,
+                collection,
                 new ItemCollections.Change(puts, removed, draft.addsData),
                 isDecided -> {
                   if (isDecided) {
@@ -223,15 +225,15 @@ public final class CollectionView {
     if (refusal.isEmpty()) {
       changes = change;
       draft.items.forEach(
-          (key, drafted) -> underWay.put(key, new Proposed(drafted.item(), change)));
+          (key, drafted) -> inFlight.put(key, new Proposed(drafted.item(), change)));
     }
     return refusal;
   }
 
   private void settled(String key, long change) {
-    Proposed proposed = underWay.get(key);
+    Proposed proposed = inFlight.get(key);
     if (proposed != null && proposed.change() == change) {
-      underWay.remove(key);
+      inFlight.remove(key);
     }
   }
 

@@ -12,7 +12,8 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * What this node has in memory of the shelves that it leads, one object for each shelf and term.
+ * What this node has in memory of the item collections that it leads, one object for each
+ * collection and term.
  *
  * @param <T> what it has of one of them
  */
@@ -21,22 +22,22 @@ public final class LedCollections<T extends LedCollections.Led> {
   private static final int MANY = 4_096;
 
   private final ServicesContext node;
-  private final BiFunction<Id, ItemCollections.Term, T> beginning;
+  private final BiFunction<Id, ItemCollections.LeaderTerm, T> beginning;
   private final Map<Id, T> all = new LinkedHashMap<>();
   private int many = MANY;
 
-  /** What is known of one shelf in one term. */
+  /** What is known of one collection in one term. */
   public interface Led {
-    /** Which shelf it is of. */
-    Id shelf();
+    /** Which collection it is of. */
+    Id collection();
 
     /** The term for which this is good. */
-    ItemCollections.Term term();
+    ItemCollections.LeaderTerm term();
 
     /** Whether it can be made of the items again when it is needed, and has nothing to do. */
     boolean isIdle();
 
-    /** Whether anything on the shelf is waiting for the arc's clock. */
+    /** Whether anything on the collection is waiting for the arc's clock. */
     boolean hasDeadline();
 
     /** The term is over, or this is not kept any more. */
@@ -46,16 +47,17 @@ public final class LedCollections<T extends LedCollections.Led> {
   /**
    * Nothing yet.
    *
-   * @param beginning makes what there is to know of a shelf, for a term
+   * @param beginning makes what there is to know of an item collection, for a term
    */
-  public LedCollections(ServicesContext node, BiFunction<Id, ItemCollections.Term, T> beginning) {
+  public LedCollections(
+      ServicesContext node, BiFunction<Id, ItemCollections.LeaderTerm, T> beginning) {
     this.node = node;
     this.beginning = beginning;
   }
 
-  /** What is known of a shelf in this term, which is the present one. */
-  public T of(Id shelf, ItemCollections.Term term) {
-    T known = all.get(shelf);
+  /** What is known of an item collection in this term, which is the present one. */
+  public T of(Id collection, ItemCollections.LeaderTerm term) {
+    T known = all.get(collection);
     if (known != null && known.term().equals(term)) {
       return known;
     }
@@ -63,19 +65,19 @@ public final class LedCollections<T extends LedCollections.Led> {
       remove(T::isIdle);
       many = Math.max(MANY, 2 * all.size());
     }
-    T begun = beginning.apply(shelf, term);
-    Optional.ofNullable(all.put(shelf, begun)).ifPresent(Led::end);
+    T begun = beginning.apply(collection, term);
+    Optional.ofNullable(all.put(collection, begun)).ifPresent(Led::end);
     return begun;
   }
 
-  /** Some shelves are led here from now on, or no more. */
+  /** Some item collections are led here from now on, or no more. */
   public void changed() {
-    remove(led -> node.shelves().term(led.shelf()).filter(led.term()::equals).isEmpty());
+    remove(led -> node.collections().term(led.collection()).filter(led.term()::equals).isEmpty());
   }
 
-  /** Drops the state of a shelf; the next request rebuilds it from the items. */
+  /** Drops the state of an item collection; the next request rebuilds it from the items. */
   public void evict(T led) {
-    if (all.remove(led.shelf(), led)) {
+    if (all.remove(led.collection(), led)) {
       led.end();
     }
   }
@@ -92,9 +94,10 @@ public final class LedCollections<T extends LedCollections.Led> {
             });
   }
 
-  /** Whether a shelf in the range is waiting for its arc's clock. */
+  /** Whether an item collection in the range is waiting for its arc's clock. */
   public boolean hasDeadline(Arc range) {
-    return all.values().stream().anyMatch(led -> range.contains(led.shelf()) && led.hasDeadline());
+    return all.values().stream()
+        .anyMatch(led -> range.contains(led.collection()) && led.hasDeadline());
   }
 
   /** All of them. */

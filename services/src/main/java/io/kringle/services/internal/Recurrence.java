@@ -73,8 +73,8 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
     }
   }
 
-  private static Result<Recurrence> invalid(String why) {
-    return Result.failed(Failure.Kind.INVALID, why);
+  private static Result<Recurrence> invalid(String reason) {
+    return Result.failed(Failure.Kind.INVALID, reason);
   }
 
   /**

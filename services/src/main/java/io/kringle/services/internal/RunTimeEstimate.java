@@ -10,7 +10,7 @@ public final class RunTimeEstimate {
   /** A node gets as many tasks at once as it runs in this time, one after the other. */
   private static final long SPAN = Duration.ofMillis(5).toNanos() / 1_000;
 
-  private static final int MOST = 64;
+  private static final int MAX_SIZE = 64;
   private static final int WEIGHT = 16;
 
   /** The mean of the last ones, in microseconds; it begins as if tasks were slow. */
@@ -23,6 +23,6 @@ public final class RunTimeEstimate {
 
   /** How many tasks are run one after the other in a moment; one at least. */
   public int together() {
-    return (int) Math.max(1, Math.min(MOST, SPAN / Math.max(1, mean)));
+    return (int) Math.max(1, Math.min(MAX_SIZE, SPAN / Math.max(1, mean)));
   }
 }

@@ -7,7 +7,8 @@ import io.kringle.ring.World;
 import java.time.Duration;
 
 /** What the parts of this layer share on one node. */
-public record ServicesContext(World world, Codec codec, RingView ring, ItemCollections shelves) {
+public record ServicesContext(
+    World world, Codec codec, RingView ring, ItemCollections collections) {
   /** A node that is silent for longer is lost, and what it was doing is free again. */
   public static final Duration LEASE = Duration.ofSeconds(4);
 

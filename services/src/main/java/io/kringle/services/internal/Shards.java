@@ -7,23 +7,24 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Names the partitions of a queue. Each partition, or shard, is a shelf with a leader of its own.
- * The first one also holds the layout and the schedules. A task id starts with its partition.
+ * Names the partitions of a queue. Each partition, or shard, is an item collection with a leader of
+ * its own. The first one also holds the layout and the schedules. A task id starts with its
+ * partition.
  */
 public final class Shards {
   private static final Pattern ID = Pattern.compile("(0|[1-9][0-9]?)-[0-7][0-9a-f]{28}");
 
   private Shards() {}
 
-  /** The shelf of a shard. */
-  public static Id shelf(String queue, int shard) {
-    return CollectionKinds.QUEUE.shelf("queue/" + shard + "/" + queue);
+  /** The collection of a shard. */
+  public static Id collection(String queue, int shard) {
+    return CollectionKinds.QUEUE.collection("queue/" + shard + "/" + queue);
   }
 
-  /** Returns the number of the partition of a queue that has this shelf. */
-  public static int ofShelf(String queue, Id shelf) {
+  /** Returns the number of the partition of a queue that has this collection. */
+  public static int ofCollection(String queue, Id collection) {
     return IntStream.range(0, KringleQueue.MAX_PARTITIONS)
-        .filter(shard -> shelf(queue, shard).equals(shelf))
+        .filter(shard -> collection(queue, shard).equals(collection))
         .findFirst()
         .orElse(0);
   }

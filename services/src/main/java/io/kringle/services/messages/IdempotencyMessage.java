@@ -44,15 +44,15 @@ public sealed interface IdempotencyMessage extends Message {
   record Known(Given given) implements IdempotencyMessage {}
 
   /** The leader cannot decide at present, and has done nothing. */
-  record NotNow(Failure.Kind kind, String why) implements IdempotencyMessage {}
+  record NotNow(Failure.Kind kind, String reason) implements IdempotencyMessage {}
 
   /**
    * An answer, or a failure.
    *
    * @param isOk whether it is an answer
-   * @param why there is none, or it is not remembered
+   * @param reason there is none, or it is not remembered
    */
-  record Given(boolean isOk, Bytes answer, Failure.Kind kind, String why) {}
+  record Given(boolean isOk, Bytes answer, Failure.Kind kind, String reason) {}
 
   /**
    * What is remembered of a request.

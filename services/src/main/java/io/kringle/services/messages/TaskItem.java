@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What lies on the shelves of a queue. Items that a leader changes or moves keep their {@link
- * UnknownFields}; the others are written once.
+ * What lies on the item collections of a queue. Items that a leader changes or moves keep their
+ * {@link UnknownFields}; the others are written once.
  */
 public sealed interface TaskItem extends Message {
 
@@ -185,10 +185,10 @@ public sealed interface TaskItem extends Message {
   /**
    * The limits of a queue.
    *
-   * @param mostRunning at a time; {@code Integer.MAX_VALUE}: any number
-   * @param mostBegun within so many milliseconds; {@code Integer.MAX_VALUE}: any number
+   * @param maxRunning at a time; {@code Integer.MAX_VALUE}: any number
+   * @param maxBegun within so many milliseconds; {@code Integer.MAX_VALUE}: any number
    */
-  record Limits(int mostRunning, int mostBegun, long per, @Added UnknownFields unknown)
+  record Limits(int maxRunning, int maxBegun, long per, @Added UnknownFields unknown)
       implements TaskItem {}
 
   /**

@@ -18,7 +18,7 @@ import java.util.Optional;
  */
 public sealed interface TaskMessage extends Message {
   /** So many tasks are in one message at the most. */
-  int MOST_TASKS = 512;
+  int MAX_TASKS = 512;
 
   /**
    * Tasks to be added.
@@ -31,7 +31,7 @@ public sealed interface TaskMessage extends Message {
       implements TaskMessage {
     /** Checks the number of tasks, and copies the list. */
     public Enqueue {
-      requireAtMost(MOST_TASKS, tasks.size());
+      requireAtMost(MAX_TASKS, tasks.size());
       tasks = List.copyOf(tasks);
     }
   }
@@ -80,7 +80,7 @@ public sealed interface TaskMessage extends Message {
       implements TaskMessage {
     /** Checks the range, and copies the list. */
     public Take {
-      requireAtMost(MOST_TASKS, room);
+      requireAtMost(MAX_TASKS, room);
       holding = List.copyOf(holding);
     }
   }
@@ -106,7 +106,7 @@ public sealed interface TaskMessage extends Message {
   record Finish(String queue, List<Finished> attempts) implements TaskMessage {
     /** Checks the number, and copies the list. */
     public Finish {
-      requireAtMost(MOST_TASKS, attempts.size());
+      requireAtMost(MAX_TASKS, attempts.size());
       attempts = List.copyOf(attempts);
     }
   }
@@ -190,10 +190,10 @@ public sealed interface TaskMessage extends Message {
    *
    * @param after the ids behind this one; empty: the first
    */
-  record ListTasks(TaskFilter kind, String after, int most) implements TaskMessage {
+  record ListTasks(TaskFilter kind, String after, int max) implements TaskMessage {
     /** Checks the range. */
     public ListTasks {
-      requireAtMost(MOST_TASKS, most);
+      requireAtMost(MAX_TASKS, max);
     }
   }
 
@@ -238,7 +238,7 @@ public sealed interface TaskMessage extends Message {
   record ManageSchedule(String name, boolean ends, boolean isPaused) implements TaskMessage {}
 
   /** Not now, and nothing was done. */
-  record NotNow(Failure.Kind kind, String why) implements TaskMessage {}
+  record NotNow(Failure.Kind kind, String reason) implements TaskMessage {}
 
   /**
    * A task that is to be added.
@@ -278,27 +278,27 @@ public sealed interface TaskMessage extends Message {
   /**
    * What came of an attempt.
    *
-   * @param why it has failed, cut off after {@value #MOST_WORDS} characters; empty: it has not
+   * @param reason it has failed, cut off after {@value #MAX_WORDS} characters; empty: it has not
    * @param isReturned whether it was never begun
    * @param micros how long it took
    */
   record Finished(
       String id,
       long token,
-      Optional<String> why,
+      Optional<String> reason,
       Optional<Bytes> result,
       boolean isReturned,
       long micros) {
-    private static final int MOST_WORDS = 1_024;
+    private static final int MAX_WORDS = 1_024;
 
     /** Cuts the reason off. */
     public Finished {
-      why = why.map(text -> text.substring(0, Math.min(MOST_WORDS, text.length())));
+      reason = reason.map(text -> text.substring(0, Math.min(MAX_WORDS, text.length())));
     }
 
     /** How much it takes in a message, roughly. */
     public int bytes() {
-      return 3 * why.map(String::length).orElse(0) + result.map(Bytes::size).orElse(0);
+      return 3 * reason.map(String::length).orElse(0) + result.map(Bytes::size).orElse(0);
     }
   }
 
@@ -308,12 +308,12 @@ public sealed interface TaskMessage extends Message {
       TaskState state,
       int attempt,
       int attempts,
-      String why,
+      String reason,
       Optional<Bytes> result,
       Optional<Bytes> body) {
     /** Returns a copy for a list, which would be too large with bodies. */
     public Described withoutBody() {
-      return new Described(id, state, attempt, attempts, why, result, Optional.empty());
+      return new Described(id, state, attempt, attempts, reason, result, Optional.empty());
     }
   }
 
@@ -322,7 +322,7 @@ public sealed interface TaskMessage extends Message {
    *
    * @param next when it adds a task next, in milliseconds since 1970; 0: never
    * @param last the time for which it has last; 0: it has not yet
-   * @param why it adds no task now, in words
+   * @param reason it adds no task now, in words
    */
   record KnownSchedule(
       String name,
@@ -333,11 +333,11 @@ public sealed interface TaskMessage extends Message {
       String lastTask,
       long added,
       long leftOut,
-      @Added String why) {}
+      @Added String reason) {}
 
-  private static void requireAtMost(int most, int count) {
-    if (count < 0 || count > most) {
-      throw new IllegalArgumentException(count + " is not 0 to " + most);
+  private static void requireAtMost(int max, int count) {
+    if (count < 0 || count > max) {
+      throw new IllegalArgumentException(count + " is not 0 to " + max);
     }
   }
 }

@@ -1,4 +1,4 @@
-/** What the nodes of a queue say to each other, and what its shelves hold. */
+/** What the nodes of a queue say to each other, and what its item collections hold. */
 @NullMarked
 package io.kringle.services.messages;
 

@@ -27,11 +27,11 @@ final class QueueLimitsConverter {
   /** As callers have them. */
   static QueueLimits outer(TaskItem.Limits limits) {
     QueueLimits running =
-        limits.mostRunning() == ANY
+        limits.maxRunning() == ANY
             ? QueueLimits.NONE
-            : QueueLimits.NONE.withMaxRunning(limits.mostRunning());
-    return limits.mostBegun() == ANY
+            : QueueLimits.NONE.withMaxRunning(limits.maxRunning());
+    return limits.maxBegun() == ANY
         ? running
-        : running.withRate(limits.mostBegun(), Duration.ofMillis(limits.per()));
+        : running.withRate(limits.maxBegun(), Duration.ofMillis(limits.per()));
   }
 }

@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /** What the shards of a queue say together. */
 final class QueueStats {
   private static final long LONG_DUE = Duration.ofSeconds(30).toMillis();
-  private static final int MOST_WARNINGS = 20;
+  private static final int MAX_WARNINGS = 20;
 
   private QueueStats() {}
 
@@ -39,7 +39,7 @@ final class QueueStats {
         Duration.ofMillis(oldest),
         isPaused,
         limits(shards),
-        why(shards, waiting, oldest, nodes));
+        reason(shards, waiting, oldest, nodes));
   }
 
   /** The same of shards that are led here, of any queues. */
@@ -64,7 +64,7 @@ final class QueueStats {
         queues.entrySet().stream().map(each -> sum(each.getKey(), each.getValue())).toList(),
         attempts.done(),
         attempts.failed(),
-        warnings.stream().limit(MOST_WARNINGS).toList());
+        warnings.stream().limit(MAX_WARNINGS).toList());
   }
 
   /** What the first one that has limits says; while they are changed, not all have the same. */
@@ -76,7 +76,7 @@ final class QueueStats {
         .orElse(QueueLimits.NONE);
   }
 
-  private static String why(
+  private static String reason(
       List<TaskMessage.TaskCounts> shards, long waiting, long oldest, int nodes) {
     if (waiting == 0) {
       return "";

@@ -22,7 +22,8 @@ final class RingIdempotencyStore implements IdempotencyStore, ItemCollections.Ha
   RingIdempotencyStore(ServicesContext node) {
     this.node = node;
     this.led =
-        new LedCollections<>(node, (shelf, term) -> new ResponseCollection(node, shelf, term));
+        new LedCollections<>(
+            node, (collection, term) -> new ResponseCollection(node, collection, term));
   }
 
   @Override
@@ -36,9 +37,11 @@ final class RingIdempotencyStore implements IdempotencyStore, ItemCollections.Ha
   }
 
   @Override
-  public void asked(Id shelf, Message question, Consumer<Message> answer) {
+  public void asked(Id collection, Message question, Consumer<Message> answer) {
     if (question instanceof IdempotencyMessage request) {
-      node.shelves().term(shelf).ifPresent(term -> led.of(shelf, term).asked(request, answer));
+      node.collections()
+          .term(collection)
+          .ifPresent(term -> led.of(collection, term).asked(request, answer));
     }
   }
 
@@ -48,8 +51,8 @@ final class RingIdempotencyStore implements IdempotencyStore, ItemCollections.Ha
   }
 
   @Override
-  public void found(Id shelf) {
-    node.shelves().term(shelf).ifPresent(term -> led.of(shelf, term).tidy());
+  public void found(Id collection) {
+    node.collections().term(collection).ifPresent(term -> led.of(collection, term).tidy());
   }
 
   @Override

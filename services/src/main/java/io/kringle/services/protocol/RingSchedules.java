@@ -25,11 +25,11 @@ import java.util.function.Consumer;
 /** The schedules of the ring's queues. They are kept in the first partition of their queue. */
 final class RingSchedules implements Schedules {
   private final ServicesContext node;
-  private final ShardClient questions;
+  private final ShardClient requests;
 
-  RingSchedules(ServicesContext node, ShardClient questions) {
+  RingSchedules(ServicesContext node, ShardClient requests) {
     this.node = node;
-    this.questions = questions;
+    this.requests = requests;
   }
 
   @Override
@@ -40,23 +40,23 @@ final class RingSchedules implements Schedules {
       Bytes body,
       TaskOptions options,
       Consumer<Result<ScheduleStatus>> done) {
-    Result<TaskMessage> question = question(queue, name, schedule, body, options);
-    if (question instanceof Result.Ok<TaskMessage> ok) {
-      questions.one(
+    Result<TaskMessage> request = request(queue, name, schedule, body, options);
+    if (request instanceof Result.Ok<TaskMessage> ok) {
+      requests.one(
           queue,
           0,
           ok.value(),
           TaskMessage.Schedules.class,
           result -> done.accept(result.map(found -> status(name, found.each().get(0)))));
     } else {
-      later(done, question.map(none -> status(name, NONE)));
+      later(done, request.map(none -> status(name, NONE)));
     }
   }
 
   private static final TaskMessage.KnownSchedule NONE =
       new TaskMessage.KnownSchedule("", "", false, 0, 0, "", 0, 0, "");
 
-  private static Result<TaskMessage> question(
+  private static Result<TaskMessage> request(
       String queue, String name, Schedule schedule, Bytes body, TaskOptions options) {
     if (body.size() > TaskQueues.MAX_BODY_BYTES) {
       return Result.failed(
@@ -81,14 +81,14 @@ final class RingSchedules implements Schedules {
                     Producer.task(body, options)));
   }
 
-  private static <T> Result<T> invalid(String why) {
-    return Result.failed(Failure.Kind.INVALID, why);
+  private static <T> Result<T> invalid(String reason) {
+    return Result.failed(Failure.Kind.INVALID, reason);
   }
 
   private static Result<String> checked(String queue, String name) {
     return Names.validate(queue)
-        .<Result<String>>map(why -> invalid("the name of a queue " + why))
-        .or(() -> Names.validate(name).map(why -> invalid("the name of a schedule " + why)))
+        .<Result<String>>map(reason -> invalid("the name of a queue " + reason))
+        .or(() -> Names.validate(name).map(reason -> invalid("the name of a schedule " + reason)))
         .orElseGet(() -> Result.ok(name));
   }
 
@@ -108,7 +108,7 @@ final class RingSchedules implements Schedules {
             .map(task -> Shards.outer(0, task)),
         known.added(),
         known.leftOut(),
-        known.why());
+        known.reason());
   }
 
   private static Optional<Instant> time(long millis) {
@@ -121,7 +121,7 @@ final class RingSchedules implements Schedules {
       later(done, Result.failed(wrong.failure()));
       return;
     }
-    questions.one(
+    requests.one(
         queue,
         0,
         new TaskMessage.FindSchedule(name),
@@ -144,7 +144,7 @@ final class RingSchedules implements Schedules {
   private void list(
       String queue, List<ScheduleStatus> listed, Consumer<Result<List<ScheduleStatus>>> done) {
     String after = listed.isEmpty() ? "" : listed.get(listed.size() - 1).name();
-    questions.one(
+    requests.one(
         queue,
         0,
         new TaskMessage.ListSchedules(after),
@@ -171,15 +171,15 @@ final class RingSchedules implements Schedules {
   }
 
   private void manage(
-      String queue, String name, TaskMessage question, Consumer<Result<Boolean>> done) {
+      String queue, String name, TaskMessage request, Consumer<Result<Boolean>> done) {
     if (checked(queue, name) instanceof Result.Failed<String> wrong) {
       later(done, Result.failed(wrong.failure()));
       return;
     }
-    questions.one(
+    requests.one(
         queue,
         0,
-        question,
+        request,
         TaskMessage.Managed.class,
         result -> done.accept(result.map(TaskMessage.Managed::isDone)));
   }

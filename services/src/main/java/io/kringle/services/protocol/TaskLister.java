@@ -13,29 +13,29 @@ import java.util.function.Consumer;
 
 /** Lists tasks of one shard after the other, until there are enough. */
 final class TaskLister {
-  private final ShardClient questions;
+  private final ShardClient requests;
   private final String queue;
   private final TaskFilter kind;
-  private final int most;
+  private final int max;
   private final Consumer<Result<List<TaskQueues.Status>>> done;
   private final List<TaskQueues.Status> listed = new ArrayList<>();
 
   TaskLister(
-      ShardClient questions,
+      ShardClient requests,
       String queue,
       TaskFilter kind,
-      int most,
+      int max,
       Consumer<Result<List<TaskQueues.Status>>> done) {
-    this.questions = questions;
+    this.requests = requests;
     this.queue = queue;
     this.kind = kind;
-    this.most = most;
+    this.max = max;
     this.done = done;
   }
 
   /** Lists what comes behind a task; from the first on if the id is empty. */
   void goOn(String after) {
-    questions.layout(
+    requests.layout(
         queue,
         result -> {
           if (!(result instanceof Result.Ok<TaskItem.Layout> layout)) {
@@ -49,14 +49,14 @@ final class TaskLister {
   }
 
   private void ask(int shard, int partitions, String after) {
-    if (shard >= partitions || listed.size() >= most) {
+    if (shard >= partitions || listed.size() >= max) {
       done.accept(Result.ok(List.copyOf(listed)));
       return;
     }
-    questions.one(
+    requests.one(
         queue,
         shard,
-        new TaskMessage.ListTasks(kind, after, most - listed.size()),
+        new TaskMessage.ListTasks(kind, after, max - listed.size()),
         TaskMessage.Listed.class,
         result -> {
           if (result instanceof Result.Ok<TaskMessage.Listed> ok) {
@@ -72,6 +72,12 @@ final class TaskLister {
 
   static TaskQueues.Status status(String id, TaskMessage.Described task) {
     return new TaskQueues.Status(
-        id, task.state(), task.attempt(), task.attempts(), task.why(), task.result(), task.body());
+        id,
+        task.state(),
+        task.attempt(),
+        task.attempts(),
+        task.reason(),
+        task.result(),
+        task.body());
   }
 }

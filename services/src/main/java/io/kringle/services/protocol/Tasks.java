@@ -43,21 +43,21 @@ import java.util.function.Function;
 
 /**
  * The task queues of one node: what it enqueues, what it works on, and the shards of queues that it
- * leads. The leader of a shard's shelf hands its tasks out.
+ * leads. The leader of a shard's collection hands its tasks out.
  *
  * <p>Used by one thread at a time, within steps of the node.
  */
 public final class Tasks implements TaskQueues {
-  private static final int MOST_NAMED = 200;
+  private static final int MAX_NAMED = 200;
 
   /** For so long a node that stops tells its queues what came of their tasks. */
   private static final Duration FAREWELL = Duration.ofSeconds(1);
 
-  private static final Duration LOOK_EVERY = Duration.ofMillis(5);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final ServicesContext node;
   private final Producer enqueuing;
-  private final ShardClient questions;
+  private final ShardClient requests;
   private final RingSchedules schedules;
   private final RingIdempotencyStore replies;
   private final AttemptCounts attempts = new AttemptCounts();
@@ -72,18 +72,19 @@ public final class Tasks implements TaskQueues {
   private final LedCollections<QueueShard> shards;
 
   /** The task queues of the node that {@code ring} speaks for. */
-  public Tasks(World world, Codec codec, RingView ring, ItemCollections shelves) {
-    this.node = new ServicesContext(world, codec, ring, shelves);
-    this.questions = new ShardClient(node);
-    this.enqueuing = new Producer(node, questions);
-    this.schedules = new RingSchedules(node, questions);
+  public Tasks(World world, Codec codec, RingView ring, ItemCollections collections) {
+    this.node = new ServicesContext(world, codec, ring, collections);
+    this.requests = new ShardClient(node);
+    this.enqueuing = new Producer(node, requests);
+    this.schedules = new RingSchedules(node, requests);
     this.replies = new RingIdempotencyStore(node);
-    ShardClocks clocks = new ShardClocks(shelves);
+    ShardClocks clocks = new ShardClocks(collections);
     this.shards =
         new LedCollections<>(
-            node, (shelf, term) -> new QueueShard(node, shelf, term, clocks, this::evict));
-    shelves.register(CollectionKinds.QUEUE, new Leader());
-    shelves.register(CollectionKinds.REPLIES, replies);
+            node,
+            (collection, term) -> new QueueShard(node, collection, term, clocks, this::evict));
+    collections.register(CollectionKinds.QUEUE, new Leader());
+    collections.register(CollectionKinds.REPLIES, replies);
   }
 
   private void evict(QueueShard shard) {
@@ -93,10 +94,10 @@ public final class Tasks implements TaskQueues {
   /** Answers for the shards that are led here. */
   private final class Leader implements ItemCollections.Handler {
     @Override
-    public void asked(Id shelf, Message question, Consumer<Message> answer) {
-      Optional<ItemCollections.Term> term = node.shelves().term(shelf);
-      if (term.isPresent() && question instanceof TaskMessage ofTasks) {
-        shards.of(shelf, term.get()).asked(ofTasks, answer);
+    public void asked(Id collection, Message request, Consumer<Message> answer) {
+      Optional<ItemCollections.LeaderTerm> term = node.collections().term(collection);
+      if (term.isPresent() && request instanceof TaskMessage ofTasks) {
+        shards.of(collection, term.get()).asked(ofTasks, answer);
       }
     }
 
@@ -111,8 +112,8 @@ public final class Tasks implements TaskQueues {
     }
 
     @Override
-    public void found(Id shelf) {
-      node.shelves().term(shelf).ifPresent(term -> shards.of(shelf, term).found());
+    public void found(Id collection) {
+      node.collections().term(collection).ifPresent(term -> shards.of(collection, term).found());
     }
   }
 
@@ -122,7 +123,7 @@ public final class Tasks implements TaskQueues {
       later(done, wrong(queue));
       return;
     }
-    questions.one(
+    requests.one(
         queue,
         0,
         new TaskMessage.CreateQueue(queue, partitions),
@@ -176,14 +177,14 @@ public final class Tasks implements TaskQueues {
   }
 
   @Override
-  public Work work(String queue, int atOnce, Performer performer) {
-    if (!Names.isName(queue) || atOnce < 1) {
-      throw new IllegalArgumentException("no work on " + queue + ", " + atOnce + " at once");
+  public Work work(String queue, int concurrency, Performer performer) {
+    if (!Names.isName(queue) || concurrency < 1) {
+      throw new IllegalArgumentException("no work on " + queue + ", " + concurrency + " at once");
     }
     if (sessions == 0) {
       sessions = node.world().random().nextLong() << Integer.SIZE;
     }
-    QueueWorker begun = new QueueWorker(node, queue, atOnce, performer, sessions++, attempts);
+    QueueWorker begun = new QueueWorker(node, queue, concurrency, performer, sessions++, attempts);
     work.removeIf(QueueWorker::isOver);
     work.add(begun);
     return begun;
@@ -204,7 +205,7 @@ public final class Tasks implements TaskQueues {
     if (node.world().now() >= until || work.stream().allMatch(QueueWorker::isOver)) {
       done.run();
     } else {
-      node.world().after(LOOK_EVERY, () -> awaitEnd(until, done));
+      node.world().after(POLL_INTERVAL, () -> awaitEnd(until, done));
     }
   }
 
@@ -222,13 +223,13 @@ public final class Tasks implements TaskQueues {
 
   @Override
   public void list(
-      String queue, TaskFilter kind, String after, int most, Consumer<Result<List<Status>>> done) {
+      String queue, TaskFilter kind, String after, int max, Consumer<Result<List<Status>>> done) {
     if (!Names.isName(queue)) {
       later(done, wrong(queue));
     } else if (!after.isEmpty() && Shards.of(after) < 0) {
       later(done, Result.failed(Failure.Kind.INVALID, "no task has the id " + after));
     } else {
-      new TaskLister(questions, queue, kind, most, done).goOn(after);
+      new TaskLister(requests, queue, kind, max, done).goOn(after);
     }
   }
 
@@ -259,7 +260,7 @@ public final class Tasks implements TaskQueues {
     if (!Names.isName(queue)) {
       later(done, wrong(queue));
     } else {
-      new BulkCall(node, questions, queue, action, done).start();
+      new BulkCall(node, requests, queue, action, done).start();
     }
   }
 
@@ -278,7 +279,7 @@ public final class Tasks implements TaskQueues {
   private <R extends TaskMessage, T> void ask(
       String queue,
       String id,
-      Function<String, TaskMessage> question,
+      Function<String, TaskMessage> request,
       Class<R> type,
       Function<R, T> value,
       T none,
@@ -289,10 +290,10 @@ public final class Tasks implements TaskQueues {
     } else if (shard < 0) {
       later(done, Result.ok(none));
     } else {
-      questions.one(
+      requests.one(
           queue,
           shard,
-          question.apply(Shards.inner(id)),
+          request.apply(Shards.inner(id)),
           type,
           result -> done.accept(result.map(value)));
     }
@@ -304,7 +305,7 @@ public final class Tasks implements TaskQueues {
       later(done, wrong(queue));
       return;
     }
-    questions.all(
+    requests.all(
         queue,
         new TaskMessage.CountTasks(),
         TaskMessage.TaskCounts.class,
@@ -317,7 +318,7 @@ public final class Tasks implements TaskQueues {
       later(done, wrong(queue));
       return;
     }
-    questions.all(
+    requests.all(
         queue,
         new TaskMessage.Pause(queue, pauses),
         TaskMessage.Managed.class,
@@ -330,7 +331,7 @@ public final class Tasks implements TaskQueues {
       later(done, wrong(queue));
       return;
     }
-    questions.all(
+    requests.all(
         queue,
         new TaskMessage.Limit(queue, QueueLimitsConverter.inner(limits)),
         TaskMessage.Managed.class,
@@ -359,7 +360,7 @@ public final class Tasks implements TaskQueues {
         .filter(queue -> !queue.isEmpty())
         .distinct()
         .sorted()
-        .limit(MOST_NAMED)
+        .limit(MAX_NAMED)
         .toList();
   }
 }

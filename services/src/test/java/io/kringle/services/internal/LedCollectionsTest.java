@@ -10,34 +10,34 @@ import org.junit.jupiter.api.Test;
 
 /** Whatever names clients make up, memory is bounded, and what is in use stays. */
 final class LedCollectionsTest {
-  private static final ItemCollections.Term TERM = new ItemCollections.Term(1, 1);
+  private static final ItemCollections.LeaderTerm TERM = new ItemCollections.LeaderTerm(1, 1);
 
   private final List<Id> ended = new ArrayList<>();
-  private final LedCollections<Known> shelves =
+  private final LedCollections<Known> collections =
       new LedCollections<>(new ServicesContext(null, null, null, null), Known::new);
 
   private final class Known implements LedCollections.Led {
-    private final Id shelf;
-    private final ItemCollections.Term term;
+    private final Id collection;
+    private final ItemCollections.LeaderTerm term;
 
-    Known(Id shelf, ItemCollections.Term term) {
-      this.shelf = shelf;
+    Known(Id collection, ItemCollections.LeaderTerm term) {
+      this.collection = collection;
       this.term = term;
     }
 
     @Override
-    public Id shelf() {
-      return shelf;
+    public Id collection() {
+      return collection;
     }
 
     @Override
-    public ItemCollections.Term term() {
+    public ItemCollections.LeaderTerm term() {
       return term;
     }
 
     @Override
     public boolean isIdle() {
-      return !shelf.equals(Id.ZERO);
+      return !collection.equals(Id.ZERO);
     }
 
     @Override
@@ -47,25 +47,25 @@ final class LedCollectionsTest {
 
     @Override
     public void end() {
-      ended.add(shelf);
+      ended.add(collection);
     }
   }
 
   @Test
   void thoseWithNothingToDoMakeRoom() {
-    Known busy = shelves.of(Id.ZERO, TERM);
+    Known busy = collections.of(Id.ZERO, TERM);
     for (int i = 0; i < 20_000; i++) {
-      shelves.of(Id.ofKey("made up " + i), TERM);
-      assertThat(shelves.all().size()).isLessThanOrEqualTo(4_096);
+      collections.of(Id.ofKey("made up " + i), TERM);
+      assertThat(collections.all().size()).isLessThanOrEqualTo(4_096);
     }
-    assertThat(shelves.of(Id.ZERO, TERM)).isSameAs(busy);
+    assertThat(collections.of(Id.ZERO, TERM)).isSameAs(busy);
     assertThat(ended).doesNotContain(Id.ZERO).doesNotHaveDuplicates();
   }
 
   @Test
   void anotherTermBeginsAnew() {
-    Known before = shelves.of(Id.ZERO, TERM);
-    assertThat(shelves.of(Id.ZERO, new ItemCollections.Term(1, 2))).isNotSameAs(before);
+    Known before = collections.of(Id.ZERO, TERM);
+    assertThat(collections.of(Id.ZERO, new ItemCollections.LeaderTerm(1, 2))).isNotSameAs(before);
     assertThat(ended).containsExactly(Id.ZERO);
   }
 }

@@ -23,8 +23,8 @@ final class RecurrenceTest {
     return Recurrence.parse(text).fold(times -> times, failure -> fail(failure.message()));
   }
 
-  private static Recurrence fail(String why) {
-    throw new AssertionError(why);
+  private static Recurrence fail(String reason) {
+    throw new AssertionError(reason);
   }
 
   /** The next times of day, in the zone of the schedule. */
@@ -120,14 +120,14 @@ final class RecurrenceTest {
         "every 1ms | from 1s to 3650d, such as 90s",
         "'' | is neither 'every 15m' nor a line of cron",
       })
-  void whatIsNoTimeIsExplained(String text, String why) {
+  void whatIsNoTimeIsExplained(String text, String reason) {
     assertThat(Recurrence.parse(text))
         .isInstanceOfSatisfying(
             Result.Failed.class,
             failed -> {
               Failure failure = ((Result.Failed<?>) failed).failure();
               assertThat(failure.kind()).isEqualTo(Failure.Kind.INVALID);
-              assertThat(failure.message()).contains(why);
+              assertThat(failure.message()).contains(reason);
             });
   }
 

@@ -86,22 +86,22 @@ class BulkActionsTest {
 
   /** Runs an action while leaders change, requests are duplicated and changes are refused. */
   private long bulkUnderFaults(BulkAction action) {
-    FakeCollections.Shared shelves = story.cluster.shelves;
-    shelves.duplicates = 0.5;
-    shelves.refusals = 0.1;
+    FakeCollections.Shared collections = story.cluster.collections;
+    collections.duplicates = 0.5;
+    collections.refusals = 0.1;
     Cluster.Answer<Long> answer = start(action);
     for (int i = 0; i < 100 && !story.cluster.run(answer::isThere, Duration.ofMillis(7)); i++) {
       if (i % 2 == 1) {
-        shelves.moveSome();
+        collections.moveSome();
         story.cluster.run(answer::isThere, Duration.ofMillis(250));
       }
     }
-    shelves.refusals = 0;
+    collections.refusals = 0;
     return story.cluster.await(answer);
   }
 
   private List<Class<?>> storedTypes() {
-    return story.cluster.shelves.everything().stream()
+    return story.cluster.collections.everything().stream()
         .<Class<?>>map(item -> Cluster.CODEC.decode(item.array()).getClass())
         .distinct()
         .toList();
@@ -270,11 +270,11 @@ class BulkActionsTest {
     assertThat(storedTypes()).contains(TaskItem.Waiting.class);
 
     for (int i = 0; i < 12; i++) {
-      story.cluster.shelves.findAll();
+      story.cluster.collections.findAll();
       story.cluster.run(Duration.ofMinutes(1));
       story.node(0).call((Consumer<Result<QueueStatus>> done) -> tasks().status(QUEUE, done));
     }
-    story.cluster.shelves.findAll();
+    story.cluster.collections.findAll();
     story.cluster.run(Duration.ofSeconds(1));
 
     assertThat(storedTypes()).containsOnly(TaskItem.Tally.class, TaskItem.Job.class);

@@ -25,18 +25,18 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Simulated nodes with task queues, over shelves that are taken for granted. */
+/** Simulated nodes with task queues, over item collections that are taken for granted. */
 final class Cluster {
   static final String QUEUE = "mail";
   static final KryoCodec CODEC = codec();
 
   final Simulation simulation;
-  final FakeCollections.Shared shelves;
+  final FakeCollections.Shared collections;
   final List<Node> nodes = new ArrayList<>();
 
   Cluster(long seed, int size) {
     simulation = new Simulation(seed, message -> message);
-    shelves = new FakeCollections.Shared(seed);
+    collections = new FakeCollections.Shared(seed);
     for (int i = 0; i < size; i++) {
       Node node = new Node(i);
       nodes.add(node);
@@ -67,18 +67,18 @@ final class Cluster {
           peer,
           bare -> {
             world = bare;
-            mine = new FakeCollections(bare, CODEC, shelves);
+            mine = new FakeCollections(bare, CODEC, collections);
             tasks = new Tasks(bare, CODEC, new Alone(peer), mine);
             return new Deaf();
           });
-      shelves.started(mine);
+      collections.started(mine);
       isUp = true;
     }
 
     void kill() {
       isUp = false;
       simulation.kill(peer.id());
-      shelves.killed(mine);
+      collections.killed(mine);
     }
 
     Answer<EnqueuedTask> enqueue(String body, TaskOptions options) {
@@ -91,12 +91,12 @@ final class Cluster {
       return answer;
     }
 
-    TaskQueues.Work work(int atOnce, TaskQueues.Performer performer) {
-      return tasks.work(QUEUE, atOnce, performer);
+    TaskQueues.Work work(int concurrency, TaskQueues.Performer performer) {
+      return tasks.work(QUEUE, concurrency, performer);
     }
   }
 
-  /** All of its messages go by the shelves. */
+  /** All of its messages go by the item collections. */
   private static final class Deaf implements Inbound {
     @Override
     public void received(Peer from, Message message) {}

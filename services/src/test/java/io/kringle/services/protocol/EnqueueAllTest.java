@@ -18,7 +18,7 @@ class EnqueueAllTest {
   @ValueSource(longs = {1, 2, 3})
   void aBatchKeepsItsOrderWhenFailedTasksAreRetried(long seed) {
     QueueFixture story = new QueueFixture(seed, 4);
-    story.cluster.shelves.refusals = 0.5;
+    story.cluster.collections.refusals = 0.5;
     List<TaskRequest<Bytes>> left =
         IntStream.range(0, 2_000)
             .mapToObj(i -> new TaskRequest<>(Bytes.utf8("" + i), TaskOptions.DEFAULT))
@@ -36,8 +36,8 @@ class EnqueueAllTest {
               .mapToObj(sent::get)
               .toList();
     }
-    assertThat(story.cluster.shelves.refused).isPositive();
-    story.cluster.shelves.refusals = 0;
+    assertThat(story.cluster.collections.refused).isPositive();
+    story.cluster.collections.refusals = 0;
 
     story.work(1, 100, QueueFixture::succeed);
     story.awaitRuns(2_000);

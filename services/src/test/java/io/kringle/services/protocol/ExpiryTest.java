@@ -31,10 +31,10 @@ final class ExpiryTest {
       tasks.add(story.node(i % 4).enqueue("late", SOON));
     }
     pass(3);
-    story.cluster.shelves.refusals = 1;
+    story.cluster.collections.refusals = 1;
     story.work(1, 4, QueueFixture::succeed);
     pass(3);
-    story.cluster.shelves.refusals = 0;
+    story.cluster.collections.refusals = 0;
     EnqueuedTask good = story.enqueue("good", TaskOptions.DEFAULT);
     pass(5);
     assertThat(story.runs).extracting(Run::id).containsExactly(good.id());

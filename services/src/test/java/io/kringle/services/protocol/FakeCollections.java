@@ -22,9 +22,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Shelves as {@link ItemCollections} promises them, without the logs below: what the task queues
- * take for granted. Those of all nodes share what lies there. Questions may come twice; when a
- * leader goes, some of the changes under way are decided, and it is not told which.
+ * Item collections as {@link ItemCollections} promises them, without the logs below: what the task
+ * queues take for granted. Those of all nodes share what lies there. Questions may come twice; when
+ * a leader goes, some of the changes under way are decided, and it is not told which.
  */
 final class FakeCollections implements ItemCollections {
   private static final Duration ONE_WAY = Duration.ofMillis(1);
@@ -33,7 +33,7 @@ final class FakeCollections implements ItemCollections {
   private static final Duration RETRY = Duration.ofMillis(50);
 
   /** As many bytes as routing carries in one answer. */
-  private static final int MOST_BYTES = 1_000_000;
+  private static final int MAX_BYTES = 1_000_000;
 
   final World world;
   private final Codec codec;
@@ -43,7 +43,7 @@ final class FakeCollections implements ItemCollections {
   /** What all nodes have in common. */
   static final class Shared {
     private final SplittableRandom random;
-    private final Map<Id, Shelf> shelves = new HashMap<>();
+    private final Map<Id, Shelf> collections = new HashMap<>();
     private final List<FakeCollections> live = new ArrayList<>();
 
     /** How many of the questions come twice. */
@@ -56,7 +56,7 @@ final class FakeCollections implements ItemCollections {
     int refused;
 
     /** How many questions were asked that no handler may hold. */
-    int questions;
+    int requests;
 
     /** How far the clocks of the arcs have gone back. */
     private Duration behind = Duration.ZERO;
@@ -65,38 +65,38 @@ final class FakeCollections implements ItemCollections {
       random = new SplittableRandom(seed);
     }
 
-    private Shelf shelf(Id id) {
-      Shelf shelf = shelves.computeIfAbsent(id, none -> new Shelf());
-      if (shelf.leader.isEmpty() && !live.isEmpty()) {
-        elect(shelf);
+    private Shelf collection(Id id) {
+      Shelf collection = collections.computeIfAbsent(id, none -> new Shelf());
+      if (collection.leader.isEmpty() && !live.isEmpty()) {
+        elect(collection);
       }
-      return shelf;
+      return collection;
     }
 
-    private void elect(Shelf shelf) {
+    private void elect(Shelf collection) {
       FakeCollections next = live.get(random.nextInt(live.size()));
-      shelf.leader = Optional.of(next);
-      shelf.epoch++;
-      shelf.isSettled = false;
-      long epoch = shelf.epoch;
+      collection.leader = Optional.of(next);
+      collection.epoch++;
+      collection.isSettled = false;
+      long epoch = collection.epoch;
       next.world.after(
           TO_ELECT,
           () -> {
-            if (shelf.epoch == epoch) {
-              shelf.isSettled = true;
+            if (collection.epoch == epoch) {
+              collection.isSettled = true;
               next.handlers.values().forEach(Handler::changed);
             }
           });
     }
 
     /** Another node leads from now on. */
-    void depose(Shelf shelf) {
-      int decided = random.nextInt(shelf.underWay.size() + 1);
-      List<Proposed> told = new ArrayList<>(shelf.underWay);
-      told.subList(0, decided).forEach(each -> shelf.apply(each.change()));
-      shelf.underWay.clear();
-      FakeCollections before = shelf.leader.orElseThrow();
-      shelf.leader = Optional.empty();
+    void depose(Shelf collection) {
+      int decided = random.nextInt(collection.inFlight.size() + 1);
+      List<Proposed> told = new ArrayList<>(collection.inFlight);
+      told.subList(0, decided).forEach(each -> collection.apply(each.change()));
+      collection.inFlight.clear();
+      FakeCollections before = collection.leader.orElseThrow();
+      collection.leader = Optional.empty();
       before.world.after(
           Duration.ZERO,
           () -> {
@@ -105,24 +105,24 @@ final class FakeCollections implements ItemCollections {
           });
     }
 
-    /** The leaders come across their shelves, as they do now and again. */
+    /** The leaders come across their item collections, as they do now and again. */
     void findAll() {
-      shelves.forEach(
-          (id, shelf) ->
-              shelf.leader.ifPresent(leader -> leader.handlers.get(Kind.of(id)).found(id)));
+      collections.forEach(
+          (id, collection) ->
+              collection.leader.ifPresent(leader -> leader.handlers.get(Kind.of(id)).found(id)));
     }
 
     /** Each arc is merged with one whose clock is so much behind; the leaders stay. */
     void merge(Duration back) {
       behind = behind.plus(back);
-      shelves.values().forEach(shelf -> shelf.epoch++);
+      collections.values().forEach(collection -> collection.epoch++);
       live.forEach(node -> node.handlers.values().forEach(Handler::changed));
     }
 
-    /** Some shelves get other leaders. */
+    /** Some item collections get other leaders. */
     void moveSome() {
-      shelves.values().stream()
-          .filter(shelf -> shelf.leader.isPresent() && random.nextInt(3) == 0)
+      collections.values().stream()
+          .filter(collection -> collection.leader.isPresent() && random.nextInt(3) == 0)
           .forEach(this::depose);
     }
 
@@ -132,14 +132,16 @@ final class FakeCollections implements ItemCollections {
 
     void killed(FakeCollections node) {
       live.remove(node);
-      shelves.values().stream()
-          .filter(shelf -> shelf.leader.filter(leader -> leader == node).isPresent())
+      collections.values().stream()
+          .filter(collection -> collection.leader.filter(leader -> leader == node).isPresent())
           .forEach(this::depose);
     }
 
-    /** All that lies on all shelves. */
+    /** All that lies on all item collections. */
     List<Bytes> everything() {
-      return shelves.values().stream().flatMap(shelf -> shelf.items.values().stream()).toList();
+      return collections.values().stream()
+          .flatMap(collection -> collection.items.values().stream())
+          .toList();
     }
   }
 
@@ -147,7 +149,7 @@ final class FakeCollections implements ItemCollections {
 
   private static final class Shelf {
     final TreeMap<String, Bytes> items = new TreeMap<>();
-    final Deque<Proposed> underWay = new ArrayDeque<>();
+    final Deque<Proposed> inFlight = new ArrayDeque<>();
     Optional<FakeCollections> leader = Optional.empty();
     long epoch;
     boolean isSettled;
@@ -171,7 +173,7 @@ final class FakeCollections implements ItemCollections {
   /** A question until it is answered. */
   private final class Asking {
     final Id id;
-    final Bytes question;
+    final Bytes request;
     final Duration patience;
     final long deadline;
     final Consumer<Result<Message>> done;
@@ -180,14 +182,14 @@ final class FakeCollections implements ItemCollections {
 
     Asking(
         Id id,
-        Message question,
+        Message request,
         Duration patience,
         Duration timeout,
         Consumer<Result<Message>> done) {
       this.id = id;
-      this.question = Bytes.of(codec.encode(question));
-      if (this.question.size() > MOST_BYTES) {
-        throw new IllegalStateException("a question has " + this.question.size() + " bytes");
+      this.request = Bytes.of(codec.encode(request));
+      if (this.request.size() > MAX_BYTES) {
+        throw new IllegalStateException("a question has " + this.request.size() + " bytes");
       }
       this.patience = patience;
       this.deadline = world.now() + timeout.toNanos();
@@ -203,13 +205,13 @@ final class FakeCollections implements ItemCollections {
         done.accept(Result.failed(Failure.Kind.OUTCOME_UNKNOWN, "no answer"));
         return;
       }
-      Shelf shelf = shared.shelf(id);
+      Shelf collection = shared.collection(id);
       int mine = ++tries;
-      if (!shelf.isSettled) {
+      if (!collection.isSettled) {
         world.after(RETRY, this::ask);
         return;
       }
-      FakeCollections leader = shelf.leader.orElseThrow();
+      FakeCollections leader = collection.leader.orElseThrow();
       int copies = shared.random.nextDouble() < shared.duplicates ? 2 : 1;
       for (int copy = 0; copy < copies; copy++) {
         Duration late = copy == 0 ? ONE_WAY : Duration.ofMillis(shared.random.nextInt(300));
@@ -225,7 +227,7 @@ final class FakeCollections implements ItemCollections {
           RETRY,
           () -> {
             if (!isOver && tries == mine) {
-              if (shared.shelf(id).isLedBy(leader)) {
+              if (shared.collection(id).isLedBy(leader)) {
                 watch(leader, mine);
               } else {
                 ask();
@@ -241,16 +243,16 @@ final class FakeCollections implements ItemCollections {
     }
 
     private void arrive(FakeCollections leader, int mine) {
-      if (shared.shelf(id).isLedBy(leader)) {
+      if (shared.collection(id).isLedBy(leader)) {
         leader
             .handlers
             .get(Kind.of(id))
             .asked(
                 id,
-                codec.decode(question.array()),
+                codec.decode(request.array()),
                 answer -> {
                   byte[] told = codec.encode(answer);
-                  if (told.length > MOST_BYTES) {
+                  if (told.length > MAX_BYTES) {
                     throw new IllegalStateException("an answer has " + told.length + " bytes");
                   }
                   world.after(ONE_WAY, () -> answered(mine, codec.decode(told)));
@@ -267,39 +269,40 @@ final class FakeCollections implements ItemCollections {
   }
 
   @Override
-  public void ask(Id shelf, Message question, Duration timeout, Consumer<Result<Message>> done) {
-    shared.questions++;
-    new Asking(shelf, question, Duration.ofSeconds(1), timeout, done).ask();
+  public void ask(
+      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+    shared.requests++;
+    new Asking(collection, request, Duration.ofSeconds(1), timeout, done).ask();
   }
 
   @Override
   public void askHeld(
-      Id shelf, Message question, Duration timeout, Consumer<Result<Message>> done) {
-    new Asking(shelf, question, HOLD.plusSeconds(1), timeout, done).ask();
+      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+    new Asking(collection, request, HOLD.plusSeconds(1), timeout, done).ask();
   }
 
   @Override
-  public long time(Id shelf) {
+  public long time(Id collection) {
     return Duration.ofNanos(world.now()).minus(shared.behind).toMillis();
   }
 
   @Override
-  public Optional<Term> term(Id shelf) {
-    Shelf here = shared.shelf(shelf);
-    return here.isLedBy(this) ? Optional.of(new Term(1, here.epoch)) : Optional.empty();
+  public Optional<LeaderTerm> term(Id collection) {
+    Shelf here = shared.collection(collection);
+    return here.isLedBy(this) ? Optional.of(new LeaderTerm(1, here.epoch)) : Optional.empty();
   }
 
   @Override
-  public Optional<Bytes> item(Id shelf, String key) {
-    return term(shelf).map(term -> shared.shelf(shelf).items.get(key));
+  public Optional<Bytes> item(Id collection, String key) {
+    return term(collection).map(term -> shared.collection(collection).items.get(key));
   }
 
   @Override
-  public List<Item> items(Id shelf, String after, int maxBytes) {
+  public List<Item> items(Id collection, String after, int maxBytes) {
     List<Item> items = new ArrayList<>();
     int bytes = 0;
     for (Map.Entry<String, Bytes> item :
-        shared.shelf(shelf).items.tailMap(after, false).entrySet()) {
+        shared.collection(collection).items.tailMap(after, false).entrySet()) {
       bytes += item.getKey().length() + item.getValue().size();
       if (!items.isEmpty() && bytes > maxBytes) {
         break;
@@ -310,8 +313,8 @@ final class FakeCollections implements ItemCollections {
   }
 
   @Override
-  public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
-    Shelf here = shared.shelf(shelf);
+  public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
+    Shelf here = shared.collection(collection);
     if (!here.isLedBy(this) || shared.random.nextDouble() < shared.refusals) {
       shared.refused++;
       return Optional.of(Failure.of(Failure.Kind.UNAVAILABLE, "not now"));
@@ -320,13 +323,13 @@ final class FakeCollections implements ItemCollections {
       shared.refused++;
       return Optional.of(Failure.of(Failure.Kind.TOO_LARGE, change.bytes() + " bytes"));
     }
-    here.underWay.add(new Proposed(change, done));
+    here.inFlight.add(new Proposed(change, done));
     long epoch = here.epoch;
     world.after(
         TO_DECIDE,
         () -> {
           if (here.epoch == epoch && here.isLedBy(this)) {
-            Proposed first = here.underWay.remove();
+            Proposed first = here.inFlight.remove();
             here.apply(first.change());
             world.after(Duration.ZERO, () -> first.done().accept(true));
           }

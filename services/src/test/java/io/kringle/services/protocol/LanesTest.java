@@ -48,7 +48,7 @@ final class LanesTest {
     for (int i = 0; i < 12; i++) {
       ids.add(enqueue("task " + i, "invoice 7"));
     }
-    assertThat(story.find(ids.get(3)).why())
+    assertThat(story.find(ids.get(3)).reason())
         .isEqualTo("in lane 'invoice 7' it comes after " + ids.get(0));
     assertThat(list("")).isEqualTo(ids.subList(0, 5));
     assertThat(list(ids.get(4))).isEqualTo(ids.subList(5, 10));
@@ -98,7 +98,7 @@ final class LanesTest {
     story.cluster.run(Duration.ofSeconds(1));
     assertThat(story.find(bad.id()).state()).isEqualTo(TaskState.DEAD);
     assertThat(story.retry(bad.id())).isTrue();
-    assertThat(story.find(bad.id()).why()).startsWith("in lane 'a' it comes after " + good);
+    assertThat(story.find(bad.id()).reason()).startsWith("in lane 'a' it comes after " + good);
     assertThat(story.cancel(good)).isTrue();
     story.awaitRuns(4);
     assertThat(story.runs.get(3).id()).isEqualTo(bad.id());
@@ -112,7 +112,7 @@ final class LanesTest {
     for (int i = 0; i < 80; i++) {
       String lane = i % 2 == 0 ? "even" : "odd";
       added.computeIfAbsent(lane, none -> new ArrayList<>()).add(enqueue("task", lane));
-      story.cluster.shelves.moveSome();
+      story.cluster.collections.moveSome();
     }
     story.awaitRuns(80);
     added.forEach(

@@ -47,11 +47,11 @@ final class OrderTest {
 
   @Test
   void theOrderSurvivesLeaderChangesAndRepeatedRequests() {
-    story.cluster.shelves.duplicates = 0.3;
+    story.cluster.collections.duplicates = 0.3;
     story.workSlowly(1, 1, SLOW);
     for (String body : numbers(100)) {
       story.enqueue(body, TaskOptions.DEFAULT);
-      story.cluster.shelves.moveSome();
+      story.cluster.collections.moveSome();
     }
     story.awaitRuns(100);
     assertThat(story.bodies()).isEqualTo(numbers(100));
@@ -93,7 +93,7 @@ final class OrderTest {
     story.workSlowly(1, 64, SLOW);
     story.cluster.run(Duration.ofSeconds(1));
     assertThat(story.runs).hasSize(40);
-    story.cluster.shelves.moveSome();
+    story.cluster.collections.moveSome();
     story.cluster.run(Duration.ofSeconds(298));
     assertThat(story.runs).hasSize(40);
     story.cluster.run(Duration.ofSeconds(2));

@@ -26,7 +26,7 @@ final class QueueLimitsConverterTest {
 
   private final QueueFixture story = new QueueFixture(5, 4);
   private final Set<Long> running = new HashSet<>();
-  private int mostRunning;
+  private int maxRunning;
 
   private QueueStatus status() {
     return story.cluster.await(
@@ -51,7 +51,7 @@ final class QueueLimitsConverterTest {
             story.runs.add(run);
             story.begun.add(story.cluster.simulation.now());
             running.add(run.token());
-            mostRunning = Math.max(mostRunning, running.size());
+            maxRunning = Math.max(maxRunning, running.size());
             node.world.after(
                 TAKES,
                 () -> {
@@ -76,14 +76,14 @@ final class QueueLimitsConverterTest {
     assertThat(status().reason()).isEqualTo("as many have begun as the limits of the queue allow");
     assertThat(status().limits().running()).contains(3);
     story.awaitRuns(200);
-    assertThat(mostRunning).isEqualTo(3);
-    long least = TAKES.toNanos() * 200 / 3;
-    assertThat(story.cluster.simulation.now() - begin).isBetween(least, 2 * least);
+    assertThat(maxRunning).isEqualTo(3);
+    long min = TAKES.toNanos() * 200 / 3;
+    assertThat(story.cluster.simulation.now() - begin).isBetween(min, 2 * min);
 
     story.limit(QueueLimits.NONE);
     enqueue(200);
     story.awaitRuns(400);
-    assertThat(mostRunning).isGreaterThan(20);
+    assertThat(maxRunning).isGreaterThan(20);
   }
 
   @Test
@@ -99,7 +99,7 @@ final class QueueLimitsConverterTest {
   }
 
   private long count(Class<? extends TaskItem> type) {
-    return story.cluster.shelves.everything().stream()
+    return story.cluster.collections.everything().stream()
         .filter(item -> type.isInstance(Cluster.CODEC.decode(item.array())))
         .count();
   }
@@ -110,12 +110,12 @@ final class QueueLimitsConverterTest {
     story.limit(QueueLimits.NONE.withMaxRunning(2));
     SplittableRandom random = new SplittableRandom(1);
     story.cluster.nodes.forEach(this::work);
-    story.cluster.shelves.duplicates = 0.2;
-    story.cluster.shelves.refusals = 0.05;
+    story.cluster.collections.duplicates = 0.2;
+    story.cluster.collections.refusals = 0.05;
     List<Cluster.Answer<EnqueuedTask>> tasks = new ArrayList<>();
     for (int i = 0; i < 60; i++) {
       if (random.nextInt(4) == 0) {
-        story.cluster.shelves.moveSome();
+        story.cluster.collections.moveSome();
       }
       Cluster.Node victim = story.node(1 + random.nextInt(3));
       if (random.nextInt(10) == 0 && victim.isUp) {
@@ -130,8 +130,8 @@ final class QueueLimitsConverterTest {
         assertThat(count(TaskItem.Claim.class)).isLessThanOrEqualTo(2);
       }
     }
-    story.cluster.shelves.duplicates = 0;
-    story.cluster.shelves.refusals = 0;
+    story.cluster.collections.duplicates = 0;
+    story.cluster.collections.refusals = 0;
     story.cluster.run(Duration.ofMinutes(2));
     assertThat(status().waiting() + status().running()).isZero();
 

@@ -153,7 +153,7 @@ final class RepliesTest {
 
   @Test
   void aRefusedRequestIsHandledByTheNodeThatWaitedForIt() {
-    cluster.shelves.duplicates = 0.5;
+    cluster.collections.duplicates = 0.5;
     Cluster.Answer<Bytes> refused = refuse("a");
     cluster.run(Duration.ofMillis(500));
     assertThat(cluster.await(bring("a", 2)).toUtf8()).isEqualTo("by 2");
@@ -164,9 +164,9 @@ final class RepliesTest {
   void anAnswerIsRememberedThoughItsCallerHasGivenUp() {
     bring("a", 1, Duration.ofSeconds(40), MEMORY);
     cluster.run(Duration.ofSeconds(39));
-    cluster.shelves.refusals = 1;
+    cluster.collections.refusals = 1;
     cluster.run(Duration.ofSeconds(2));
-    cluster.shelves.refusals = 0;
+    cluster.collections.refusals = 0;
     assertThat(cluster.await(bring("a", 2)).toUtf8()).isEqualTo("by 1");
   }
 
@@ -181,7 +181,7 @@ final class RepliesTest {
     refuse("refused");
     cluster.run(Duration.ofSeconds(3));
     cluster.await(bring("last", 1));
-    cluster.shelves.findAll();
+    cluster.collections.findAll();
     assertThat(cluster.await(bring("first", 2)).toUtf8()).isEqualTo("by 1");
   }
 
@@ -191,8 +191,8 @@ final class RepliesTest {
     for (int seed = 1; seed <= 50; seed++) {
       cluster = new Cluster(seed, 4);
       handled.clear();
-      cluster.shelves.duplicates = 0.1;
-      cluster.shelves.refusals = 0.1;
+      cluster.collections.duplicates = 0.1;
+      cluster.collections.refusals = 0.1;
       SplittableRandom random = new SplittableRandom(seed);
       Map<String, List<Cluster.Answer<Bytes>>> answers = new HashMap<>();
       for (int i = 0; i < 120; i++) {
@@ -206,7 +206,7 @@ final class RepliesTest {
         cluster.run(Duration.ofMillis(random.nextInt(100)));
         int dice = random.nextInt(20);
         if (dice == 0) {
-          cluster.shelves.moveSome();
+          cluster.collections.moveSome();
         } else if (dice == 1 && cluster.live().size() > 1) {
           cluster.live().get(0).kill();
         } else if (dice == 2) {
@@ -227,7 +227,7 @@ final class RepliesTest {
   }
 
   @Test
-  void aKeyNamedLikeAQueueDoesNotShareItsShelf() {
+  void aKeyNamedLikeAQueueDoesNotShareItsCollection() {
     Cluster.Node node = cluster.nodes.get(0);
     cluster.await(node.enqueue("task", TaskOptions.DEFAULT));
     IdempotencyStore.Memory brief = new IdempotencyStore.Memory(MINUTE, false, MINUTE);
@@ -239,11 +239,11 @@ final class RepliesTest {
     }
 
     cluster.run(MINUTE.multipliedBy(2));
-    cluster.shelves.findAll();
+    cluster.collections.findAll();
     cluster.run(Duration.ofSeconds(1));
 
-    // The handler of queues would leave an expired reply on a shared shelf for good.
-    assertThat(cluster.shelves.everything())
+    // The handler of queues would leave an expired reply on a shared collection for good.
+    assertThat(cluster.collections.everything())
         .extracting(item -> Cluster.CODEC.decode(item.array()))
         .isNotEmpty()
         .noneMatch(IdempotencyMessage.class::isInstance);

@@ -116,7 +116,7 @@ final class SchedulesTest {
     put(Schedule.every("10s"));
     for (int i = 0; i < 30; i++) {
       cluster.run(Duration.ofSeconds(10));
-      cluster.shelves.moveSome();
+      cluster.collections.moveSome();
     }
     assertThat(runs).hasSizeBetween(29, 30).extracting(Run::id).doesNotHaveDuplicates();
     ScheduleStatus status = find();
@@ -142,7 +142,7 @@ final class SchedulesTest {
               .<Boolean>call(
                   done -> node().tasks.schedules().pause(Cluster.QUEUE, "report", pauses, done)));
     }
-    cluster.shelves.moveSome();
+    cluster.collections.moveSome();
     cluster.run(MINUTE.multipliedBy(3));
 
     assertThat(times()).containsExactly("2026-01-01T00:01:00Z");
@@ -249,7 +249,7 @@ final class SchedulesTest {
     setClocks(Duration.ofMinutes(3));
     for (int i = 0; i < 5; i++) {
       cluster.run(Duration.ofSeconds(2));
-      cluster.shelves.moveSome();
+      cluster.collections.moveSome();
     }
     assertThat(find().reason()).startsWith("the next time waits until task ");
 
@@ -395,7 +395,7 @@ final class SchedulesTest {
     List<Status> listed = list(TaskFilter.OPEN);
     assertThat(listed)
         .hasSize(250)
-        .allMatch(task -> task.why().equals("the queue is paused"))
+        .allMatch(task -> task.reason().equals("the queue is paused"))
         .allMatch(task -> task.state() == TaskState.WAITING)
         .extracting(Status::id)
         .doesNotHaveDuplicates();
@@ -433,14 +433,14 @@ final class SchedulesTest {
 
   @Test
   void aScheduleSaysWhyItAddsNoTask() {
-    assertThat(why()).startsWith("it is due in ");
+    assertThat(reason()).startsWith("it is due in ");
     cluster.run(MINUTE.multipliedBy(3));
-    assertThat(why())
+    assertThat(reason())
         .startsWith("times are left out until task ")
         .endsWith("no node works on this queue");
   }
 
-  private String why() {
+  private String reason() {
     return tryPut(Schedule.every("1m")).fold(ScheduleStatus::reason, Object::toString);
   }
 }

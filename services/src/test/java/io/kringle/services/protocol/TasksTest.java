@@ -79,7 +79,7 @@ final class TasksTest {
     assertThat(story.begun.get(2) - story.begun.get(1)).isBetween(1_000_000_000L, 2_200_000_000L);
     Status status = story.find(task.id());
     assertThat(status.state()).isEqualTo(TaskState.DEAD);
-    assertThat(status.why()).isEqualTo("no paper");
+    assertThat(status.reason()).isEqualTo("no paper");
 
     assertThat(story.retry(task.id())).isTrue();
     story.awaitRuns(6);
@@ -92,11 +92,12 @@ final class TasksTest {
     for (int i = 0; i < 100; i++) {
       story.enqueue("task " + i, TaskOptions.DEFAULT);
     }
-    story.cluster.shelves.refusals = 1;
+    story.cluster.collections.refusals = 1;
     story.work(1, 4, QueueFixture::succeed);
     story.cluster.run(QueueFixture.LONG);
-    assertThat(story.cluster.shelves.refused / QueueFixture.LONG.toSeconds()).isBetween(10L, 100L);
-    story.cluster.shelves.refusals = 0;
+    assertThat(story.cluster.collections.refused / QueueFixture.LONG.toSeconds())
+        .isBetween(10L, 100L);
+    story.cluster.collections.refusals = 0;
     story.awaitRuns(100);
   }
 
@@ -108,7 +109,7 @@ final class TasksTest {
       final long asked = story.cluster.simulation.now();
       EnqueuedTask task = story.enqueue(delay, TaskOptions.in(delay));
       long millis = DurationText.parse(delay).orElseThrow().toMillis();
-      assertThat(story.find(task.id()).why()).startsWith("it is due in ");
+      assertThat(story.find(task.id()).reason()).startsWith("it is due in ");
       int before = story.runs.size();
       story.awaitRuns(before + 1);
       assertThat((story.begun.get(before) - asked) / 1_000_000).isBetween(millis, millis + 20);
@@ -198,7 +199,7 @@ final class TasksTest {
     story.cluster.run(QueueFixture.LONG);
     assertThat(story.runs).hasSize(2);
     assertThat(story.find(task.id()).state()).isEqualTo(TaskState.DEAD);
-    assertThat(story.find(task.id()).why()).contains("was lost while it ran the task");
+    assertThat(story.find(task.id()).reason()).contains("was lost while it ran the task");
   }
 
   @Test
@@ -279,7 +280,7 @@ final class TasksTest {
   void aTaskStaysDueWhenTheClockOfItsArcGoesBack() {
     story.cluster.run(Duration.ofHours(2));
     story.enqueue("a", TaskOptions.DEFAULT);
-    story.cluster.shelves.merge(Duration.ofHours(1));
+    story.cluster.collections.merge(Duration.ofHours(1));
     story.cluster.live().forEach(Cluster.Node::kill);
     story.node(1).start();
     story.work(1, 2, QueueFixture::succeed);
@@ -293,7 +294,7 @@ final class TasksTest {
     story.enqueue("a", TaskOptions.in("40s"));
     long added = story.cluster.simulation.now();
     story.cluster.run(Duration.ofSeconds(20));
-    story.cluster.shelves.merge(Duration.ofHours(1));
+    story.cluster.collections.merge(Duration.ofHours(1));
     story.cluster.run(Duration.ofSeconds(5));
     story.cluster.live().forEach(Cluster.Node::kill);
     story.node(1).start();

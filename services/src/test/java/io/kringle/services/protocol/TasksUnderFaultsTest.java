@@ -58,8 +58,8 @@ final class TasksUnderFaultsTest {
     Story(long seed) {
       random = new SplittableRandom(seed);
       cluster = new Cluster(seed, 3 + random.nextInt(3));
-      cluster.shelves.duplicates = random.nextInt(3) * 0.1;
-      cluster.shelves.refusals = random.nextInt(3) * 0.05;
+      cluster.collections.duplicates = random.nextInt(3) * 0.1;
+      cluster.collections.refusals = random.nextInt(3) * 0.05;
     }
 
     void run() {
@@ -159,7 +159,7 @@ final class TasksUnderFaultsTest {
             live.get(random.nextInt(live.size())).kill();
           }
         }
-        case 1 -> cluster.shelves.moveSome();
+        case 1 -> cluster.collections.moveSome();
         case 2, 3 ->
             cluster.nodes.stream().filter(node -> !node.isUp).findFirst().ifPresent(this::restart);
         default -> {}
@@ -173,8 +173,8 @@ final class TasksUnderFaultsTest {
 
     private void heal() {
       isHealed = true;
-      cluster.shelves.duplicates = 0;
-      cluster.shelves.refusals = 0;
+      cluster.collections.duplicates = 0;
+      cluster.collections.refusals = 0;
       cluster.nodes.stream().filter(node -> !node.isUp).toList().forEach(this::restart);
     }
 

@@ -23,7 +23,7 @@ final class WorkersTest {
 
   private final QueueFixture story = new QueueFixture(5, 4);
   private int running;
-  private int most;
+  private int max;
 
   /** Takes a while for each task, and counts how many it has at a time. */
   private TaskQueues.Performer slow(Cluster.Node node) {
@@ -31,7 +31,7 @@ final class WorkersTest {
       @Override
       public void perform(Run run, Consumer<Outcome> done) {
         story.runs.add(run);
-        most = Math.max(most, ++running);
+        max = Math.max(max, ++running);
         node.world.after(
             TAKES,
             () -> {
@@ -58,12 +58,12 @@ final class WorkersTest {
   /** The timeout of the tasks counts from when they begin. */
   @ParameterizedTest
   @ValueSource(ints = {1, 4, 9})
-  void aNodeRunsNoMoreAtATimeThanItWants(int atOnce) {
-    story.node(1).work(atOnce, slow(story.node(1)));
+  void aNodeRunsNoMoreAtATimeThanItWants(int concurrency) {
+    story.node(1).work(concurrency, slow(story.node(1)));
     story.cluster.run(Duration.ofSeconds(2));
     List<EnqueuedTask> tasks = enqueue(20, TaskOptions.DEFAULT.timeout("4s").maxAttempts(1));
-    story.cluster.run(TAKES.multipliedBy(20 / atOnce + 2).plusSeconds(10));
-    assertThat(most).isEqualTo(atOnce);
+    story.cluster.run(TAKES.multipliedBy(20 / concurrency + 2).plusSeconds(10));
+    assertThat(max).isEqualTo(concurrency);
     assertThat(story.runs).hasSize(20);
     assertThat(tasks)
         .allMatch(task -> story.find(task.id()).state() == TaskState.DONE)
@@ -111,8 +111,8 @@ final class WorkersTest {
     List<EnqueuedTask> tasks = enqueue(20, TaskOptions.DEFAULT);
     story.cluster.run(Duration.ofSeconds(20));
     assertThat(tasks)
-        .map(task -> story.find(task.id()).why())
-        .noneMatch(why -> why.contains("no node works"));
+        .map(task -> story.find(task.id()).reason())
+        .noneMatch(reason -> reason.contains("no node works"));
   }
 
   @Test

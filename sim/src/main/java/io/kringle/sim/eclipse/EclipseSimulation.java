@@ -35,7 +35,7 @@ import java.util.function.Supplier;
  */
 public final class EclipseSimulation {
   private static final Duration BETWEEN_JOINS = Duration.ofMillis(20);
-  private static final Duration LONGEST_FORMING = Duration.ofMinutes(3);
+  private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration SETTLING = Duration.ofMinutes(4);
   private static final Duration BETWEEN_LOOKUPS = Duration.ofMillis(5);
 
@@ -117,7 +117,7 @@ public final class EclipseSimulation {
       simulation.run(BETWEEN_JOINS);
       progress.accept(population.size());
     }
-    if (!simulation.runUntil(() -> population.size() == plan.nodes(), LONGEST_FORMING)) {
+    if (!simulation.runUntil(() -> population.size() == plan.nodes(), MAX_FORMING)) {
       throw new IllegalStateException(
           plan.nodes() - population.size() + " nodes did not get into the ring");
     }

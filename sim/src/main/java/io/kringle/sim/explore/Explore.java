@@ -28,7 +28,7 @@ public final class Explore {
 
   /**
    * Tells of every message from or to a node, by the host of its address, up to {@value
-   * MessageTrace#MOST_LINES} for each seed.
+   * MessageTrace#MAX_LINES} for each seed.
    */
   public void traceNode(String host, Consumer<String> lines) {
     tracedNode = Optional.of(host);

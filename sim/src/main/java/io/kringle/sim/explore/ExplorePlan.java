@@ -8,30 +8,30 @@ import java.util.OptionalInt;
  * What an exploration is to do.
  *
  * @param firstSeed the first of the seeds, each of which is a run of its own
- * @param lastSeed the last of them; at most {@value #MOST_SEEDS} in all
- * @param nodes how many nodes a ring starts with, {@value #FEWEST_NODES} to {@value #MOST_NODES};
- *     if empty, each seed draws that
+ * @param lastSeed the last of them; at most {@value #MAX_SEEDS} in all
+ * @param nodes how many nodes a ring starts with, {@value #MIN_NODES} to {@value #MAX_NODES}; if
+ *     empty, each seed draws that
  * @param faults the virtual time that faults go on for; at most a day
  * @param threads how many seeds run at a time
  */
 public record ExplorePlan(
     long firstSeed, long lastSeed, OptionalInt nodes, Duration faults, int threads) {
   /** The smallest ring that is explored. */
-  public static final int FEWEST_NODES = 3;
+  public static final int MIN_NODES = 3;
 
   /** The largest ring that is explored. */
-  public static final int MOST_NODES = 50;
+  public static final int MAX_NODES = 50;
 
-  private static final int MOST_SEEDS = 1_000_000;
-  private static final int MOST_THREADS = 256;
+  private static final int MAX_SEEDS = 1_000_000;
+  private static final int MAX_THREADS = 256;
   private static final Duration LONGEST = Duration.ofDays(1);
 
   /** Checks the ranges. */
   public ExplorePlan {
-    CountLimits.checkSeeds(firstSeed, lastSeed, MOST_SEEDS);
-    nodes.ifPresent(count -> CountLimits.check("--nodes", count, FEWEST_NODES, MOST_NODES));
+    CountLimits.checkSeeds(firstSeed, lastSeed, MAX_SEEDS);
+    nodes.ifPresent(count -> CountLimits.check("--nodes", count, MIN_NODES, MAX_NODES));
     CountLimits.check("--minutes", faults, LONGEST);
-    CountLimits.check("--threads", threads, MOST_THREADS);
+    CountLimits.check("--threads", threads, MAX_THREADS);
   }
 
   /** How many runs that makes. */

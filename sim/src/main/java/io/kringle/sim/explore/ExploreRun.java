@@ -27,30 +27,30 @@ import java.util.OptionalInt;
  *   <li>Growth, without faults: nodes join, all at one moment or spread over a while. None is
  *       refused, and each is the only owner of its arc from the moment on in which it is active.
  *   <li>Faults: those of {@link RandomFaults}.
- *   <li>Agreement: within {@link #LONGEST_AGREEMENT} all leaf sets are exact, the arcs cover the
- *       circle once, and it stays so for {@link #LASTING}.
+ *   <li>Agreement: within {@link #MAX_AGREEMENT} all leaf sets are exact, the arcs cover the circle
+ *       once, and it stays so for {@link #LASTING}.
  *   <li>Lookups: each arrives at the owner of its key and nowhere else, and the ring stays as it
  *       is.
  * </ol>
  */
 final class ExploreRun {
   /** How long the ring has to become one when all is well again. */
-  static final Duration LONGEST_AGREEMENT = Duration.ofMinutes(2);
+  static final Duration MAX_AGREEMENT = Duration.ofMinutes(2);
 
   /** How long a ring has to be one to be taken for one. */
   private static final Duration LASTING = Duration.ofSeconds(10);
 
-  private static final Duration LONGEST_GROWTH = Duration.ofSeconds(60);
+  private static final Duration MAX_GROWTH = Duration.ofSeconds(60);
   private static final Duration SLOWEST_GROWTH = Duration.ofSeconds(20);
-  private static final Duration LONGEST_REST = Duration.ofSeconds(10);
+  private static final Duration MAX_REST = Duration.ofSeconds(10);
   private static final Duration LOOK = Duration.ofMillis(250);
   private static final int LOOKUPS = 20;
   private static final Duration BETWEEN_LOOKUPS = Duration.ofMillis(500);
-  private static final Duration LONGEST_LOOKUP = Duration.ofSeconds(30);
+  private static final Duration MAX_LOOKUP = Duration.ofSeconds(30);
 
   private final ExploreStage stage;
   private final Simulation simulation;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final ExploreLookups lookups = new ExploreLookups();
   private final ExploredOverlay overlay;
   private final ExploreRing<OverlayNode> ring;
@@ -66,15 +66,15 @@ final class ExploreRun {
    * @param filter what stands between the nodes and the world
    */
   ExploreRun(long seed, OptionalInt nodes, Duration faults, Codec codec, WorldFilter filter) {
-    dice = new SeededRandom(seed);
+    random = new SeededRandom(seed);
     this.nodes =
-        nodes.orElseGet(() -> dice.between(ExplorePlan.FEWEST_NODES, ExplorePlan.MOST_NODES));
+        nodes.orElseGet(() -> random.between(ExplorePlan.MIN_NODES, ExplorePlan.MAX_NODES));
     this.faults = faults;
 
     simulation = new Simulation(seed, message -> codec.decode(codec.encode(message)));
-    stage = new ExploreStage(simulation, dice, filter, new SimulationLog(simulation));
-    overlay = new ExploredOverlay(codec, dice, lookups);
-    ring = new ExploreRing<>(stage, overlay, Math.max(2 * this.nodes, ExplorePlan.MOST_NODES));
+    stage = new ExploreStage(simulation, random, filter, new SimulationLog(simulation));
+    overlay = new ExploredOverlay(codec, random, lookups);
+    ring = new ExploreRing<>(stage, overlay, Math.max(2 * this.nodes, ExplorePlan.MAX_NODES));
   }
 
   /** The simulation, to be watched. */
@@ -109,22 +109,22 @@ final class ExploreRun {
 
   private Optional<String> grow() {
     Duration within =
-        dice.chance(0.3) ? Duration.ZERO : dice.between(Duration.ofMillis(10), SLOWEST_GROWTH);
+        random.chance(0.3) ? Duration.ZERO : random.between(Duration.ofMillis(10), SLOWEST_GROWTH);
     ring.found();
     for (int i = 1; i < nodes; i++) {
       simulation.at(within.multipliedBy(i).dividedBy(nodes), ring::add);
     }
     simulation.run(within);
-    boolean all = simulation.runUntil(() -> ring.active().size() == nodes, LONGEST_GROWTH);
+    boolean all = simulation.runUntil(() -> ring.active().size() == nodes, MAX_GROWTH);
     return all && ring.failedJoins() == 0
         ? Optional.empty()
         : Optional.of("before any fault: " + ring.disagreement().orElse("a node was refused"));
   }
 
   private Optional<String> rage() {
-    simulation.run(dice.between(Duration.ofMillis(1), LONGEST_REST));
+    simulation.run(random.between(Duration.ofMillis(1), MAX_REST));
     new RandomFaults<>(stage, ring, EnumSet.allOf(FaultKind.class))
-        .rage(faults, node -> overlay.look(node, dice.id()));
+        .rage(faults, node -> overlay.look(node, random.id()));
     return Optional.empty();
   }
 
@@ -137,7 +137,7 @@ final class ExploreRun {
     Duration waited = Duration.ZERO;
     Optional<String> disagreement = ring.disagreement();
     while (waited.minus(agreement).compareTo(LASTING) < 0
-        && agreement.compareTo(LONGEST_AGREEMENT) < 0) {
+        && agreement.compareTo(MAX_AGREEMENT) < 0) {
       simulation.run(LOOK);
       waited = Duration.ofNanos(simulation.now() - begun);
       disagreement = ring.disagreement();
@@ -147,29 +147,29 @@ final class ExploreRun {
     }
     stage.story().tell("one ring " + (disagreement.isPresent() ? "no" : "yes"));
     return disagreement.map(
-        why -> "no one ring %d s after the faults: %s".formatted(agreement.toSeconds(), why));
+        reason -> "no one ring %d s after the faults: %s".formatted(agreement.toSeconds(), reason));
   }
 
   private Optional<String> lookUp() {
     int first = lookups.begun();
     for (int i = 0; i < LOOKUPS; i++) {
-      overlay.look(dice.pick(ring.active()), key());
+      overlay.look(random.pick(ring.active()), key());
       simulation.run(BETWEEN_LOOKUPS);
     }
-    simulation.runUntil(() -> lookups.haveArrived(first), LONGEST_LOOKUP);
+    simulation.runUntil(() -> lookups.haveArrived(first), MAX_LOOKUP);
     simulation.run(BETWEEN_LOOKUPS);
     return ring.disagreement()
-        .map(why -> "one ring, and then no more: " + why)
+        .map(reason -> "one ring, and then no more: " + reason)
         .or(() -> lookups.firstWrong(first, ring.peers()));
   }
 
   /** Any key, or one beside the border of two arcs. */
   private Id key() {
     List<ExploreProcess<OverlayNode>> circle = ring.upInOrder();
-    int at = dice.between(0, circle.size() - 1);
+    int at = random.between(0, circle.size() - 1);
     Id left = circle.get(at).self().id();
     Id right = circle.get((at + 1) % circle.size()).self().id();
     Id middle = left.plus(right.minus(left).half());
-    return dice.chance(0.5) ? dice.id() : dice.chance(0.5) ? middle : middle.next();
+    return random.chance(0.5) ? random.id() : random.chance(0.5) ? middle : middle.next();
   }
 }

@@ -15,12 +15,12 @@ import java.util.List;
 /** Ring and routing alone, and lookups in them. */
 final class ExploredOverlay implements Explored<OverlayNode> {
   private final Codec codec;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final ExploreLookups lookups;
 
-  ExploredOverlay(Codec codec, SeededRandom dice, ExploreLookups lookups) {
+  ExploredOverlay(Codec codec, SeededRandom random, ExploreLookups lookups) {
     this.codec = codec;
-    this.dice = dice;
+    this.random = random;
     this.lookups = lookups;
   }
 
@@ -37,7 +37,7 @@ final class ExploredOverlay implements Explored<OverlayNode> {
 
   @Override
   public boolean keepsRecords() {
-    return dice.chance(0.5);
+    return random.chance(0.5);
   }
 
   @Override

@@ -14,14 +14,14 @@ import java.util.function.DoubleConsumer;
 final class LinkFaults {
   private static final Duration SHORTEST = Duration.ofMillis(200);
   private static final Duration LONGEST = Duration.ofSeconds(100);
-  private static final double MOST_LOSS = 0.3;
-  private static final double MOST_DUPLICATION = 0.3;
-  private static final double MOST_REORDERING = 0.5;
-  private static final int MOST_LINKS = 20;
+  private static final double MAX_LOSS = 0.3;
+  private static final double MAX_DUPLICATION = 0.3;
+  private static final double MAX_REORDERING = 0.5;
+  private static final int MAX_LINKS = 20;
 
   private final ExploreStage stage;
   private final ExploreRing<?> ring;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final SimulatedNetwork network;
 
   /** One direction between two nodes. */
@@ -30,18 +30,18 @@ final class LinkFaults {
   LinkFaults(ExploreStage stage, ExploreRing<?> ring) {
     this.stage = stage;
     this.ring = ring;
-    this.dice = stage.dice();
+    this.random = stage.random();
     this.network = stage.simulation().network();
   }
 
   /** What may happen; what is listed twice is as likely as that. */
   List<Fault> kinds() {
     return List.of(
-        new Fault(FaultKind.LOSS, () -> disturb("lost", MOST_LOSS, network::lose)),
+        new Fault(FaultKind.LOSS, () -> disturb("lost", MAX_LOSS, network::lose)),
         new Fault(
-            FaultKind.DUPLICATION, () -> disturb("doubled", MOST_DUPLICATION, network::duplicate)),
+            FaultKind.DUPLICATION, () -> disturb("doubled", MAX_DUPLICATION, network::duplicate)),
         new Fault(
-            FaultKind.REORDERING, () -> disturb("overtaken", MOST_REORDERING, network::reorder)),
+            FaultKind.REORDERING, () -> disturb("overtaken", MAX_REORDERING, network::reorder)),
         new Fault(FaultKind.PARTITION, this::cutSomeLinks),
         new Fault(FaultKind.PARTITION, this::cutSomeLinks),
         new Fault(FaultKind.PARTITION, () -> isolate(true, false)),
@@ -49,8 +49,8 @@ final class LinkFaults {
         new Fault(FaultKind.PARTITION, () -> isolate(true, true)),
         new Fault(
             FaultKind.PARTITION,
-            () -> divide(dice.some(ids(), dice.between(1, Math.max(1, ids().size() - 1))))),
-        new Fault(FaultKind.PARTITION, () -> divide(dice.some(ids(), (ids().size() + 1) / 2))),
+            () -> divide(random.some(ids(), random.between(1, Math.max(1, ids().size() - 1))))),
+        new Fault(FaultKind.PARTITION, () -> divide(random.some(ids(), (ids().size() + 1) / 2))),
         new Fault(FaultKind.PARTITION, () -> divide(stretch())));
   }
 
@@ -63,11 +63,11 @@ final class LinkFaults {
   }
 
   private Duration lasts() {
-    return dice.between(SHORTEST, LONGEST);
+    return random.between(SHORTEST, LONGEST);
   }
 
-  private void disturb(String how, double most, DoubleConsumer degree) {
-    double share = dice.upTo(most);
+  private void disturb(String how, double max, DoubleConsumer degree) {
+    double share = random.upTo(max);
     Duration lasts = lasts();
     stage
         .story()
@@ -81,11 +81,11 @@ final class LinkFaults {
   }
 
   private void cutSomeLinks() {
-    int count = dice.between(1, MOST_LINKS);
-    boolean both = dice.chance(0.5);
+    int count = random.between(1, MAX_LINKS);
+    boolean both = random.chance(0.5);
     List<Way> ways = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      List<Id> ends = dice.some(ids(), 2);
+      List<Id> ends = random.some(ids(), 2);
       add(ways, ends.get(0), ends.get(1), true, both);
     }
     cut(count + " links, " + (both ? "in both directions" : "one way"), ways);
@@ -93,7 +93,7 @@ final class LinkFaults {
 
   /** One node hears nothing, or is not heard, or both. */
   private void isolate(boolean deaf, boolean mute) {
-    Id one = dice.pick(ids());
+    Id one = random.pick(ids());
     List<Way> ways = new ArrayList<>();
     for (Id other : ids()) {
       if (!other.equals(one)) {
@@ -107,8 +107,8 @@ final class LinkFaults {
   /** Neighbours on the ring, of any number. */
   private List<Id> stretch() {
     List<Id> circle = ids().stream().sorted().toList();
-    int first = dice.between(0, circle.size() - 1);
-    int size = dice.between(1, circle.size());
+    int first = random.between(0, circle.size() - 1);
+    int size = random.between(1, circle.size());
     List<Id> stretch = new ArrayList<>();
     for (int i = 0; i < size; i++) {
       stretch.add(circle.get((first + i) % circle.size()));
@@ -118,7 +118,7 @@ final class LinkFaults {
 
   /** Those on one side and the rest no longer hear each other, or in one direction only. */
   private void divide(List<Id> side) {
-    boolean both = dice.chance(0.75);
+    boolean both = random.chance(0.75);
     List<Way> ways = new ArrayList<>();
     for (Id one : side) {
       for (Id other : ids()) {

@@ -18,15 +18,15 @@ import java.util.function.Supplier;
 final class NodeFaults<N extends ExploredNode> {
   private static final Duration SOONEST_RETURN = Duration.ofMillis(10);
   private static final Duration LATEST_RETURN = Duration.ofSeconds(90);
-  private static final Duration SHORTEST_PAUSE = Duration.ofMillis(100);
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
-  private static final double MOST_DRIFT = 0.05;
-  private static final int MOST_AT_ONCE = 8;
+  private static final Duration MIN_PAUSE = Duration.ofMillis(100);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
+  private static final double MAX_DRIFT = 0.05;
+  private static final int MAX_CONCURRENCY = 8;
   private static final int LARGEST_RACK = 12;
 
   private final ExploreStage stage;
   private final ExploreRing<N> ring;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final Supplier<Duration> left;
   private final boolean disksAreLost;
 
@@ -40,7 +40,7 @@ final class NodeFaults<N extends ExploredNode> {
       ExploreStage stage, ExploreRing<N> ring, Supplier<Duration> left, boolean disksAreLost) {
     this.stage = stage;
     this.ring = ring;
-    this.dice = stage.dice();
+    this.random = stage.random();
     this.left = left;
     this.disksAreLost = disksAreLost;
   }
@@ -51,7 +51,7 @@ final class NodeFaults<N extends ExploredNode> {
         new Fault(FaultKind.CRASH, () -> crash(some(1))),
         new Fault(FaultKind.CRASH, () -> crash(some(1))),
         new Fault(FaultKind.CRASH, () -> crash(some(1))),
-        new Fault(FaultKind.CRASH, () -> crash(some(dice.between(2, MOST_AT_ONCE)))),
+        new Fault(FaultKind.CRASH, () -> crash(some(random.between(2, MAX_CONCURRENCY)))),
         new Fault(FaultKind.CRASH, () -> crash(some((ring.up().size() + 1) / 2))),
         new Fault(FaultKind.CRASH, () -> crash(rack())),
         new Fault(FaultKind.CRASH, this::crashSoonAfterEachOther),
@@ -61,16 +61,16 @@ final class NodeFaults<N extends ExploredNode> {
         new Fault(FaultKind.LEAVE, () -> leave(some(1))),
         new Fault(FaultKind.LEAVE, () -> leave(rack())),
         new Fault(FaultKind.DRAIN, () -> drain(some(1))),
-        new Fault(FaultKind.DRAIN, () -> drain(some(dice.between(2, MOST_AT_ONCE)))),
+        new Fault(FaultKind.DRAIN, () -> drain(some(random.between(2, MAX_CONCURRENCY)))),
         new Fault(FaultKind.PAUSE, () -> pause(some(1))),
-        new Fault(FaultKind.PAUSE, () -> pause(some(dice.between(2, MOST_AT_ONCE)))),
+        new Fault(FaultKind.PAUSE, () -> pause(some(random.between(2, MAX_CONCURRENCY)))),
         new Fault(FaultKind.PAUSE, () -> pause(rack())),
         new Fault(FaultKind.DRIFT, () -> drift(some(1))),
         new Fault(FaultKind.DRIFT, () -> drift(ring.up())));
   }
 
   private List<ExploreProcess<N>> some(int count) {
-    return dice.some(ring.up(), count);
+    return random.some(ring.up(), count);
   }
 
   /** Neighbours on the ring, as many as a leaf set has on both sides together at times. */
@@ -78,8 +78,8 @@ final class NodeFaults<N extends ExploredNode> {
     List<ExploreProcess<N>> circle = ring.upInOrder();
     List<ExploreProcess<N>> rack = new ArrayList<>();
     if (!circle.isEmpty()) {
-      int first = dice.between(0, circle.size() - 1);
-      int size = Math.min(dice.between(2, LARGEST_RACK), circle.size());
+      int first = random.between(0, circle.size() - 1);
+      int size = Math.min(random.between(2, LARGEST_RACK), circle.size());
       for (int i = 0; i < size; i++) {
         rack.add(circle.get((first + i) % circle.size()));
       }
@@ -90,16 +90,16 @@ final class NodeFaults<N extends ExploredNode> {
   // ---- coming and going
 
   private void crash(List<ExploreProcess<N>> victims) {
-    boolean noticed = dice.chance(0.5);
+    boolean noticed = random.chance(0.5);
     victims.forEach(victim -> crash(victim, noticed));
   }
 
   private void crashSoonAfterEachOther() {
     Duration after = Duration.ZERO;
-    for (ExploreProcess<N> victim : some(dice.between(2, MOST_AT_ONCE))) {
-      after = after.plus(dice.between(Duration.ofMillis(10), Duration.ofSeconds(10)));
+    for (ExploreProcess<N> victim : some(random.between(2, MAX_CONCURRENCY))) {
+      after = after.plus(random.between(Duration.ofMillis(10), Duration.ofSeconds(10)));
       if (after.compareTo(left.get()) < 0) {
-        stage.simulation().at(after, () -> crash(victim, dice.chance(0.5)));
+        stage.simulation().at(after, () -> crash(victim, random.chance(0.5)));
       }
     }
   }
@@ -111,8 +111,8 @@ final class NodeFaults<N extends ExploredNode> {
     } else {
       victim.vanish();
     }
-    if (disksAreLost && dice.chance(0.3) && ring.mayLoseDisk(victim)) {
-      boolean keepsId = dice.chance(0.5);
+    if (disksAreLost && random.chance(0.3) && ring.mayLoseDisk(victim)) {
+      boolean keepsId = random.chance(0.5);
       stage.story().tell(victim + " has lost its disk" + (keepsId ? "" : ", and its id with it"));
       victim.loseDisk(keepsId);
     }
@@ -120,8 +120,8 @@ final class NodeFaults<N extends ExploredNode> {
   }
 
   private void mayReturn(ExploreProcess<N> gone) {
-    if (dice.chance(0.8)) {
-      Duration after = dice.between(SOONEST_RETURN, LATEST_RETURN);
+    if (random.chance(0.8)) {
+      Duration after = random.between(SOONEST_RETURN, LATEST_RETURN);
       if (after.compareTo(left.get()) < 0) {
         stage.simulation().at(after, gone::startIfDown);
       }
@@ -139,7 +139,7 @@ final class NodeFaults<N extends ExploredNode> {
   }
 
   private void addSeveral() {
-    int count = dice.between(2, MOST_AT_ONCE);
+    int count = random.between(2, MAX_CONCURRENCY);
     for (int i = 0; i < count; i++) {
       ring.add();
     }
@@ -159,7 +159,7 @@ final class NodeFaults<N extends ExploredNode> {
 
   private void pause(List<ExploreProcess<N>> sleepers) {
     for (ExploreProcess<N> sleeper : sleepers) {
-      Duration lasts = atMostWhatIsLeft(dice.between(SHORTEST_PAUSE, LONGEST_PAUSE));
+      Duration lasts = atMostWhatIsLeft(random.between(MIN_PAUSE, MAX_PAUSE));
       stage.story().tell(sleeper + " pauses for " + lasts.toMillis() + " ms");
       sleeper.pause(lasts);
     }
@@ -171,7 +171,7 @@ final class NodeFaults<N extends ExploredNode> {
 
   private void drift(List<ExploreProcess<N>> some) {
     for (ExploreProcess<N> one : some) {
-      double rate = dice.upTo(2 * MOST_DRIFT) - MOST_DRIFT;
+      double rate = random.upTo(2 * MAX_DRIFT) - MAX_DRIFT;
       stage.story().tell("%s has a clock that is off by %.1f %%".formatted(one, 100 * rate));
       stage.simulation().drift(one.self().id(), rate);
     }

@@ -23,11 +23,11 @@ public final class RandomFaults<N extends ExploredNode> {
   private static final Duration BETWEEN_USES = Duration.ofSeconds(1);
 
   /** How likely something else happens at the same moment. */
-  private static final double AT_ONCE = 0.15;
+  private static final double CONCURRENCY = 0.15;
 
   private final ExploreStage stage;
   private final ExploreRing<N> ring;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final List<Fault> kinds = new ArrayList<>();
   private final LinkFaults links;
   private final Duration mean;
@@ -38,9 +38,9 @@ public final class RandomFaults<N extends ExploredNode> {
   public RandomFaults(ExploreStage stage, ExploreRing<N> ring, Set<FaultKind> allowed) {
     this.stage = stage;
     this.ring = ring;
-    this.dice = stage.dice();
+    this.random = stage.random();
     this.links = new LinkFaults(stage, ring);
-    this.mean = dice.between(BUSIEST, CALMEST);
+    this.mean = random.between(BUSIEST, CALMEST);
     NodeFaults<N> nodes =
         new NodeFaults<>(stage, ring, this::left, allowed.contains(FaultKind.DISK_LOSS));
     this.allowed = Set.copyOf(allowed);
@@ -77,14 +77,14 @@ public final class RandomFaults<N extends ExploredNode> {
   }
 
   private void next() {
-    Duration gap = dice.chance(AT_ONCE) ? Duration.ZERO : dice.about(mean);
+    Duration gap = random.chance(CONCURRENCY) ? Duration.ZERO : random.about(mean);
     if (!kinds.isEmpty() && gap.compareTo(left()) < 0) {
       stage
           .simulation()
           .at(
               gap,
               () -> {
-                dice.pick(kinds).act().run();
+                random.pick(kinds).act().run();
                 next();
               });
     }
@@ -99,7 +99,7 @@ public final class RandomFaults<N extends ExploredNode> {
               () -> {
                 List<ExploreProcess<N>> awake = ring.awake();
                 if (!awake.isEmpty()) {
-                  use.accept(dice.pick(awake));
+                  use.accept(random.pick(awake));
                 }
                 use(use);
               });

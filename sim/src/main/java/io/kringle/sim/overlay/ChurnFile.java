@@ -20,9 +20,9 @@ import java.util.regex.Pattern;
  * begin with {@code #}, say nothing.
  */
 final class ChurnFile {
-  static final int MOST_LINES = 1_000_000;
-  static final int LONGEST_LINE = 1_000;
-  static final int LONGEST_NAME = 100;
+  static final int MAX_LINES = 1_000_000;
+  static final int MAX_LINE = 1_000;
+  static final int MAX_NAME = 100;
 
   private static final Pattern WHITE_SPACE = Pattern.compile("\\s+");
   private static final double NANOS = 1e9;
@@ -53,7 +53,7 @@ final class ChurnFile {
       int number = 0;
       for (String line = reader.readLine(); line != null; line = reader.readLine()) {
         number++;
-        check(number <= MOST_LINES, file + " has more than " + MOST_LINES + " lines");
+        check(number <= MAX_LINES, file + " has more than " + MAX_LINES + " lines");
         if (!line.isBlank() && !line.startsWith("#")) {
           events.add(event(file + ", line " + number, number, line, duration));
         }
@@ -68,14 +68,14 @@ final class ChurnFile {
 
   private static Event event(String where, int number, String line, Duration duration)
       throws IOException {
-    check(line.length() <= LONGEST_LINE, where + " has more than 1000 characters");
+    check(line.length() <= MAX_LINE, where + " has more than 1000 characters");
     String[] words = WHITE_SPACE.split(line.strip(), -1);
     check(words.length == 3, where + " is not 'seconds join|leave node': " + line);
     String action = words[1];
     check(
         action.equals("join") || action.equals("leave"),
         where + ": nodes join or leave, they do not " + action);
-    check(words[2].length() <= LONGEST_NAME, where + ": a name has at most 100 characters");
+    check(words[2].length() <= MAX_NAME, where + ": a name has at most 100 characters");
     return new Event(number, time(where, words[0], duration), action.equals("join"), words[2]);
   }
 

@@ -15,7 +15,7 @@ import java.util.function.Predicate;
  */
 final class LookupLog {
   /** How many that went astray are told by their numbers. */
-  private static final int MOST_ASTRAY = 5;
+  private static final int MAX_ASTRAY = 5;
 
   private final Map<Integer, Begun> open = new LinkedHashMap<>();
   private final List<Integer> hops = new ArrayList<>();
@@ -66,7 +66,7 @@ final class LookupLog {
   }
 
   private void wentAstray(int number) {
-    if (astray.size() < MOST_ASTRAY) {
+    if (astray.size() < MAX_ASTRAY) {
       astray.add(number);
     }
   }

@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  */
 public final class MessageTrace implements Simulation.Watcher {
   /** What happens after so many lines is not told. */
-  public static final int MOST_LINES = 10_000;
+  public static final int MAX_LINES = 10_000;
 
   private final Codec codec;
   private final OptionalInt lookup;
@@ -42,12 +42,12 @@ public final class MessageTrace implements Simulation.Watcher {
 
   @Override
   public void delivered(long now, Peer from, Peer to, Message message) {
-    if (told < MOST_LINES && (concerns(from) || concerns(to) || carriesIt(message))) {
+    if (told < MAX_LINES && (concerns(from) || concerns(to) || carriesIt(message))) {
       told++;
       lines.accept(
           String.format(Locale.ROOT, "%12.6f s  %s -> %s  %s", now / 1e9, from, to, message));
-      if (told == MOST_LINES) {
-        lines.accept("and more, after " + MOST_LINES + " lines");
+      if (told == MAX_LINES) {
+        lines.accept("and more, after " + MAX_LINES + " lines");
       }
     }
   }

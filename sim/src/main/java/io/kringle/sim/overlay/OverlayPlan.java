@@ -9,13 +9,13 @@ import java.util.Optional;
 /**
  * What an overlay simulation is to do.
  *
- * @param nodes how many form the ring, 1 to {@value #MOST_NODES}
+ * @param nodes how many form the ring, 1 to {@value #MAX_NODES}
  * @param seed of every random choice
- * @param lookups how many, 0 to {@value #MOST_LOOKUPS}
+ * @param lookups how many, 0 to {@value #MAX_LOOKUPS}
  * @param duration of virtual time that the lookups are spread over; more than nothing, at most
  *     seven days
  * @param loss the probability that a message is lost once the ring has formed, 0 to {@value
- *     #MOST_LOSS}
+ *     #MAX_LOSS}
  * @param latencies a file with a matrix of round trips; if empty, nodes are points in a square
  * @param session how long a node stays on average, at least a second; if empty, all stay
  * @param sessions how the lengths of sessions are distributed
@@ -31,20 +31,20 @@ public record OverlayPlan(
     Optional<Duration> session,
     Sessions sessions,
     Optional<Path> churn) {
-  private static final int MOST_NODES = 100_000;
-  private static final int MOST_LOOKUPS = 10_000_000;
-  private static final double MOST_LOSS = 0.5;
+  private static final int MAX_NODES = 100_000;
+  private static final int MAX_LOOKUPS = 10_000_000;
+  private static final double MAX_LOSS = 0.5;
   private static final Duration LONGEST = Duration.ofDays(7);
-  private static final Duration SHORTEST_SESSION = Duration.ofSeconds(1);
+  private static final Duration MIN_SESSION = Duration.ofSeconds(1);
 
   /** Checks the ranges. */
   public OverlayPlan {
-    CountLimits.check("--nodes", nodes, MOST_NODES);
-    CountLimits.check("--lookups", lookups, 0, MOST_LOOKUPS);
+    CountLimits.check("--nodes", nodes, MAX_NODES);
+    CountLimits.check("--lookups", lookups, 0, MAX_LOOKUPS);
     CountLimits.check("--duration", duration, LONGEST);
-    if (!(loss >= 0 && loss <= MOST_LOSS)) {
+    if (!(loss >= 0 && loss <= MAX_LOSS)) {
       throw new IllegalArgumentException(
-          "--loss must be between 0 and " + MOST_LOSS + ", was " + loss);
+          "--loss must be between 0 and " + MAX_LOSS + ", was " + loss);
     }
     session.ifPresent(OverlayPlan::checkSession);
     if (session.isPresent() && churn.isPresent()) {
@@ -57,7 +57,7 @@ public record OverlayPlan(
   }
 
   private static void checkSession(Duration session) {
-    if (session.compareTo(SHORTEST_SESSION) < 0) {
+    if (session.compareTo(MIN_SESSION) < 0) {
       throw new IllegalArgumentException(
           "--session must be at least 1s, was " + DurationText.of(session));
     }

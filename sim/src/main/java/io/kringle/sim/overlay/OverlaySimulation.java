@@ -38,7 +38,7 @@ import java.util.function.LongConsumer;
  */
 public final class OverlaySimulation {
   private static final Duration BETWEEN_JOINS = Duration.ofMillis(20);
-  private static final Duration LONGEST_FORMING = Duration.ofMinutes(3);
+  private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration SETTLING = Duration.ofMinutes(3);
 
   /** On larger rings only every so many messages go through their bytes. */
@@ -109,7 +109,7 @@ public final class OverlaySimulation {
       simulation.run(BETWEEN_JOINS);
       progress.accept(population.size());
     }
-    if (!simulation.runUntil(() -> population.size() == plan.nodes(), LONGEST_FORMING)) {
+    if (!simulation.runUntil(() -> population.size() == plan.nodes(), MAX_FORMING)) {
       throw new IllegalStateException(
           plan.nodes() - population.size() + " nodes did not get into the ring");
     }

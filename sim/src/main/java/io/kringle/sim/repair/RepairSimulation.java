@@ -29,7 +29,7 @@ public final class RepairSimulation {
   static final Duration LONGEST = Duration.ofMinutes(10);
 
   private static final Duration BETWEEN_JOINS = Duration.ofMillis(20);
-  private static final Duration LONGEST_FORMING = Duration.ofMinutes(3);
+  private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration SETTLING = Duration.ofMinutes(3);
   private static final Duration CUT = Duration.ofMinutes(10);
   private static final Duration BETWEEN_LOOKUPS = Duration.ofMillis(10);
@@ -70,7 +70,7 @@ public final class RepairSimulation {
       simulation.run(BETWEEN_JOINS);
       progress.accept(ring.size());
     }
-    if (!simulation.runUntil(() -> ring.size() == plan.nodes(), LONGEST_FORMING)) {
+    if (!simulation.runUntil(() -> ring.size() == plan.nodes(), MAX_FORMING)) {
       throw new IllegalStateException(
           plan.nodes() - ring.size() + " nodes did not get into the ring");
     }

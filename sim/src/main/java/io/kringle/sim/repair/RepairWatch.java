@@ -39,9 +39,9 @@ final class RepairWatch {
   }
 
   /** Watches until the nodes agree for good, but at least, and at most, for so long. */
-  void watch(Duration least, Duration most) {
+  void watch(Duration min, Duration max) {
     look();
-    while (passed().compareTo(most) < 0 && (passed().compareTo(least) < 0 || !isSettled())) {
+    while (passed().compareTo(max) < 0 && (passed().compareTo(min) < 0 || !isSettled())) {
       simulation.run(LOOK);
       look();
       progress.accept(passed().toSeconds());

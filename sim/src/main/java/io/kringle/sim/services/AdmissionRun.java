@@ -35,13 +35,13 @@ final class AdmissionRun {
   private static final int CALLS = 80;
   private static final int CALLS_FOR_A_TASK = 10;
   private static final int KEYS = 4;
-  private static final int LEAST_URGENT = 3;
+  private static final int MIN_URGENT = 3;
   private static final double IS_STRUCK = 0.025;
-  private static final double MOST_LOST = 0.05;
-  private static final double MOST_DOUBLED = 0.3;
+  private static final double MAX_LOST = 0.05;
+  private static final double MAX_DOUBLED = 0.3;
   private static final Duration BETWEEN_CALLS = Duration.ofMillis(8);
   private static final Duration SHORTEST = Duration.ofMillis(20);
-  private static final Duration LONGEST_WORK = Duration.ofMillis(300);
+  private static final Duration MAX_WORK = Duration.ofMillis(300);
   private static final Duration LONGEST = Duration.ofMillis(1_500);
 
   private record Offer(String name, boolean isAnywhere, List<ResourceRequest> needs) {}
@@ -66,7 +66,7 @@ final class AdmissionRun {
   private final long seed;
   private final Set<FaultKind> faults;
   private final int declared;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final AdmissionLog log = new AdmissionLog();
   private final Set<Id> ids = new TreeSet<>();
   private long traceHash;
@@ -80,7 +80,7 @@ final class AdmissionRun {
     this.seed = seed;
     this.faults = faults;
     this.declared = declared;
-    dice = new SeededRandom(seed);
+    random = new SeededRandom(seed);
   }
 
   /** An outcome, with what is wrong with admission for its seed if nothing else is. */
@@ -103,9 +103,9 @@ final class AdmissionRun {
             .set("capacity.other", "gpu=" + declared)
             .service(this::offerAll)
             .start()) {
-      ring.duplicate(faults.contains(FaultKind.DUPLICATION) ? dice.upTo(MOST_DOUBLED) : 0);
+      ring.duplicate(faults.contains(FaultKind.DUPLICATION) ? random.upTo(MAX_DOUBLED) : 0);
       askForTooMuch(ring);
-      ring.lose(faults.contains(FaultKind.LOSS) ? dice.upTo(MOST_LOST) : 0);
+      ring.lose(faults.contains(FaultKind.LOSS) ? random.upTo(MAX_LOST) : 0);
       overload(ring);
       ring.heal();
       // A call may wait for the end of a pause before its own time begins.
@@ -141,18 +141,18 @@ final class AdmissionRun {
             .filter(faults::contains)
             .toList();
     for (int i = 0; i < CALLS; i++) {
-      int node = dice.between(0, NODES - 1);
+      int node = random.between(0, NODES - 1);
       if (!ring.isUp(node)) {
         ring.restart(node);
-      } else if (!blows.isEmpty() && dice.chance(IS_STRUCK)) {
-        strike(ring, node, dice.pick(blows));
+      } else if (!blows.isEmpty() && random.chance(IS_STRUCK)) {
+        strike(ring, node, random.pick(blows));
       } else if (ring.joined(node).toCompletableFuture().isDone()) {
-        call(ring.node(node), dice.pick(OFFERS), dice.between(SHORTEST, LONGEST));
+        call(ring.node(node), random.pick(OFFERS), random.between(SHORTEST, LONGEST));
         if (i % CALLS_FOR_A_TASK == 0) {
           tasks(ring.node(node)).enqueue(i);
         }
       }
-      ring.run(dice.about(BETWEEN_CALLS));
+      ring.run(random.about(BETWEEN_CALLS));
     }
   }
 
@@ -164,7 +164,7 @@ final class AdmissionRun {
         log.crashed(id);
         ring.crash(node);
       }
-      case PAUSE -> ring.pause(node, dice.between(SHORTEST, LONGEST));
+      case PAUSE -> ring.pause(node, random.between(SHORTEST, LONGEST));
       default ->
           ring.partition(
               List.of(node),
@@ -174,7 +174,7 @@ final class AdmissionRun {
 
   /** Makes a call; the stage has its number when it has ended in any way. */
   private CompletionStage<Integer> call(Kringle node, Offer offer, Duration timeout) {
-    String key = "key " + dice.between(1, KEYS);
+    String key = "key " + random.between(1, KEYS);
     Id place = Id.ofKey(key);
     Id owner =
         ids.stream()
@@ -185,7 +185,7 @@ final class AdmissionRun {
       log.remembered(number);
     }
     return service(node, offer)
-        .call(key, number, CallOptions.timeout(timeout).priority(dice.between(0, LEAST_URGENT)))
+        .call(key, number, CallOptions.timeout(timeout).priority(random.between(0, MIN_URGENT)))
         .handle(
             (answer, failure) -> {
               log.ended(
@@ -233,7 +233,7 @@ final class AdmissionRun {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     node.clock()
         .after(
-            dice.between(SHORTEST, LONGEST_WORK),
+            random.between(SHORTEST, MAX_WORK),
             () -> {
               offer
                   .needs()

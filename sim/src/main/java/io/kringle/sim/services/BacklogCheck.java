@@ -38,7 +38,7 @@ final class BacklogCheck {
   private static final String FAIR_ORDER = "00000000abab00000000aaaa";
 
   private final Simulation simulation;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final ExploreRing<StackNode> ring;
 
   /** Whether a request failed, so that the contents of a queue are unknown. */
@@ -46,7 +46,7 @@ final class BacklogCheck {
 
   BacklogCheck(ExploreStage stage, ExploreRing<StackNode> ring) {
     this.simulation = stage.simulation();
-    this.dice = stage.dice();
+    this.random = stage.random();
     this.ring = ring;
   }
 
@@ -87,7 +87,7 @@ final class BacklogCheck {
   }
 
   private Optional<String> rate() {
-    int rate = dice.between(2, BACKLOG);
+    int rate = random.between(2, BACKLOG);
     QueueLimits limits = QueueLimits.NONE.withRate(rate, RATE_PERIOD);
     this.<Boolean>call(done -> anyNode().tasks().limit("rate", limits, done));
     add("rate", "task", TaskOptions.DEFAULT, 2 * rate + 1);
@@ -110,12 +110,12 @@ final class BacklogCheck {
   static List<Long> terms(ExploreRing<StackNode> ring) {
     return ring.up().stream()
         .flatMap(process -> process.node().orElseThrow().arcs().stream())
-        .map(ArcStatus::epoch)
+        .map(ArcStatus::term)
         .toList();
   }
 
   private StackNode anyNode() {
-    return dice.pick(ring.awake()).node().orElseThrow();
+    return random.pick(ring.awake()).node().orElseThrow();
   }
 
   /** Adds tasks one after the other, each at a random node. */
@@ -153,7 +153,7 @@ final class BacklogCheck {
         started.add(run.body().toUtf8());
       }
       node.after(
-          dice.between(MIN_RUN_TIME, MAX_RUN_TIME),
+          random.between(MIN_RUN_TIME, MAX_RUN_TIME),
           () -> done.accept(new Outcome.Done(Optional.empty())));
     }
 

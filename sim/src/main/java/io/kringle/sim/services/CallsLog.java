@@ -24,20 +24,20 @@ final class CallsLog {
   /** Each request comes about so often. */
   private static final int TIMES = 3;
 
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final TaskLog log;
   private final Map<String, Integer> handled = new HashMap<>();
   private final Map<String, Bytes> answers = new HashMap<>();
   private int calls;
 
-  CallsLog(SeededRandom dice, TaskLog log) {
-    this.dice = dice;
+  CallsLog(SeededRandom random, TaskLog log) {
+    this.random = random;
     this.log = log;
   }
 
   /** Brings the next request, or a late copy of one before, to a node. */
   void call(StackNode node) {
-    int number = Math.max(0, ++calls / TIMES - dice.between(0, TIMES));
+    int number = Math.max(0, ++calls / TIMES - random.between(0, TIMES));
     call(node, "key " + number % KEYS, "call " + number, "call " + number);
   }
 
@@ -67,7 +67,7 @@ final class CallsLog {
       log.wrong(request + " was handled " + times + " times");
     }
     node.after(
-        dice.between(SOONEST, LONGEST),
+        random.between(SOONEST, LONGEST),
         () -> given.accept(Result.ok(Bytes.utf8(request + ", " + times))));
   }
 

@@ -33,39 +33,41 @@ final class ClaimChecker extends ForwardingCollections {
   /** Whether the leader is noting what a worker says of its own attempts, or cancels one. */
   private boolean isFinishing;
 
-  private record Worker(Id shelf, Id node) {}
+  private record Worker(Id collection, Id node) {}
 
-  ClaimChecker(ItemCollections shelves, World world, Codec codec, TaskLog log) {
-    super(shelves);
+  ClaimChecker(ItemCollections collections, World world, Codec codec, TaskLog log) {
+    super(collections);
     this.world = world;
     this.codec = codec;
     this.log = log;
   }
 
   @Override
-  protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
-    if (question instanceof TaskMessage.Take take) {
+  protected void pass(Handler handler, Id collection, Message request, Consumer<Message> answer) {
+    if (request instanceof TaskMessage.Take take) {
       heard
-          .computeIfAbsent(new Worker(shelf, take.node()), none -> new HashMap<>())
+          .computeIfAbsent(new Worker(collection, take.node()), none -> new HashMap<>())
           .put(take.session(), world.now());
     }
-    isFinishing = question instanceof TaskMessage.Finish || question instanceof TaskMessage.Manage;
-    super.pass(handler, shelf, question, answer);
+    isFinishing = request instanceof TaskMessage.Finish || request instanceof TaskMessage.Manage;
+    super.pass(handler, collection, request, answer);
     isFinishing = false;
   }
 
   @Override
-  public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+  public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
     if (!isFinishing) {
-      change.removed().forEach(key -> item(shelf, key).ifPresent(item -> removed(shelf, item)));
+      change
+          .removed()
+          .forEach(key -> item(collection, key).ifPresent(item -> removed(collection, item)));
     }
-    return super.change(shelf, change, done);
+    return super.change(collection, change, done);
   }
 
-  private void removed(Id shelf, Bytes item) {
+  private void removed(Id collection, Bytes item) {
     if (codec.decode(item.array()) instanceof TaskItem.Claim claim) {
       Map<Long, Long> sessions =
-          heard.getOrDefault(new Worker(shelf, claim.node()), new HashMap<>());
+          heard.getOrDefault(new Worker(collection, claim.node()), new HashMap<>());
       Long last = sessions.get(claim.session());
       if (last != null && sessions.size() == 1 && world.now() - last < LEASE) {
         log.wrong(claim + " was taken from a node that was not silent");

@@ -20,9 +20,9 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The shelves of a node in a ring with two releases. Newer nodes write items with one more field,
- * and among the tasks an item of a new type. All nodes have to run these tasks, and to leave that
- * item alone. Older nodes have to keep that field wherever they change or move an item.
+ * The item collections of a node in a ring with two releases. Newer nodes write items with one more
+ * field, and among the tasks an item of a new type. All nodes have to run these tasks, and to leave
+ * that item alone. Older nodes have to keep that field wherever they change or move an item.
  */
 final class MixedReleases extends ForwardingCollections {
   /** Before all tasks of the usual priority, where a new leader looks for them. */
@@ -51,58 +51,59 @@ final class MixedReleases extends ForwardingCollections {
 
   private boolean isDefining;
 
-  private record Place(Id shelf, String key) {}
+  private record Place(Id collection, String key) {}
 
-  MixedReleases(ItemCollections shelves, boolean isNewer, Codec codec, TaskLog log) {
-    super(shelves);
+  MixedReleases(ItemCollections collections, boolean isNewer, Codec codec, TaskLog log) {
+    super(collections);
     this.isNewer = isNewer;
     this.codec = codec;
     this.log = log;
   }
 
   @Override
-  protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
-    isDefining = question instanceof TaskMessage.PutSchedule;
-    super.pass(handler, shelf, question, answer);
+  protected void pass(Handler handler, Id collection, Message request, Consumer<Message> answer) {
+    isDefining = request instanceof TaskMessage.PutSchedule;
+    super.pass(handler, collection, request, answer);
     isDefining = false;
   }
 
   @Override
-  public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+  public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
     if (change.removed().contains(NEW_KEY)) {
       log.wrong("a node has removed an item that it does not know");
     }
     if (!isNewer) {
-      checkFields(shelf, change);
+      checkFields(collection, change);
     }
-    return super.change(shelf, isNewer ? newer(change) : change, done);
+    return super.change(collection, isNewer ? newer(change) : change, done);
   }
 
-  private void checkFields(Id shelf, Change change) {
-    change.removed().forEach(key -> replaced.add(new Place(shelf, key)));
+  private void checkFields(Id collection, Change change) {
+    change.removed().forEach(key -> replaced.add(new Place(collection, key)));
     for (Item put : change.puts()) {
       Message item = codec.decode(put.value().array());
       if (isDefining && item instanceof TaskItem.Recurring) {
-        replaced.add(new Place(shelf, put.key()));
+        replaced.add(new Place(collection, put.key()));
       }
-      if (!isNew(item) && earlier(shelf, change, put.key(), item).anyMatch(MixedReleases::isNew)) {
+      if (!isNew(item)
+          && earlier(collection, change, put.key(), item).anyMatch(MixedReleases::isNew)) {
         log.wrong("a node has dropped a field that it does not know of " + item);
       }
     }
   }
 
   /** What an item was before a change. A task may have lain at another place. */
-  private Stream<Message> earlier(Id shelf, Change change, String key, Message item) {
+  private Stream<Message> earlier(Id collection, Change change, String key, Message item) {
     if (item instanceof TaskItem.Waiting task) {
       return change.removed().stream()
-          .flatMap(place -> stored(shelf, place))
+          .flatMap(place -> stored(collection, place))
           .filter(old -> old instanceof TaskItem.Waiting same && same.id().equals(task.id()));
     }
-    return replaced.contains(new Place(shelf, key)) ? Stream.empty() : stored(shelf, key);
+    return replaced.contains(new Place(collection, key)) ? Stream.empty() : stored(collection, key);
   }
 
-  private Stream<Message> stored(Id shelf, String key) {
-    return item(shelf, key).stream().map(bytes -> codec.decode(bytes.array()));
+  private Stream<Message> stored(Id collection, String key) {
+    return item(collection, key).stream().map(bytes -> codec.decode(bytes.array()));
   }
 
   private static boolean isNew(Message item) {

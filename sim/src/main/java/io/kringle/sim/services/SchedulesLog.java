@@ -28,7 +28,7 @@ final class SchedulesLog {
   private static final Duration PERIOD = Duration.ofSeconds(3);
 
   /** A schedule whose queue has a leader has added a task within this time. */
-  private static final Duration LONGEST_PAUSE = Duration.ofSeconds(20);
+  private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
 
   private final Simulation simulation;
   private final TaskLog log;
@@ -101,11 +101,8 @@ final class SchedulesLog {
   Optional<String> stopped(StackNode node) {
     Schedules schedules = node.tasks().schedules();
     schedules.find(queue, OFTEN, result -> told(node, result));
-    boolean goesOn =
-        defined.contains(OFTEN) && simulation.now() - lastAdded < LONGEST_PAUSE.toNanos();
-    return goesOn
-        ? Optional.empty()
-        : Optional.of("a schedule has added nothing for " + LONGEST_PAUSE);
+    boolean goesOn = defined.contains(OFTEN) && simulation.now() - lastAdded < MAX_PAUSE.toNanos();
+    return goesOn ? Optional.empty() : Optional.of("a schedule has added nothing for " + MAX_PAUSE);
   }
 
   private void told(StackNode node, Result<Optional<ScheduleStatus>> result) {

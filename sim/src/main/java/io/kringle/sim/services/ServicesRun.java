@@ -38,7 +38,7 @@ import java.util.function.Consumer;
  *   <li>Tasks are added, some of them for later; attempts take a while, and some fail. Some tasks
  *       are cancelled, or expire.
  *   <li>Healing: the nodes are one ring again, with all replicas equal.
- *   <li>Within {@link #LONGEST_HEALING} each acknowledged task has its outcome, as {@link TaskLog}
+ *   <li>Within {@link #MAX_HEALING} each acknowledged task has its outcome, as {@link TaskLog}
  *       says.
  *   <li>In a fourth of the runs a {@link TenantFloodCheck} follows, and in half of them a {@link
  *       BacklogCheck}.
@@ -46,13 +46,13 @@ import java.util.function.Consumer;
  */
 final class ServicesRun {
   private static final String QUEUE = "mail";
-  private static final Duration LONGEST_HEALING = Duration.ofMinutes(3);
+  private static final Duration MAX_HEALING = Duration.ofMinutes(3);
   private static final Duration LOOK = Duration.ofMillis(500);
   private static final Duration SOONEST = Duration.ofMillis(1);
-  private static final Duration LONGEST_RUN = Duration.ofMillis(800);
-  private static final Duration LONGEST_DELAY = Duration.ofSeconds(5);
-  private static final int MOST_AT_ONCE = 6;
-  private static final int MOST_ATTEMPTS = 5;
+  private static final Duration MAX_RUN = Duration.ofMillis(800);
+  private static final Duration MAX_DELAY = Duration.ofSeconds(5);
+  private static final int MAX_CONCURRENCY = 6;
+  private static final int MAX_ATTEMPTS = 5;
   private static final int TENANTS = 3;
   private static final int PRIORITIES = 4;
   private static final int UNIQUE_KEYS = 8;
@@ -82,7 +82,7 @@ final class ServicesRun {
   private final ServicesPlan plan;
   private final ExploreStage stage;
   private final Simulation simulation;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final StackExploration exploration;
   private final ExploreRing<StackNode> ring;
   private final TaskLog log;
@@ -106,24 +106,24 @@ final class ServicesRun {
    */
   ServicesRun(long seed, ServicesPlan plan, Codec codec, WorldFilter filter) {
     this.plan = plan;
-    dice = new SeededRandom(seed);
+    random = new SeededRandom(seed);
     simulation = ExploreNetwork.of(seed, codec);
-    stage = new ExploreStage(simulation, dice, filter, new SimulationLog(simulation));
+    stage = new ExploreStage(simulation, random, filter, new SimulationLog(simulation));
     log = new TaskLog(simulation::now);
     WorldFilter watched =
-        filter.overShelves(
-            (world, shelves) ->
+        filter.overCollections(
+            (world, collections) ->
                 new ClaimChecker(
-                    new MixedReleases(shelves, dice.chance(IS_NEWER), codec, log),
+                    new MixedReleases(collections, random.chance(IS_NEWER), codec, log),
                     world,
                     codec,
                     log));
     ExploredStack stack =
-        new ExploredStack(codec, StackSettings.draw(dice).stack(), watched, node -> {});
+        new ExploredStack(codec, StackSettings.draw(random).stack(), watched, node -> {});
     exploration = new StackExploration(stage, stack, plan.seeds().nodes(), LOOK);
     ring = exploration.ring();
     schedules = new SchedulesLog(simulation, log, QUEUE);
-    calls = new CallsLog(dice, log);
+    calls = new CallsLog(random, log);
   }
 
   /** Runs it to its end. */
@@ -139,32 +139,33 @@ final class ServicesRun {
             .grow(plan.seeds().nodes())
             .or(this::createQueue)
             .or(this::workUnderFaults)
-            .or(() -> exploration.within(LONGEST_HEALING, this::unfinished))
-            .or(() -> dice.chance(IS_FLOODED) ? flood() : Optional.empty())
-            .or(() -> dice.chance(HAS_BACKLOG) ? backlog() : Optional.empty());
+            .or(() -> exploration.within(MAX_HEALING, this::unfinished))
+            .or(() -> random.chance(IS_FLOODED) ? flood() : Optional.empty())
+            .or(() -> random.chance(HAS_BACKLOG) ? backlog() : Optional.empty());
     if (plan.seeds().faults().isEmpty() && log.counts().overlapping() > 0) {
       log.wrong("two attempts of a task were under way without any fault");
     }
-    int most = limits.running().map(each -> each * partitions).orElse(Integer.MAX_VALUE);
-    if (plan.seeds().faults().isEmpty() && log.mostAtOnce() > most) {
-      log.wrong(log.mostAtOnce() + " tasks ran at once, and the limit is " + most);
+    int max = limits.running().map(each -> each * partitions).orElse(Integer.MAX_VALUE);
+    if (plan.seeds().faults().isEmpty() && log.maxConcurrency() > max) {
+      log.wrong(log.maxConcurrency() + " tasks ran at once, and the limit is " + max);
     }
     return log.wrong().or(() -> unhealed);
   }
 
   private Optional<String> createQueue() {
-    if (!dice.chance(IS_PARTITIONED)) {
+    if (!random.chance(IS_PARTITIONED)) {
       return Optional.empty();
     }
-    partitions = dice.between(2, MAX_PARTITIONS);
+    partitions = random.between(2, MAX_PARTITIONS);
     List<Result<Boolean>> results = new ArrayList<>();
     return exploration.within(
-        LONGEST_HEALING,
+        MAX_HEALING,
         () -> {
           if (results.contains(Result.ok(true))) {
             return Optional.empty();
           }
-          dice.pick(ring.awake())
+          random
+              .pick(ring.awake())
               .node()
               .orElseThrow()
               .tasks()
@@ -174,29 +175,25 @@ final class ServicesRun {
   }
 
   private Optional<String> backlog() {
-    return exploration
-        .unsettled(LONGEST_HEALING)
-        .or(() -> new BacklogCheck(stage, ring).violation());
+    return exploration.unsettled(MAX_HEALING).or(() -> new BacklogCheck(stage, ring).violation());
   }
 
   private Optional<String> workUnderFaults() {
-    if (dice.chance(HAS_LIMIT)) {
-      limits = QueueLimits.NONE.withMaxRunning(dice.between(LOWEST_LIMIT, HIGHEST_LIMIT));
+    if (random.chance(HAS_LIMIT)) {
+      limits = QueueLimits.NONE.withMaxRunning(random.between(LOWEST_LIMIT, HIGHEST_LIMIT));
     }
     employ();
-    if (!plan.seeds().faults().isEmpty() && dice.chance(CLOCKS_ARE_SET)) {
+    if (!plan.seeds().faults().isEmpty() && random.chance(CLOCKS_ARE_SET)) {
       setClocks();
     }
     add(plan.seeds().lasts().dividedBy(plan.tasks()));
     exploration.disturb(plan.seeds().faults(), plan.seeds().lasts());
     isQuiet = true;
-    return exploration.within(LONGEST_HEALING, exploration::unhealed);
+    return exploration.within(MAX_HEALING, exploration::unhealed);
   }
 
   private Optional<String> flood() {
-    return exploration
-        .unsettled(LONGEST_HEALING)
-        .or(() -> new TenantFloodCheck(stage, ring).wrong());
+    return exploration.unsettled(MAX_HEALING).or(() -> new TenantFloodCheck(stage, ring).wrong());
   }
 
   /** Has every node work on the queue, also those that come or start anew. */
@@ -204,13 +201,13 @@ final class ServicesRun {
     for (ExploreProcess<StackNode> process : ring.active()) {
       StackNode node = process.node().orElseThrow();
       if (working.add(node)) {
-        node.tasks().work(QUEUE, dice.between(1, MOST_AT_ONCE), new Worker(process, node));
+        node.tasks().work(QUEUE, random.between(1, MAX_CONCURRENCY), new Worker(process, node));
       }
     }
     List<ExploreProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty()) {
-      schedules.define(dice.pick(awake).node().orElseThrow());
-      limit(dice.pick(awake).node().orElseThrow());
+      schedules.define(random.pick(awake).node().orElseThrow());
+      limit(random.pick(awake).node().orElseThrow());
     }
     simulation.at(LOOK, this::employ);
   }
@@ -225,7 +222,7 @@ final class ServicesRun {
   /** From when on what ran before has ended. */
   private boolean limited(boolean isDone) {
     isLimited = isDone;
-    simulation.at(LONGEST_RUN.multipliedBy(2), log::countAnew);
+    simulation.at(MAX_RUN.multipliedBy(2), log::countAnew);
     return isDone;
   }
 
@@ -233,9 +230,9 @@ final class ServicesRun {
   private void setClocks() {
     schedules.clockSet();
     for (ExploreProcess<StackNode> process : ring.active()) {
-      if (isQuiet || dice.chance(IS_SET)) {
-        Duration off = dice.between(SOONEST, FARTHEST);
-        Duration ahead = dice.chance(0.5) ? off : off.negated();
+      if (isQuiet || random.chance(IS_SET)) {
+        Duration off = random.between(SOONEST, FARTHEST);
+        Duration ahead = random.chance(0.5) ? off : off.negated();
         simulation.setTimeOfDay(process.self().id(), isQuiet ? Duration.ZERO : ahead);
       }
     }
@@ -244,13 +241,13 @@ final class ServicesRun {
 
   private void add(Duration mean) {
     simulation.at(
-        dice.about(mean),
+        random.about(mean),
         () -> {
           if (!isQuiet) {
             List<ExploreProcess<StackNode>> awake = ring.awake();
             if (!awake.isEmpty()) {
-              addAt(dice.pick(awake).node().orElseThrow());
-              calls.call(dice.pick(awake).node().orElseThrow());
+              addAt(random.pick(awake).node().orElseThrow());
+              calls.call(random.pick(awake).node().orElseThrow());
             }
             add(mean);
           }
@@ -268,8 +265,8 @@ final class ServicesRun {
                 result.map(
                     enqueued -> {
                       log.acknowledged(task, enqueued);
-                      if (enqueued.isNew() && dice.chance(IS_CANCELLED)) {
-                        simulation.at(dice.between(SOONEST, LONGEST_RUN), () -> cancel(task));
+                      if (enqueued.isNew() && random.chance(IS_CANCELLED)) {
+                        simulation.at(random.between(SOONEST, MAX_RUN), () -> cancel(task));
                       }
                       return enqueued;
                     }));
@@ -283,7 +280,8 @@ final class ServicesRun {
     List<ExploreProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty() && task.options.lane().isEmpty() && limits.equals(QueueLimits.NONE)) {
       task.mayBeCancelled = true;
-      dice.pick(awake)
+      random
+          .pick(awake)
           .node()
           .orElseThrow()
           .tasks()
@@ -297,23 +295,23 @@ final class ServicesRun {
   private TaskOptions options() {
     TaskOptions options =
         TaskOptions.DEFAULT
-            .maxAttempts(dice.between(2, MOST_ATTEMPTS))
+            .maxAttempts(random.between(2, MAX_ATTEMPTS))
             .timeout("10s")
-            .priority(dice.between(0, PRIORITIES - 1))
-            .tenant("tenant " + dice.between(1, TENANTS));
-    if (dice.chance(IS_UNIQUE)) {
-      options = options.unique("key " + dice.between(1, UNIQUE_KEYS));
-    } else if (dice.chance(HAS_LANE)) {
-      options = options.lane("lane " + dice.between(1, LANES));
+            .priority(random.between(0, PRIORITIES - 1))
+            .tenant("tenant " + random.between(1, TENANTS));
+    if (random.chance(IS_UNIQUE)) {
+      options = options.unique("key " + random.between(1, UNIQUE_KEYS));
+    } else if (random.chance(HAS_LANE)) {
+      options = options.lane("lane " + random.between(1, LANES));
     }
-    if (dice.chance(MAY_EXPIRE)) {
-      options = options.expireAfter(dice.between(1, 500) + "ms");
+    if (random.chance(MAY_EXPIRE)) {
+      options = options.expireAfter(random.between(1, 500) + "ms");
     }
-    if (dice.chance(HAS_TIME)) {
-      Duration later = dice.between(SOONEST, LONGEST_DELAY);
+    if (random.chance(HAS_TIME)) {
+      Duration later = random.between(SOONEST, MAX_DELAY);
       return options.at(Simulation.BEGIN.plusNanos(simulation.now()).plus(later));
     }
-    return dice.chance(IS_DELAYED) ? options.after(dice.between(SOONEST, LONGEST_DELAY)) : options;
+    return random.chance(IS_DELAYED) ? options.after(random.between(SOONEST, MAX_DELAY)) : options;
   }
 
   /** Asks about the tasks without an outcome; one of them, or nothing. */
@@ -321,7 +319,8 @@ final class ServicesRun {
     List<ExploreProcess<StackNode>> awake = ring.awake();
     for (TaskLog.Added task : log.open()) {
       if (!awake.isEmpty()) {
-        dice.pick(awake)
+        random
+            .pick(awake)
             .node()
             .orElseThrow()
             .tasks()
@@ -377,11 +376,11 @@ final class ServicesRun {
       if (schedules.areClocksRight()) {
         log.checkTime(run);
       }
-      if (!isQuiet && dice.chance(IS_FORGOTTEN)) {
+      if (!isQuiet && random.chance(IS_FORGOTTEN)) {
         return;
       }
       simulation.at(
-          dice.between(SOONEST, LONGEST_RUN),
+          random.between(SOONEST, MAX_RUN),
           () -> {
             if (isAlive()) {
               log.end(attempt, outcome());
@@ -391,10 +390,10 @@ final class ServicesRun {
     }
 
     private Outcome outcome() {
-      if (!isQuiet && dice.chance(IS_RETURNED)) {
+      if (!isQuiet && random.chance(IS_RETURNED)) {
         return new Outcome.Returned();
       }
-      return !isQuiet && dice.chance(FAILS)
+      return !isQuiet && random.chance(FAILS)
           ? new Outcome.Failed("bad luck")
           : new Outcome.Done(Optional.empty());
     }

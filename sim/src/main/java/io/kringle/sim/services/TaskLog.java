@@ -36,7 +36,7 @@ final class TaskLog {
   private Optional<String> wrong = Optional.empty();
   private long runs;
   private final Set<Long> running = new HashSet<>();
-  private int mostAtOnce;
+  private int maxConcurrency;
   private long overlapping;
   private long done;
   private long dead;
@@ -128,7 +128,7 @@ final class TaskLog {
   Attempt begin(Run run, BooleanSupplier isAtWork) {
     runs++;
     running.add(run.token());
-    mostAtOnce = Math.max(mostAtOnce, running.size());
+    maxConcurrency = Math.max(maxConcurrency, running.size());
     Added task = added.get(run.body().toUtf8());
     if (task == null) {
       throw new IllegalStateException("no one has asked for " + run);
@@ -197,12 +197,12 @@ final class TaskLog {
 
   /** Forgets how many there were. */
   void countAnew() {
-    mostAtOnce = running.size();
+    maxConcurrency = running.size();
   }
 
   /** How many attempts there were at the same time; those on dead nodes never end. */
-  int mostAtOnce() {
-    return mostAtOnce;
+  int maxConcurrency() {
+    return maxConcurrency;
   }
 
   /** The acknowledged tasks that are not known to have an outcome. */

@@ -38,11 +38,11 @@ final class TenantFloodCheck implements TaskQueues.Performer {
 
   private static final int LAST_PRIORITY = 3;
   private static final Duration LATEST = Duration.ofMillis(1_700);
-  private static final Duration LONGEST_DELAY = Duration.ofSeconds(1);
-  private static final Duration PATIENCE = Duration.ofSeconds(15);
+  private static final Duration MAX_DELAY = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
   private final Simulation simulation;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final ExploreRing<StackNode> ring;
   private final StackNode origin;
   private final StackNode worker;
@@ -58,10 +58,10 @@ final class TenantFloodCheck implements TaskQueues.Performer {
 
   TenantFloodCheck(ExploreStage stage, ExploreRing<StackNode> ring) {
     this.simulation = stage.simulation();
-    this.dice = stage.dice();
+    this.random = stage.random();
     this.ring = ring;
-    this.origin = dice.pick(ring.awake()).node().orElseThrow();
-    this.worker = dice.pick(ring.awake()).node().orElseThrow();
+    this.origin = random.pick(ring.awake()).node().orElseThrow();
+    this.worker = random.pick(ring.awake()).node().orElseThrow();
   }
 
   /** Runs it; what was not as promised. */
@@ -72,9 +72,9 @@ final class TenantFloodCheck implements TaskQueues.Performer {
     due.replaceAll((id, before) -> simulation.now());
     worker.tasks().work(QUEUE, TASKS, this);
     for (int i = 0; i < TIMERS; i++) {
-      add(1, "large", dice.between(Duration.ofMillis(1), LONGEST_DELAY));
+      add(1, "large", random.between(Duration.ofMillis(1), MAX_DELAY));
     }
-    simulation.runUntil(() -> begun.size() >= due.size(), PATIENCE);
+    simulation.runUntil(() -> begun.size() >= due.size(), TIMEOUT);
     // A new leader begins the turns anew.
     if (beforeSmall > BOUND && terms.equals(BacklogCheck.terms(ring))) {
       return Optional.of("the only task of a tenant began after " + beforeSmall + " others");
@@ -95,12 +95,12 @@ final class TenantFloodCheck implements TaskQueues.Performer {
   /** Adds tasks of one priority, and waits for the answers. */
   private void add(int count, String tenant, Duration delay) {
     TaskOptions options =
-        TaskOptions.DEFAULT.tenant(tenant).priority(dice.between(0, LAST_PRIORITY)).after(delay);
+        TaskOptions.DEFAULT.tenant(tenant).priority(random.between(0, LAST_PRIORITY)).after(delay);
     unanswered += count;
     for (int i = 0; i < count; i++) {
       origin.tasks().enqueue(QUEUE, Bytes.utf8(tenant), options, result -> added(result, delay));
     }
-    simulation.runUntil(() -> unanswered == 0, PATIENCE);
+    simulation.runUntil(() -> unanswered == 0, TIMEOUT);
   }
 
   private void added(Result<EnqueuedTask> result, Duration delay) {

@@ -18,7 +18,7 @@ final class DiskFaults {
   private static final Duration SLOWEST = Duration.ofSeconds(1);
   private static final Duration SHORTEST = Duration.ofMillis(200);
   private static final Duration LONGEST = Duration.ofSeconds(30);
-  private static final int MOST_AT_ONCE = 4;
+  private static final int MAX_CONCURRENCY = 4;
 
   private final ExploreStage stage;
   private final ExploreRing<StackNode> ring;
@@ -40,20 +40,20 @@ final class DiskFaults {
   }
 
   private int several() {
-    return stage.dice().between(2, MOST_AT_ONCE);
+    return stage.random().between(2, MAX_CONCURRENCY);
   }
 
   private List<ExploreProcess<StackNode>> some(int count) {
-    return stage.dice().some(ring.processes(), count);
+    return stage.random().some(ring.processes(), count);
   }
 
   private Duration lasts() {
-    return stage.dice().between(SHORTEST, LONGEST);
+    return stage.random().between(SHORTEST, LONGEST);
   }
 
   private void slow(int count) {
     for (ExploreProcess<StackNode> victim : some(count)) {
-      Duration time = stage.dice().between(FASTEST, SLOWEST);
+      Duration time = stage.random().between(FASTEST, SLOWEST);
       Duration lasts = lasts();
       tell(victim, "takes " + time.toMillis() + " ms", lasts);
       victim.disk().delay(time);
@@ -64,7 +64,7 @@ final class DiskFaults {
   /** There is little room or none, and the node can see it. */
   private void fill(int count) {
     for (ExploreProcess<StackNode> victim : some(count)) {
-      SpaceLevel room = stage.dice().chance(0.5) ? SpaceLevel.LITTLE : SpaceLevel.NONE;
+      SpaceLevel room = stage.random().chance(0.5) ? SpaceLevel.LITTLE : SpaceLevel.NONE;
       Duration lasts = lasts();
       tell(victim, "has " + room.name().toLowerCase(Locale.ROOT) + " room", lasts);
       victim.disk().room(room);
@@ -102,7 +102,7 @@ final class DiskFaults {
       if (!isLeft && ring.mayLoseDisk(victim)) {
         victim
             .disk()
-            .rot(new SplittableRandom(stage.dice().word()))
+            .rot(new SplittableRandom(stage.random().word()))
             .ifPresent(
                 place ->
                     stage.story().tell(victim + " has a flipped bit in '" + place.key() + "'"));

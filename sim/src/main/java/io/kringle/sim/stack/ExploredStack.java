@@ -135,7 +135,7 @@ public final class ExploredStack implements Explored<StackNode> {
   }
 
   private static boolean hasLaterLeader(ArcStatus arc, ArcStatus old) {
-    return arc.number() == old.number() && arc.epoch() > old.epoch() && arc.leader().isPresent();
+    return arc.number() == old.number() && arc.term() > old.term() && arc.leader().isPresent();
   }
 
   /** If the disk is another than the last life had, what that knew is remembered. */

@@ -21,9 +21,9 @@ final class ForgetfulDiskFaults {
   private static final Duration BETWEEN_TRIES = Duration.ofSeconds(1);
   private static final Duration SOONEST_START = Duration.ofMillis(10);
   private static final Duration LATEST_START = Duration.ofSeconds(20);
-  private static final Duration SHORTEST_LAG = Duration.ofMillis(500);
-  private static final Duration LONGEST_LAG = Duration.ofSeconds(5);
-  private static final int MOST_BATCHES = 32;
+  private static final Duration MIN_LAG = Duration.ofMillis(500);
+  private static final Duration MAX_LAG = Duration.ofSeconds(5);
+  private static final int MAX_BATCHES = 32;
 
   private final ExploreStage stage;
   private final ExploreRing<StackNode> ring;
@@ -53,13 +53,13 @@ final class ForgetfulDiskFaults {
   }
 
   private List<ExploreProcess<StackNode>> one() {
-    return stage.dice().some(ring.active(), 1);
+    return stage.random().some(ring.active(), 1);
   }
 
   private void copy() {
     for (ExploreProcess<StackNode> victim : one()) {
       DirectoryCopy copy = copyWithout(0, victim);
-      Duration age = stage.dice().between(YOUNGEST_COPY, OLDEST_COPY);
+      Duration age = stage.random().between(YOUNGEST_COPY, OLDEST_COPY);
       stage.simulation().at(age, () -> putBackWhenSafe(victim, copy));
     }
   }
@@ -79,7 +79,7 @@ final class ForgetfulDiskFaults {
       DirectoryCopy copy = copyWithout(0, victim);
       List<ExploreProcess<StackNode>> fellows = fellows(victim);
       if (!fellows.isEmpty()) {
-        Duration age = stage.dice().between(YOUNGEST_COPY, OLDEST_COPY);
+        Duration age = stage.random().between(YOUNGEST_COPY, OLDEST_COPY);
         stage.simulation().at(age, () -> leaveBehind(fellows, victim, copy));
       }
     }
@@ -92,7 +92,7 @@ final class ForgetfulDiskFaults {
         .findFirst()
         .map(
             arc ->
-                stage.dice().some(ring.up(), Integer.MAX_VALUE).stream()
+                stage.random().some(ring.up(), Integer.MAX_VALUE).stream()
                     .filter(up -> !up.equals(victim) && arc.members().contains(up.self()))
                     .toList())
         .orElse(List.of());
@@ -108,7 +108,7 @@ final class ForgetfulDiskFaults {
     ExploreProcess<StackNode> laggard = fellows.get(0);
     stage.story().tell(laggard + " is killed, and is to lag behind");
     laggard.kill();
-    Duration lag = stage.dice().between(SHORTEST_LAG, LONGEST_LAG);
+    Duration lag = stage.random().between(MIN_LAG, MAX_LAG);
     stage
         .simulation()
         .at(
@@ -127,7 +127,7 @@ final class ForgetfulDiskFaults {
 
   private void loseTail() {
     for (ExploreProcess<StackNode> victim : one()) {
-      putBack(victim, copyWithout(stage.dice().between(1, MOST_BATCHES), victim));
+      putBack(victim, copyWithout(stage.random().between(1, MAX_BATCHES), victim));
     }
   }
 
@@ -160,7 +160,7 @@ final class ForgetfulDiskFaults {
   private void rotLog() {
     for (ExploreProcess<StackNode> victim : one()) {
       boolean isRotten =
-          mayForget(victim) && victim.disk().rotLog(new SplittableRandom(stage.dice().word()));
+          mayForget(victim) && victim.disk().rotLog(new SplittableRandom(stage.random().word()));
       if (isRotten) {
         stage.story().tell(victim + " has a flipped bit in its log, and is killed");
         victim.kill();
@@ -170,7 +170,7 @@ final class ForgetfulDiskFaults {
   }
 
   private void startSoon(ExploreProcess<StackNode> victim) {
-    Duration pause = stage.dice().between(SOONEST_START, LATEST_START);
+    Duration pause = stage.random().between(SOONEST_START, LATEST_START);
     stage.simulation().at(pause, victim::startIfDown);
   }
 }

@@ -15,7 +15,7 @@ import java.util.List;
 final class RestartFaults {
   private static final Duration SOONEST = Duration.ofMillis(5);
   private static final Duration LATEST = Duration.ofMillis(300);
-  private static final int MOST_AT_ONCE = 3;
+  private static final int MAX_CONCURRENCY = 3;
 
   private final ExploreStage stage;
   private final ExploreRing<StackNode> ring;
@@ -31,9 +31,9 @@ final class RestartFaults {
   }
 
   private void restart() {
-    int count = stage.dice().between(1, MOST_AT_ONCE);
-    for (ExploreProcess<StackNode> one : stage.dice().some(ring.up(), count)) {
-      Duration after = stage.dice().between(SOONEST, LATEST);
+    int count = stage.random().between(1, MAX_CONCURRENCY);
+    for (ExploreProcess<StackNode> one : stage.random().some(ring.up(), count)) {
+      Duration after = stage.random().between(SOONEST, LATEST);
       stage.story().tell("%s is killed, and back after %d ms".formatted(one, after.toMillis()));
       one.kill();
       stage.simulation().at(after, one::startIfDown);

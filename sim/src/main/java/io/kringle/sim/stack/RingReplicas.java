@@ -81,13 +81,13 @@ final class RingReplicas {
     return one.equals(other) || network.passes(one, other) && network.passes(other, one);
   }
 
-  /** Of replicas that overlap, the one of the highest epoch, and of those the one farthest on. */
+  /** Of replicas that overlap, the one of the highest term, and of those the one farthest on. */
   private static List<ArcStatus> newest(List<Replica> replicas) {
     List<ArcStatus> newest = new ArrayList<>();
     replicas.stream()
         .map(Replica::status)
         .sorted(
-            Comparator.comparingLong(ArcStatus::epoch)
+            Comparator.comparingLong(ArcStatus::term)
                 .thenComparingLong(ArcStatus::applied)
                 .reversed())
         .filter(arc -> newest.stream().noneMatch(other -> other.arc().overlaps(arc.arc())))

@@ -18,7 +18,7 @@ import java.util.function.Supplier;
  * explorations of the store and of topics have in common.
  */
 public final class StackExploration {
-  private static final Duration LONGEST_GROWTH = Duration.ofSeconds(60);
+  private static final Duration MAX_GROWTH = Duration.ofSeconds(60);
 
   /** As long as it may take to find out that a node is away, and more. */
   private static final Duration LASTING = Duration.ofSeconds(10);
@@ -84,8 +84,8 @@ public final class StackExploration {
     for (int i = 1; i < nodes; i++) {
       ring.add();
     }
-    boolean all = simulation.runUntil(() -> ring.active().size() == nodes, LONGEST_GROWTH);
-    return all ? within(LONGEST_GROWTH, this::unhealed) : Optional.of("the ring did not form");
+    boolean all = simulation.runUntil(() -> ring.active().size() == nodes, MAX_GROWTH);
+    return all ? within(MAX_GROWTH, this::unhealed) : Optional.of("the ring did not form");
   }
 
   /** Faults happen, until all of them have stopped. An operator watches the ring from then on. */
@@ -124,7 +124,7 @@ public final class StackExploration {
         since = simulation.now();
       }
     }
-    return wrong.map(why -> "not one ring after %d s: %s".formatted(limit.toSeconds(), why));
+    return wrong.map(reason -> "not one ring after %d s: %s".formatted(limit.toSeconds(), reason));
   }
 
   private Optional<String> asleep() {
@@ -142,6 +142,6 @@ public final class StackExploration {
       simulation.run(look);
       still = wrong.get();
     }
-    return still.map(why -> "not healed after %d s: %s".formatted(limit.toSeconds(), why));
+    return still.map(reason -> "not healed after %d s: %s".formatted(limit.toSeconds(), reason));
   }
 }

@@ -44,7 +44,7 @@ public final class StackNode implements ExploredNode {
   /**
    * A node outside any ring.
    *
-   * @param filter what stands between its services and their shelves
+   * @param filter what stands between its services and their item collections
    */
   public StackNode(
       World world,
@@ -64,7 +64,7 @@ public final class StackNode implements ExploredNode {
             config,
             storage,
             remembered,
-            shelves -> filter.around(world, shelves));
+            collections -> filter.around(world, collections));
   }
 
   /** Its topics. */

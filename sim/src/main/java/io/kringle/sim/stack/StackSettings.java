@@ -21,10 +21,10 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
       List.of(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofHours(1));
   private static final List<Duration> BETWEEN_AUDITS =
       List.of(Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(20));
-  private static final List<Duration> PATIENCE =
+  private static final List<Duration> TIMEOUT =
       List.of(Duration.ofSeconds(1), Duration.ofSeconds(10));
   private static final List<Duration> READ_LEASES =
-      List.of(Duration.ZERO, Duration.ofMillis(100), ReplicationConfig.LONGEST_LEASE);
+      List.of(Duration.ZERO, Duration.ofMillis(100), ReplicationConfig.MAX_LEASE);
   private static final List<Duration> BEFORE_MERGES =
       List.of(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(5));
   private static final List<Duration> RESTS =
@@ -34,15 +34,15 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
   private static final int PLACE_KEPT = 6;
 
   /** Draws the settings of one exploration. */
-  public static StackSettings draw(SeededRandom dice) {
+  public static StackSettings draw(SeededRandom random) {
     ReplicationConfig replication =
         ReplicationConfig.DEFAULT
-            .withLog(dice.pick(LOG_ENTRIES), ReplicationConfig.DEFAULT.log().bytes())
-            .withTombstoneAge(dice.pick(TOMBSTONE_AGES))
-            .withAuditEvery(dice.pick(BETWEEN_AUDITS))
-            .withReplaceAfter(dice.pick(PATIENCE))
-            .withReadLease(dice.pick(READ_LEASES))
-            .withMergeAfter(dice.pick(BEFORE_MERGES));
+            .withLog(random.pick(LOG_ENTRIES), ReplicationConfig.DEFAULT.log().bytes())
+            .withTombstoneAge(random.pick(TOMBSTONE_AGES))
+            .withAuditEvery(random.pick(BETWEEN_AUDITS))
+            .withReplaceAfter(random.pick(TIMEOUT))
+            .withReadLease(random.pick(READ_LEASES))
+            .withMergeAfter(random.pick(BEFORE_MERGES));
     replication = replication.withStop(placeKept(replication.replaceAfter()));
     StackConfig plain = StackConfig.DEFAULT;
     return new StackSettings(
@@ -53,7 +53,7 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
             plain.store(),
             plain.topics(),
             plain.defence()),
-        dice.pick(RESTS));
+        random.pick(RESTS));
   }
 
   /**

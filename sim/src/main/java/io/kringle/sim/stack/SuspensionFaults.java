@@ -43,7 +43,7 @@ final class SuspensionFaults {
   private void suspend() {
     List<ExploreProcess<StackNode>> leading =
         ring.up().stream().filter(SuspensionFaults::leadsRecords).toList();
-    stage.dice().some(leading.isEmpty() ? ring.up() : leading, 1).forEach(this::suspend);
+    stage.random().some(leading.isEmpty() ? ring.up() : leading, 1).forEach(this::suspend);
   }
 
   private static boolean leadsRecords(ExploreProcess<StackNode> process) {
@@ -53,8 +53,8 @@ final class SuspensionFaults {
   }
 
   private void suspend(ExploreProcess<StackNode> process) {
-    Duration lasts = stage.dice().between(SHORTEST, LONGEST);
-    Duration network = stage.dice().between(SOONEST_NETWORK, LATEST_NETWORK);
+    Duration lasts = stage.random().between(SHORTEST, LONGEST);
+    Duration network = stage.random().between(SOONEST_NETWORK, LATEST_NETWORK);
     stage
         .story()
         .tell(

@@ -81,25 +81,25 @@ final class StoreCalls {
 
   /** Reads a key. */
   Question get(ExploreProcess<StackNode> at, String key) {
-    Question question = question(at, key, new Get());
-    store(at).get(key, result -> told(question, key, new Get(), result.map(this::read)));
-    return question;
+    Question request = request(at, key, new Get());
+    store(at).get(key, result -> told(request, key, new Get(), result.map(this::read)));
+    return request;
   }
 
   /** Reads a key from any replica. */
   Question getStale(ExploreProcess<StackNode> at, String key) {
-    Question question = question(at, key, new GetStale());
+    Question request = request(at, key, new GetStale());
     store(at)
-        .getStale(key, result -> told(question, key, new GetStale(), result.map(StoreCalls::seen)));
-    return question;
+        .getStale(key, result -> told(request, key, new GetStale(), result.map(StoreCalls::seen)));
+    return request;
   }
 
-  private Question question(ExploreProcess<StackNode> at, String key, Call call) {
+  private Question request(ExploreProcess<StackNode> at, String key, Call call) {
     return history.ask(client, at, List.of(new Told(key, call, new Unknown())));
   }
 
-  private static void told(Question question, String key, Call call, Result<Read> result) {
-    question.told(
+  private static void told(Question request, String key, Call call, Result<Read> result) {
+    request.told(
         result.isOk() ? Answer.OK : Answer.UNAVAILABLE,
         List.of(new Told(key, call, result.<Outcome>fold(read -> read, failure -> new Failed()))));
   }
@@ -137,10 +137,10 @@ final class StoreCalls {
 
   private Question write(
       ExploreProcess<StackNode> at, String key, Write write, Optional<Duration> timeToLive) {
-    Question question = history.ask(client, at, notes(key, write, new Unknown(), timeToLive));
+    Question request = history.ask(client, at, notes(key, write, new Unknown(), timeToLive));
     Consumer<Result<WriteOutcome>> done =
         result ->
-            question.told(
+            request.told(
                 result.fold(StoreCalls::answer, StoreCalls::answer),
                 notes(
                     key, write, result.fold(StoreCalls::outcome, StoreCalls::outcome), timeToLive));
@@ -150,7 +150,7 @@ final class StoreCalls {
         .ifPresentOrElse(
             value -> store(at).put(key, value, wire(write.condition()), timeToLive, done),
             () -> store(at).delete(key, wire(write.condition()), done));
-    return question;
+    return request;
   }
 
   /** A write, and that its value may go by itself later on if it was written. */
@@ -160,8 +160,8 @@ final class StoreCalls {
     notes.add(new Told(key, write, outcome));
     boolean isThere = outcome instanceof Written || outcome instanceof Unknown;
     if (isThere && timeToLive.isPresent()) {
-      Duration least = Duration.ofNanos((long) (SLOWEST_CLOCK * timeToLive.get().toNanos()));
-      notes.add(new Told(key, new Expire(write.value().orElseThrow()), new Unknown(), least));
+      Duration min = Duration.ofNanos((long) (SLOWEST_CLOCK * timeToLive.get().toNanos()));
+      notes.add(new Told(key, new Expire(write.value().orElseThrow()), new Unknown(), min));
     }
     return notes;
   }
@@ -221,10 +221,10 @@ final class StoreCalls {
 
     Question begin(ExploreProcess<StackNode> at) {
       String value = newValue();
-      Question question = question(at, key, new Write(Optional.of(value), new Always()));
+      Question request = request(at, key, new Write(Optional.of(value), new Always()));
       store(at)
-          .update(key, entry -> resolve(entry, value), UPDATE, result -> told(question, result));
-      return question;
+          .update(key, entry -> resolve(entry, value), UPDATE, result -> told(request, result));
+      return request;
     }
 
     private Optional<Bytes> resolve(KeyValues.Entry current, String value) {
@@ -234,11 +234,11 @@ final class StoreCalls {
       return Optional.of(bytes(value));
     }
 
-    private void told(Question question, Result<KeyValues.Updated> result) {
+    private void told(Question request, Result<KeyValues.Updated> result) {
       Outcome outcome =
           result.fold(updated -> new Written(updated.entry().version()), StoreCalls::outcome);
       latest.ifPresent(write -> noticed.add(new Told(key, write, outcome)));
-      question.told(result.fold(updated -> Answer.OK, StoreCalls::answer), noticed);
+      request.told(result.fold(updated -> Answer.OK, StoreCalls::answer), noticed);
     }
   }
 }

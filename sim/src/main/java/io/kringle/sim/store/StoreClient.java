@@ -17,11 +17,11 @@ import java.util.Optional;
  * is at home, so that this is asked again as soon as it is back; else of whichever is well.
  */
 final class StoreClient {
-  private static final Duration SHORTEST_REST = Duration.ofMillis(1);
-  private static final Duration SHORTEST_LIFE = Duration.ofMillis(30);
+  private static final Duration MIN_REST = Duration.ofMillis(1);
+  private static final Duration MIN_LIFE = Duration.ofMillis(30);
 
   /** After so long, and a little more, no value of a limited time to live is left. */
-  static final Duration LONGEST_LIFE = Duration.ofSeconds(10);
+  static final Duration MAX_LIFE = Duration.ofSeconds(10);
 
   private final ExploreStage stage;
   private final ExploreRing<StackNode> ring;
@@ -50,7 +50,7 @@ final class StoreClient {
 
   /** Begins, and goes on by itself. */
   void begin() {
-    stage.simulation().at(stage.dice().between(SHORTEST_REST, longestRest), this::turn);
+    stage.simulation().at(stage.random().between(MIN_REST, longestRest), this::turn);
   }
 
   /** Asks nothing more; what it has asked may still be answered. */
@@ -62,7 +62,7 @@ final class StoreClient {
     if (!stopped) {
       List<ExploreProcess<StackNode>> awake = ring.awake();
       if (asked.filter(Question::isOpen).isEmpty() && !awake.isEmpty()) {
-        asked = Optional.of(ask(node(awake), stage.dice().pick(keys)));
+        asked = Optional.of(ask(node(awake), stage.random().pick(keys)));
       }
       begin();
     }
@@ -70,24 +70,24 @@ final class StoreClient {
 
   private ExploreProcess<StackNode> node(List<ExploreProcess<StackNode>> awake) {
     if (home.filter(ExploreProcess::isUp).isEmpty()) {
-      home = Optional.of(stage.dice().pick(awake));
+      home = Optional.of(stage.random().pick(awake));
     }
-    boolean isAtHome = stage.dice().chance(0.5);
+    boolean isAtHome = stage.random().chance(0.5);
     return home.filter(each -> isAtHome && awake.contains(each))
-        .orElseGet(() -> stage.dice().pick(awake));
+        .orElseGet(() -> stage.random().pick(awake));
   }
 
   private Question ask(ExploreProcess<StackNode> at, String key) {
-    return switch (stage.dice().between(0, 13)) {
+    return switch (stage.random().between(0, 13)) {
       case 0, 1, 2 -> calls.get(at, key);
       case 3 -> calls.getStale(at, key);
       case 4, 5 -> calls.put(at, key, new Always());
       case 6 -> calls.put(at, key, new IfAbsent());
       case 7 -> calls.put(at, key, new IfVersion(calls.lastVersion(key)));
-      case 8 -> calls.put(at, key, stage.dice().between(SHORTEST_LIFE, LONGEST_LIFE));
+      case 8 -> calls.put(at, key, stage.random().between(MIN_LIFE, MAX_LIFE));
       case 9 -> calls.delete(at, key, new Always());
       case 10 -> calls.delete(at, key, new IfVersion(calls.lastVersion(key)));
-      case 11 -> walk.step(at, stage.dice().between(1, keys.size()));
+      case 11 -> walk.step(at, stage.random().between(1, keys.size()));
       default -> calls.update(at, key);
     };
   }

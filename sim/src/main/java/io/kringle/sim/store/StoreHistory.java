@@ -115,9 +115,9 @@ final class StoreHistory {
    * @param ifNeverTold what is noted if its node dies
    */
   Question ask(int client, ExploreProcess<StackNode> at, List<Told> ifNeverTold) {
-    Question question = new Question(client, at, at.node().orElseThrow(), ifNeverTold);
-    open.add(question);
-    return question;
+    Question request = new Question(client, at, at.node().orElseThrow(), ifNeverTold);
+    open.add(request);
+    return request;
   }
 
   /**
@@ -125,18 +125,18 @@ final class StoreHistory {
    * reach a majority of every arc need not be answered soon.
    */
   void look(Predicate<ExploreProcess<StackNode>> isWithinReach) {
-    for (Question question : List.copyOf(open)) {
-      if (question.isOrphaned()) {
-        question.end(Answer.UNKNOWN, question.ifNeverTold);
-      } else if (question.wasWithinReach && now.getAsLong() - question.asked <= SOON.toNanos()) {
-        question.wasWithinReach = isWithinReach.test(question.at);
+    for (Question request : List.copyOf(open)) {
+      if (request.isOrphaned()) {
+        request.end(Answer.UNKNOWN, request.ifNeverTold);
+      } else if (request.wasWithinReach && now.getAsLong() - request.asked <= SOON.toNanos()) {
+        request.wasWithinReach = isWithinReach.test(request.at);
       }
     }
   }
 
   /** No client waits any more: what is not answered by now may have been carried out, or not. */
   void close() {
-    List.copyOf(open).forEach(question -> question.end(Answer.UNKNOWN, question.ifNeverTold));
+    List.copyOf(open).forEach(request -> request.end(Answer.UNKNOWN, request.ifNeverTold));
   }
 
   /** A client was told something that is wrong whatever the values are. */

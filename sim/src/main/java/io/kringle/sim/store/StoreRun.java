@@ -30,9 +30,9 @@ import java.util.stream.Stream;
  * <ol>
  *   <li>Growth, without faults.
  *   <li>Clients begin, and then the faults; {@link ExploredStack} says what these leave alone.
- *   <li>Healing: within {@link #LONGEST_HEALING} the nodes are one ring, and of each arc all
- *       replicas are equal, led by one, and no replica is left without an arc. Clients stop in
- *       between, and each has its last answer.
+ *   <li>Healing: within {@link #MAX_HEALING} the nodes are one ring, and of each arc all replicas
+ *       are equal, led by one, and no replica is left without an arc. Clients stop in between, and
+ *       each has its last answer.
  *   <li>Every key is read once more, when no value of a limited time to live may be left. Whether
  *       all that went well or not, the history is checked.
  *   <li>In every seventh run a client has watched all records meanwhile, and is to know them now.
@@ -40,7 +40,7 @@ import java.util.stream.Stream;
  */
 final class StoreRun {
   /** How long the ring, and then the replicas, have to be as they should be. */
-  static final Duration LONGEST_HEALING = Duration.ofMinutes(2);
+  static final Duration MAX_HEALING = Duration.ofMinutes(2);
 
   /** Longer than any operation goes on. */
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(90);
@@ -50,16 +50,16 @@ final class StoreRun {
   private static final int READ_TRIES = 10;
 
   /** Watches send messages of their own, so that there are runs without as well. */
-  private static final int WATCHED_EVERY = 7;
+  private static final int WATCHED_INTERVAL = 7;
 
   /** Longer than any time to live, by whatever clock. */
-  private static final Duration LAST_EXPIRY = StoreClient.LONGEST_LIFE.multipliedBy(2);
+  private static final Duration LAST_EXPIRY = StoreClient.MAX_LIFE.multipliedBy(2);
 
   private final StorePlan plan;
   private final StackSettings settings;
   private final ExploreStage stage;
   private final Simulation simulation;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final StackExploration exploration;
   private final ExploreRing<StackNode> ring;
   private final StoreHistory history;
@@ -75,16 +75,16 @@ final class StoreRun {
    */
   StoreRun(long seed, StorePlan plan, Codec codec, WorldFilter filter) {
     this.plan = plan;
-    dice = new SeededRandom(seed);
+    random = new SeededRandom(seed);
     simulation = ExploreNetwork.of(seed, codec);
-    stage = new ExploreStage(simulation, dice, filter, new SimulationLog(simulation));
-    settings = StackSettings.draw(dice);
+    stage = new ExploreStage(simulation, random, filter, new SimulationLog(simulation));
+    settings = StackSettings.draw(random);
     ExploredStack stack = new ExploredStack(codec, settings.stack(), filter, node -> {});
     exploration = new StackExploration(stage, stack, plan.seeds().nodes(), LOOK);
     ring = exploration.ring();
     history = new StoreHistory(simulation::now);
     keys = IntStream.range(0, plan.keys()).mapToObj(number -> "key " + number).toList();
-    boolean isWatched = seed % WATCHED_EVERY == 0;
+    boolean isWatched = seed % WATCHED_INTERVAL == 0;
     watcher = isWatched ? Optional.of(new StoreWatcher(stage, ring)) : Optional.empty();
   }
 
@@ -114,7 +114,7 @@ final class StoreRun {
             .grow(plan.seeds().nodes())
             .or(this::serveUnderFaults)
             .or(this::readAll)
-            .or(() -> exploration.within(LONGEST_HEALING, this::wrongOfWatcher));
+            .or(() -> exploration.within(MAX_HEALING, this::wrongOfWatcher));
     return check().or(() -> unhealed);
   }
 
@@ -128,14 +128,14 @@ final class StoreRun {
     look();
     exploration.disturb(plan.seeds().faults(), plan.seeds().lasts());
 
-    Optional<String> torn = exploration.within(LONGEST_HEALING, ring::disagreement);
+    Optional<String> torn = exploration.within(MAX_HEALING, ring::disagreement);
     simulation.run(CALM);
     clients.forEach(StoreClient::stop);
     simulation.runUntil(history::isAllAnswered, LAST_ANSWERS);
     return torn.or(
         () ->
             history.isAllAnswered()
-                ? exploration.within(LONGEST_HEALING, exploration::unhealed)
+                ? exploration.within(MAX_HEALING, exploration::unhealed)
                 : Optional.of("a client never got an answer"));
   }
 
@@ -164,13 +164,13 @@ final class StoreRun {
   private Optional<String> readOnce() {
     StoreCalls reader = new StoreCalls(plan.clients(), history);
     for (String key : keys) {
-      if (!isAnswered(() -> reader.get(dice.pick(ring.awake()), key))) {
+      if (!isAnswered(() -> reader.get(random.pick(ring.awake()), key))) {
         return Optional.of(key + " cannot be read");
       }
     }
     StoreWalk walk = new StoreWalk(plan.clients(), history, keys);
     do {
-      if (!isAnswered(() -> walk.step(dice.pick(ring.awake()), keys.size()))) {
+      if (!isAnswered(() -> walk.step(random.pick(ring.awake()), keys.size()))) {
         return Optional.of("no node can walk over all records");
       }
     } while (!walk.isAtStart());
@@ -181,8 +181,8 @@ final class StoreRun {
   private boolean isAnswered(Supplier<Question> ask) {
     long before = history.counts().ok();
     for (int i = 0; i < READ_TRIES && history.counts().ok() == before; i++) {
-      Question question = ask.get();
-      simulation.runUntil(() -> !question.isOpen(), LAST_ANSWERS);
+      Question request = ask.get();
+      simulation.runUntil(() -> !request.isOpen(), LAST_ANSWERS);
     }
     return history.counts().ok() > before;
   }

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** What is to be said of a history that has come to its end. */
 final class StoreVerdict {
-  private static final int MOST_STEPS = 500_000;
+  private static final int MAX_STEPS = 500_000;
 
   private StoreVerdict() {}
 
@@ -25,7 +25,7 @@ final class StoreVerdict {
 
   private static Optional<String> unordered(List<Operation> history) {
     Linearizability.Verdict verdict =
-        new Linearizability(MOST_STEPS, Counting.STEP_BY_STEP).check(history);
+        new Linearizability(MAX_STEPS, Counting.STEP_BY_STEP).check(history);
     return verdict instanceof Linearizability.Holds
         ? Optional.empty()
         : Optional.of(words(verdict));

@@ -48,7 +48,7 @@ final class StoreWalk {
   /** Asks for the next page; of a new walk if the last has come to its end. */
   Question step(ExploreProcess<StackNode> at, int limit) {
     Scan scan = new Scan(from, "", limit);
-    Question question = history.ask(client, at, List.of());
+    Question request = history.ask(client, at, List.of());
     at.node()
         .orElseThrow()
         .records()
@@ -56,10 +56,10 @@ final class StoreWalk {
             scan,
             StoreConfig.DEFAULT.timeout(),
             result ->
-                question.told(
+                request.told(
                     result.isOk() ? Answer.OK : Answer.UNAVAILABLE,
                     result.fold(page -> read(scan, page), failure -> List.of())));
-    return question;
+    return request;
   }
 
   /** Whether the next step begins a walk. */

@@ -38,7 +38,7 @@ final class StoreWatcher {
   void begin() {
     List<ExploreProcess<StackNode>> awake = ring.awake();
     if (life.filter(Life::lasts).isEmpty() && !awake.isEmpty()) {
-      life = Optional.of(new Life(stage.dice().pick(awake)));
+      life = Optional.of(new Life(stage.random().pick(awake)));
     }
     stage.simulation().at(LOOK, this::begin);
   }

@@ -8,14 +8,14 @@ import java.util.Arrays;
  * millisecond to a day; what is beyond counts as that.
  */
 final class Delays {
-  private static final double SHORTEST_NANOS = 1e5;
+  private static final double MIN_NANOS = 1e5;
   private static final double WIDTH = Math.log(1.05);
   private static final int CLASSES = 1 + classOf(Duration.ofDays(1).toNanos());
 
   private final long[] counts = new long[CLASSES];
 
   private static int classOf(long nanos) {
-    return (int) Math.max(0, Math.ceil(Math.log((double) nanos / SHORTEST_NANOS) / WIDTH));
+    return (int) Math.max(0, Math.ceil(Math.log((double) nanos / MIN_NANOS) / WIDTH));
   }
 
   void add(long nanos) {
@@ -35,7 +35,7 @@ final class Delays {
     for (int i = 0; i < CLASSES; i++) {
       seen += counts[i];
       if (seen >= rank) {
-        return SHORTEST_NANOS * Math.exp(i * WIDTH) / 1e6;
+        return MIN_NANOS * Math.exp(i * WIDTH) / 1e6;
       }
     }
     return 0;

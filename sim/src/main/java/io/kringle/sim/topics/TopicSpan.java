@@ -24,9 +24,9 @@ import java.util.function.Consumer;
  * is told.
  */
 final class TopicSpan implements Subscriber {
-  private static final Duration SHORTEST_WORK = Duration.ofMillis(1);
-  private static final Duration LONGEST_WORK = Duration.ofMillis(300);
-  private static final Duration LONGEST_THOUGHT = Duration.ofSeconds(3);
+  private static final Duration MIN_WORK = Duration.ofMillis(1);
+  private static final Duration MAX_WORK = Duration.ofMillis(300);
+  private static final Duration MAX_THOUGHT = Duration.ofSeconds(3);
   private static final double REFUSES = 0.3;
   private static final double DECIDES_LATER = 0.3;
 
@@ -133,7 +133,7 @@ final class TopicSpan implements Subscriber {
   public void received(Event event, Runnable done) {
     received(event);
     if (slow) {
-      later(stage.dice().between(SHORTEST_WORK, LONGEST_WORK), done);
+      later(stage.random().between(MIN_WORK, MAX_WORK), done);
     } else {
       done.run();
     }
@@ -193,19 +193,19 @@ final class TopicSpan implements Subscriber {
   }
 
   @Override
-  public void ended(Failure why) {
+  public void ended(Failure reason) {
     over = true;
     if (!place.durable) {
-      log.wrong(this + " was ended: " + why);
+      log.wrong(this + " was ended: " + reason);
     }
   }
 
   @Override
   public void offered(Event event, Consumer<Result<Bytes>> decide) {
-    if (stage.dice().chance(REFUSES)) {
+    if (stage.random().chance(REFUSES)) {
       decide.accept(Result.failed(Failure.Kind.REFUSED, "busy"));
-    } else if (stage.dice().chance(DECIDES_LATER)) {
-      later(stage.dice().between(SHORTEST_WORK, LONGEST_THOUGHT), () -> accept(event, decide));
+    } else if (stage.random().chance(DECIDES_LATER)) {
+      later(stage.random().between(MIN_WORK, MAX_THOUGHT), () -> accept(event, decide));
     } else {
       accept(event, decide);
     }

@@ -86,11 +86,11 @@ final class TopicsAudience {
   }
 
   private TopicsSubscriber subscriber(int number) {
-    boolean durable = stage.dice().chance(IS_DURABLE);
+    boolean durable = stage.random().chance(IS_DURABLE);
     Place place = place(number % topics.size(), durable);
-    Start from = stage.dice().chance(0.5) ? new Start.Now() : new Start.Oldest();
+    Start from = stage.random().chance(0.5) ? new Start.Now() : new Start.Oldest();
     SubscribeOptions plain =
-        SubscribeOptions.DEFAULT.from(from).buffer(stage.dice().between(1, 64), 1_000);
+        SubscribeOptions.DEFAULT.from(from).buffer(stage.random().between(1, 64), 1_000);
     SubscribeOptions options = durable ? plain.durable("durable " + number) : plain;
     return new TopicsSubscriber(number, stage, ring, log, place, options);
   }

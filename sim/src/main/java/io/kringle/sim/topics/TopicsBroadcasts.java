@@ -25,10 +25,10 @@ import java.util.Set;
  */
 final class TopicsBroadcasts {
   private static final Duration MEAN = Duration.ofSeconds(4);
-  private static final List<Duration> PATIENCE =
+  private static final List<Duration> TIMEOUT =
       List.of(Duration.ofMillis(500), Duration.ofSeconds(10));
-  private static final int MOST_HOPS = 6;
-  private static final int MOST_TO_ALL = 3;
+  private static final int MAX_HOPS = 6;
+  private static final int MAX_TO_ALL = 3;
   private static final double IS_FLOOD = 0.2;
 
   private final ExploreStage stage;
@@ -70,7 +70,7 @@ final class TopicsBroadcasts {
     stage
         .simulation()
         .at(
-            stage.dice().about(MEAN),
+            stage.random().about(MEAN),
             () -> {
               if (!stopped) {
                 turn(ring.awake());
@@ -87,22 +87,22 @@ final class TopicsBroadcasts {
     if (awake.isEmpty()) {
       return;
     }
-    StackNode from = stage.dice().pick(awake).node().orElseThrow();
-    if (stage.dice().chance(IS_FLOOD)) {
+    StackNode from = stage.random().pick(awake).node().orElseThrow();
+    if (stage.random().chance(IS_FLOOD)) {
       Bytes payload = Bytes.utf8("flood " + ++floods);
-      from.broadcasts().flood(payload, stage.dice().between(1, MOST_HOPS), done -> {});
+      from.broadcasts().flood(payload, stage.random().between(1, MAX_HOPS), done -> {});
     } else {
-      send(from, stage.dice().pick(PATIENCE));
+      send(from, stage.random().pick(TIMEOUT));
     }
   }
 
-  private Sent send(StackNode from, Duration patience) {
+  private Sent send(StackNode from, Duration timeout) {
     Sent one = new Sent("broadcast " + sent.size());
     sent.add(one);
     from.broadcasts()
         .broadcast(
             Bytes.utf8(one.text),
-            patience,
+            timeout,
             result -> {
               if (one.answer.isPresent()) {
                 log.wrong("there are two answers to '" + one.text + "'");
@@ -126,10 +126,10 @@ final class TopicsBroadcasts {
    * not as all that there are.
    */
   Optional<String> reachAll(ExploreRing<StackNode> ring) {
-    StackNode from = stage.dice().pick(ring.active()).node().orElseThrow();
+    StackNode from = stage.random().pick(ring.active()).node().orElseThrow();
     int nodes = ring.active().size();
     Sent last = reachAll(from);
-    for (int sent = 1; sent < MOST_TO_ALL && !isExact(last) && isCounted(last, nodes); sent++) {
+    for (int sent = 1; sent < MAX_TO_ALL && !isExact(last) && isCounted(last, nodes); sent++) {
       last = reachAll(from);
     }
     return isExact(last) && isCounted(last, nodes)
@@ -148,8 +148,8 @@ final class TopicsBroadcasts {
   }
 
   private Sent reachAll(StackNode from) {
-    Sent one = send(from, PATIENCE.get(1));
-    stage.simulation().runUntil(one.answer::isPresent, PATIENCE.get(1).multipliedBy(2));
+    Sent one = send(from, TIMEOUT.get(1));
+    stage.simulation().runUntil(one.answer::isPresent, TIMEOUT.get(1).multipliedBy(2));
     return one;
   }
 

@@ -12,7 +12,7 @@ package io.kringle.sim.topics;
  * @param beyond messages that a topic has kept although it was to keep fewer
  * @param anycasts that were asked for
  * @param handledTwice anycasts that were not declared idempotent, and that several accepted
- * @param noTaker anycasts of which it was said that no subscriber took them
+ * @param noAcceptor anycasts of which it was said that no subscriber took them
  * @param handled messages that members of groups have acknowledged
  * @param handledAgain those of them that another member had acknowledged already
  * @param deadLetters messages that groups have given up
@@ -26,7 +26,7 @@ public record TopicsCounts(
     long beyond,
     long anycasts,
     long handledTwice,
-    long noTaker,
+    long noAcceptor,
     long handled,
     long handledAgain,
     long deadLetters) {
@@ -42,7 +42,7 @@ public record TopicsCounts(
         beyond + other.beyond,
         anycasts + other.anycasts,
         handledTwice + other.handledTwice,
-        noTaker + other.noTaker,
+        noAcceptor + other.noAcceptor,
         handled + other.handled,
         handledAgain + other.handledAgain,
         deadLetters + other.deadLetters);

@@ -42,7 +42,7 @@ final class TopicsLog {
   private long handled;
   private long handledAgain;
   private long deadLetters;
-  private long noTaker;
+  private long noAcceptor;
 
   TopicsLog(LongSupplier now) {
     this.now = now;
@@ -197,15 +197,15 @@ final class TopicsLog {
   /** A message that is offered to some of a topic's subscribers. */
   static final class Offered {
     private final String text;
-    private final int takers;
+    private final int acceptors;
     private final boolean idempotent;
     private int handled;
     private boolean isUnhandled;
     private boolean answered;
 
-    private Offered(String text, int takers, boolean idempotent) {
+    private Offered(String text, int acceptors, boolean idempotent) {
       this.text = text;
-      this.takers = takers;
+      this.acceptors = acceptors;
       this.idempotent = idempotent;
     }
 
@@ -214,8 +214,8 @@ final class TopicsLog {
     }
   }
 
-  Offered offer(int takers, boolean idempotent) {
-    Offered offered = new Offered("offer %d".formatted(offers.size()), takers, idempotent);
+  Offered offer(int acceptors, boolean idempotent) {
+    Offered offered = new Offered("offer %d".formatted(offers.size()), acceptors, idempotent);
     offers.add(offered);
     offersByText.put(offered.text, offered);
     return offered;
@@ -242,11 +242,13 @@ final class TopicsLog {
     }
     offered.answered = true;
     offered.isUnhandled = isUnhandled;
-    noTaker += wasRefused ? 1 : 0;
+    noAcceptor += wasRefused ? 1 : 0;
   }
 
   private long handledTwice() {
-    return offers.stream().filter(each -> !each.idempotent && each.handled > each.takers).count();
+    return offers.stream()
+        .filter(each -> !each.idempotent && each.handled > each.acceptors)
+        .count();
   }
 
   // ---- the verdict
@@ -258,7 +260,7 @@ final class TopicsLog {
   /** The first thing that must not be. */
   Optional<String> wrong() {
     for (Offered each : offers) {
-      if (!each.idempotent && each.handled > each.takers) {
+      if (!each.idempotent && each.handled > each.acceptors) {
         wrong("'%s' was handled %d times".formatted(each.text, each.handled));
       }
       if (!each.idempotent && each.isUnhandled && each.handled > 0) {
@@ -289,7 +291,7 @@ final class TopicsLog {
         beyond,
         offers.size(),
         handledTwice(),
-        noTaker,
+        noAcceptor,
         handled,
         handledAgain,
         deadLetters);

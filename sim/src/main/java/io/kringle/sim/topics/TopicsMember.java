@@ -25,15 +25,15 @@ import java.util.function.Consumer;
 final class TopicsMember {
   private static final Duration SOONEST_LOOK = Duration.ofMillis(50);
   private static final Duration LATEST_LOOK = Duration.ofSeconds(2);
-  private static final Duration SHORTEST_WORK = Duration.ofMillis(1);
-  private static final Duration LONGEST_WORK = Duration.ofSeconds(2);
-  private static final List<Duration> PATIENCE =
+  private static final Duration MIN_WORK = Duration.ofMillis(1);
+  private static final Duration MAX_WORK = Duration.ofSeconds(2);
+  private static final List<Duration> TIMEOUT =
       List.of(Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
   /** So short that a message is given up, by its last attempt, while the run looks on. */
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  private static final int MOST_ROOM = 16;
+  private static final int MAX_ROOM = 16;
   private static final double LEAVES = 0.02;
   private static final double GIVES_BACK = 0.1;
   private static final double WORKS = 0.3;
@@ -52,21 +52,21 @@ final class TopicsMember {
     this.ring = ring;
     this.log = log;
     this.group = group;
-    SeededRandom dice = stage.dice();
-    Start from = dice.chance(0.5) ? new Start.Now() : new Start.Oldest();
+    SeededRandom random = stage.random();
+    Start from = random.chance(0.5) ? new Start.Now() : new Start.Oldest();
     Duration pause = group.isPoisoned() ? PAUSE : GroupOptions.DEFAULT.retryDelay();
     options =
         GroupOptions.DEFAULT
             .from(from)
             .retryDelay(pause)
-            .concurrency(dice.between(1, MOST_ROOM))
-            .ackTimeout(dice.pick(PATIENCE));
+            .concurrency(random.between(1, MAX_ROOM))
+            .ackTimeout(random.pick(TIMEOUT));
   }
 
   /** Begins, and goes on by itself. */
   void begin() {
     look();
-    stage.simulation().at(stage.dice().between(SOONEST_LOOK, LATEST_LOOK), this::begin);
+    stage.simulation().at(stage.random().between(SOONEST_LOOK, LATEST_LOOK), this::begin);
   }
 
   /** From now on it stays, and forgets nothing. */
@@ -77,11 +77,11 @@ final class TopicsMember {
   private void look() {
     List<ExploreProcess<StackNode>> awake = ring.awake();
     if (present.filter(Stay::isAlive).isPresent()) {
-      if (!settled && stage.dice().chance(LEAVES)) {
+      if (!settled && stage.random().chance(LEAVES)) {
         present.get().leave();
       }
     } else if (!awake.isEmpty()) {
-      Stay stay = new Stay(stage.dice().pick(awake));
+      Stay stay = new Stay(stage.random().pick(awake));
       present = Optional.of(stay);
       stay.begin();
     }
@@ -129,16 +129,16 @@ final class TopicsMember {
       }
       String text = new String(event.payload().array(), UTF_8);
       log.handed(event.topic(), event.sequence(), text);
-      SeededRandom dice = stage.dice();
+      SeededRandom random = stage.random();
       if (group.cannotHandle(text)) {
         handled.accept(false);
-      } else if (dice.chance(GIVES_BACK)) {
+      } else if (random.chance(GIVES_BACK)) {
         handled.accept(false);
-      } else if (dice.chance(WORKS)) {
+      } else if (random.chance(WORKS)) {
         stage
             .simulation()
-            .at(dice.between(SHORTEST_WORK, LONGEST_WORK), () -> acknowledge(event, handled));
-      } else if (settled || !dice.chance(FORGETS)) {
+            .at(random.between(MIN_WORK, MAX_WORK), () -> acknowledge(event, handled));
+      } else if (settled || !random.chance(FORGETS)) {
         acknowledge(event, handled);
       }
     }

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param counts what happened to messages
  * @param delays from publishing to each delivery
  * @param deepest how many nodes were above another in a tree, at the most
- * @param mostChildren of a node in one tree
+ * @param maxChildren of a node in one tree
  * @param traceHash a digest of every delivery in its order
  * @param story what was done to the ring, line by line
  */
@@ -22,7 +22,7 @@ public record TopicsOutcome(
     TopicsCounts counts,
     Delays delays,
     int deepest,
-    int mostChildren,
+    int maxChildren,
     long traceHash,
     List<String> story)
     implements SeedOutcome {
@@ -34,6 +34,6 @@ public record TopicsOutcome(
 
   TopicsOutcome withoutStory() {
     return new TopicsOutcome(
-        seed, wrong, counts, delays, deepest, mostChildren, traceHash, List.of());
+        seed, wrong, counts, delays, deepest, maxChildren, traceHash, List.of());
   }
 }

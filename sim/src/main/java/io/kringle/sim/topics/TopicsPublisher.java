@@ -29,11 +29,11 @@ final class TopicsPublisher {
   /** How often a node publishes many messages at once, and how many at the most. */
   private static final double BURSTS = 0.05;
 
-  private static final int MOST_IN_BURST = 12;
+  private static final int MAX_IN_BURST = 12;
   private static final Duration SOONEST_AGAIN = Duration.ofMillis(1);
   private static final Duration LATEST_AGAIN = Duration.ofSeconds(10);
-  private static final int MOST_TAKERS = 3;
-  private static final List<Duration> PATIENCE =
+  private static final int MAX_ACCEPTORS = 3;
+  private static final List<Duration> TIMEOUT =
       List.of(Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofSeconds(20));
 
   private final ExploreStage stage;
@@ -56,7 +56,7 @@ final class TopicsPublisher {
     stage
         .simulation()
         .at(
-            stage.dice().about(mean),
+            stage.random().about(mean),
             () -> {
               if (!stopped) {
                 turn();
@@ -72,12 +72,12 @@ final class TopicsPublisher {
   private void turn() {
     List<ExploreProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty()) {
-      ExploreProcess<StackNode> at = stage.dice().pick(awake);
-      String topic = stage.dice().pick(topics);
-      if (stage.dice().chance(OFFERS)) {
+      ExploreProcess<StackNode> at = stage.random().pick(awake);
+      String topic = stage.random().pick(topics);
+      if (stage.random().chance(OFFERS)) {
         offer(at, topic);
       } else {
-        int count = stage.dice().chance(BURSTS) ? stage.dice().between(2, MOST_IN_BURST) : 1;
+        int count = stage.random().chance(BURSTS) ? stage.random().between(2, MAX_IN_BURST) : 1;
         for (int i = 0; i < count; i++) {
           publish(at, topic);
         }
@@ -96,17 +96,17 @@ final class TopicsPublisher {
     Publication publication = log.publish(topic);
     publish(at, publication);
     boolean isKept = !TopicsAudience.isLimited(topics.indexOf(topic));
-    if (isKept && stage.dice().chance(AGAIN)) {
+    if (isKept && stage.random().chance(AGAIN)) {
       stage
           .simulation()
-          .at(stage.dice().between(SOONEST_AGAIN, LATEST_AGAIN), () -> again(publication));
+          .at(stage.random().between(SOONEST_AGAIN, LATEST_AGAIN), () -> again(publication));
     }
   }
 
   private void again(Publication publication) {
     List<ExploreProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty() && !stopped) {
-      publish(stage.dice().pick(awake), publication);
+      publish(stage.random().pick(awake), publication);
     }
   }
 
@@ -131,12 +131,13 @@ final class TopicsPublisher {
   }
 
   private void offer(ExploreProcess<StackNode> at, String topic) {
-    boolean idempotent = stage.dice().chance(IS_IDEMPOTENT);
-    AnycastOptions.Order order = stage.dice().pick(List.of(AnycastOptions.Order.values()));
-    AnycastOptions options = new AnycastOptions(order, stage.dice().pick(PATIENCE), idempotent);
-    int takers = stage.dice().chance(TO_SEVERAL) ? stage.dice().between(2, MOST_TAKERS) : 1;
-    Offered offered = log.offer(takers, idempotent);
-    if (takers == 1) {
+    boolean idempotent = stage.random().chance(IS_IDEMPOTENT);
+    AnycastOptions.Order order = stage.random().pick(List.of(AnycastOptions.Order.values()));
+    AnycastOptions options = new AnycastOptions(order, stage.random().pick(TIMEOUT), idempotent);
+    int acceptors =
+        stage.random().chance(TO_SEVERAL) ? stage.random().between(2, MAX_ACCEPTORS) : 1;
+    Offered offered = log.offer(acceptors, idempotent);
+    if (acceptors == 1) {
       Answer answer = new Answer(at, offered.text());
       at.node()
           .orElseThrow()
@@ -150,7 +151,7 @@ final class TopicsPublisher {
           .manycast(
               topic,
               bytes(offered.text()),
-              takers,
+              acceptors,
               options,
               result -> told(offered, answer, result));
     }
@@ -159,7 +160,7 @@ final class TopicsPublisher {
   private void told(Offered offered, Answer answer, Result<?> result) {
     answer.come();
     Failure.Kind kind = result.fold(any -> Failure.Kind.OUTCOME_UNKNOWN, failure -> failure.kind());
-    log.told(offered, isCertain(result), kind == Failure.Kind.NO_TAKER);
+    log.told(offered, isCertain(result), kind == Failure.Kind.NO_ACCEPTOR);
   }
 
   /** Whether what was asked for certainly has not happened, and will not. */

@@ -34,7 +34,7 @@ public record TopicsReport(List<TopicsOutcome> outcomes) implements SeedReport<T
   }
 
   /** The most children that a node had in one tree. */
-  public int mostChildren() {
-    return outcomes.stream().mapToInt(TopicsOutcome::mostChildren).max().orElse(0);
+  public int maxChildren() {
+    return outcomes.stream().mapToInt(TopicsOutcome::maxChildren).max().orElse(0);
   }
 }

@@ -32,14 +32,14 @@ import java.util.stream.IntStream;
  *   <li>Growth, without faults; every second topic is told to keep little.
  *   <li>Subscribers and publishers begin, and then the faults; {@link ExploredStack} says what
  *       these leave alone.
- *   <li>Healing: within {@link #LONGEST_HEALING} the nodes are one ring again, with all replicas
- *       equal; each publisher has its last answer; each subscriber has got all that there is.
+ *   <li>Healing: within {@link #MAX_HEALING} the nodes are one ring again, with all replicas equal;
+ *       each publisher has its last answer; each subscriber has got all that there is.
  *   <li>A subscriber that comes only then gets all that is kept, and that is as much as was wanted.
  * </ol>
  */
 final class TopicsRun {
   /** How long the ring, and then each subscriber, has to be as it should be. */
-  static final Duration LONGEST_HEALING = Duration.ofMinutes(2);
+  static final Duration MAX_HEALING = Duration.ofMinutes(2);
 
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(90);
   private static final Duration LOOK = Duration.ofMillis(500);
@@ -49,7 +49,7 @@ final class TopicsRun {
   private final TopicsSettings settings;
   private final ExploreStage stage;
   private final Simulation simulation;
-  private final SeededRandom dice;
+  private final SeededRandom random;
   private final StackExploration exploration;
   private final ExploreRing<StackNode> ring;
   private final TopicsLog log;
@@ -58,7 +58,7 @@ final class TopicsRun {
   private final TopicsPublisher publisher;
   private final TopicsBroadcasts broadcasts;
   private int deepest;
-  private int mostChildren;
+  private int maxChildren;
 
   /**
    * A run that has not begun.
@@ -68,10 +68,10 @@ final class TopicsRun {
    */
   TopicsRun(long seed, TopicsPlan plan, Codec codec, WorldFilter filter) {
     this.plan = plan;
-    dice = new SeededRandom(seed);
+    random = new SeededRandom(seed);
     simulation = ExploreNetwork.of(seed, codec);
-    stage = new ExploreStage(simulation, dice, filter, new SimulationLog(simulation));
-    settings = TopicsSettings.draw(dice);
+    stage = new ExploreStage(simulation, random, filter, new SimulationLog(simulation));
+    settings = TopicsSettings.draw(random);
     log = new TopicsLog(simulation::now);
     broadcasts = new TopicsBroadcasts(stage, log);
     ExploredStack stack = new ExploredStack(codec, settings.stack(), filter, broadcasts::listenAt);
@@ -98,7 +98,7 @@ final class TopicsRun {
         log.counts(),
         log.delays(),
         deepest,
-        mostChildren,
+        maxChildren,
         simulation.traceHash(),
         stage.story().lines());
   }
@@ -111,7 +111,7 @@ final class TopicsRun {
             .or(this::limit)
             .or(this::publishUnderFaults)
             .or(this::readAll)
-            .or(() -> exploration.unsettled(LONGEST_HEALING))
+            .or(() -> exploration.unsettled(MAX_HEALING))
             .or(() -> broadcasts.reachAll(ring));
     audience.check();
     broadcasts.check();
@@ -141,7 +141,7 @@ final class TopicsRun {
   }
 
   private StackNode pick() {
-    return dice.pick(ring.awake()).node().orElseThrow();
+    return random.pick(ring.awake()).node().orElseThrow();
   }
 
   private boolean isSoon(BooleanSupplier what) {
@@ -159,24 +159,24 @@ final class TopicsRun {
     publisher.stop();
     broadcasts.stop();
     audience.settle();
-    Optional<String> torn = exploration.within(LONGEST_HEALING, exploration::unhealed);
+    Optional<String> torn = exploration.within(MAX_HEALING, exploration::unhealed);
     return torn.or(
             () ->
                 isSoon(() -> !publisher.isAwaiting())
                     ? Optional.empty()
                     : Optional.of("a publisher never got an answer"))
         .or(this::lastWords)
-        .or(() -> exploration.within(LONGEST_HEALING, audience::behind));
+        .or(() -> exploration.within(MAX_HEALING, audience::behind));
   }
 
   private void look() {
     for (ExploreProcess<StackNode> process : ring.up()) {
       TopicsStats stats = process.node().orElseThrow().topicsStats();
       deepest = Math.max(deepest, stats.depth());
-      mostChildren = Math.max(mostChildren, stats.mostChildren());
+      maxChildren = Math.max(maxChildren, stats.maxChildren());
     }
-    if (mostChildren > settings.stack().topics().tree().fanOut()) {
-      log.wrong("a node has " + mostChildren + " children");
+    if (maxChildren > settings.stack().topics().tree().fanOut()) {
+      log.wrong("a node has " + maxChildren + " children");
     }
     simulation.at(LOOK, this::look);
   }
@@ -191,7 +191,7 @@ final class TopicsRun {
         if (!isSoon(() -> !ring.awake().isEmpty())) {
           return Optional.of("no node is awake");
         }
-        publisher.publish(dice.pick(ring.awake()), topic);
+        publisher.publish(random.pick(ring.awake()), topic);
         isSoon(() -> !publisher.isAwaiting());
       }
       if (log.counts().published() == before) {
@@ -204,7 +204,7 @@ final class TopicsRun {
   /** Reads as new subscribers. */
   private Optional<String> readAll() {
     List<TopicsSubscriber> readers = audience.addReaders();
-    Optional<String> behind = exploration.within(LONGEST_HEALING, audience::behind);
+    Optional<String> behind = exploration.within(MAX_HEALING, audience::behind);
     if (behind.isEmpty()) {
       for (int topic = 0; topic < topics.size(); topic++) {
         checkKept(topic, readers.get(topic));

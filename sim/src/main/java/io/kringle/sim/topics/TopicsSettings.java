@@ -20,14 +20,14 @@ record TopicsSettings(StackConfig stack, Retention limited) {
   private static final List<Integer> HISTORIES = List.of(1, 8, 256);
   private static final List<Integer> KEPT = List.of(1, 5, 50);
 
-  static TopicsSettings draw(SeededRandom dice) {
-    StackConfig store = StackSettings.draw(dice).stack();
+  static TopicsSettings draw(SeededRandom random) {
+    StackConfig store = StackSettings.draw(random).stack();
     TopicsConfig topics =
         TopicsConfig.DEFAULT
-            .withFanOut(dice.pick(FAN_OUTS))
+            .withFanOut(random.pick(FAN_OUTS))
             .withHistory(
                 new TopicsConfig.HistorySize(
-                    dice.pick(HISTORIES), TopicsConfig.DEFAULT.history().bytes()));
+                    random.pick(HISTORIES), TopicsConfig.DEFAULT.history().bytes()));
     Retention plain = Retention.DEFAULT;
     return new TopicsSettings(
         new StackConfig(
@@ -37,7 +37,7 @@ record TopicsSettings(StackConfig stack, Retention limited) {
             store.store(),
             topics,
             store.defence()),
-        new Retention(dice.pick(KEPT), plain.bytes(), plain.age()));
+        new Retention(random.pick(KEPT), plain.bytes(), plain.age()));
   }
 
   @Override

@@ -47,13 +47,13 @@ final class TopicsSubscriber {
     this.log = log;
     this.place = place;
     this.options = options;
-    this.slow = stage.dice().chance(IS_SLOW);
+    this.slow = stage.random().chance(IS_SLOW);
   }
 
   /** Begins, and goes on by itself. */
   void begin() {
     look();
-    stage.simulation().at(stage.dice().between(SOONEST_LOOK, LATEST_LOOK), this::begin);
+    stage.simulation().at(stage.random().between(SOONEST_LOOK, LATEST_LOOK), this::begin);
   }
 
   /** From now on it stays where it is, unless it has to go. */
@@ -65,14 +65,14 @@ final class TopicsSubscriber {
     Optional<TopicSpan> alive = present.filter(TopicSpan::isAlive);
     if (alive.isEmpty()) {
       home().ifPresent(this::subscribe);
-    } else if (!settled && alive.get().isConfirmed() && stage.dice().chance(LEAVES)) {
+    } else if (!settled && alive.get().isConfirmed() && stage.random().chance(LEAVES)) {
       leave(alive.get());
     }
   }
 
   /** A durable one may forget to unsubscribe: the next holder of its name ends it. */
   private void leave(TopicSpan alive) {
-    if (place.isDurable() && stage.dice().chance(0.5)) {
+    if (place.isDurable() && stage.random().chance(0.5)) {
       home().ifPresent(this::subscribe);
     } else {
       alive.cancel();
@@ -82,7 +82,7 @@ final class TopicsSubscriber {
   private Optional<ExploreProcess<StackNode>> home() {
     List<ExploreProcess<StackNode>> awake = ring.awake();
     return place.isDurable()
-        ? Optional.of(awake).filter(all -> !all.isEmpty()).map(stage.dice()::pick)
+        ? Optional.of(awake).filter(all -> !all.isEmpty()).map(stage.random()::pick)
         : awake.stream().filter(each -> each.number() == number % ring.founded()).findFirst();
   }
 

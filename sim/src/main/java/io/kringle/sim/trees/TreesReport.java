@@ -32,9 +32,9 @@ public record TreesReport(
     long messages,
     double virtualSeconds,
     long traceHash) {
-  private static final double LONGEST_STRETCH = 1.7;
-  private static final int MOST_COPIES = 16;
-  private static final double MOST_TREES = 5;
+  private static final double MAX_STRETCH = 1.7;
+  private static final int MAX_COPIES = 16;
+  private static final double MAX_TREES = 5;
 
   /** How often a message was not handed over, though it should have been. */
   public long missing() {
@@ -55,8 +55,8 @@ public record TreesReport(
   public boolean marksHold() {
     return missing() == 0
         && repeated == 0
-        && stretch() <= LONGEST_STRETCH
-        && copies.max() <= MOST_COPIES
-        && treesRatio() <= MOST_TREES;
+        && stretch() <= MAX_STRETCH
+        && copies.max() <= MAX_COPIES
+        && treesRatio() <= MAX_TREES;
   }
 }

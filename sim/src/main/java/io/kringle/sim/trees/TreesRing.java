@@ -30,7 +30,7 @@ import java.util.function.LongConsumer;
  */
 final class TreesRing {
   private static final Duration BETWEEN_JOINS = Duration.ofMillis(20);
-  private static final Duration LONGEST_FORMING = Duration.ofMinutes(3);
+  private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration LOOK = Duration.ofSeconds(5);
   private static final int DOORS = 3;
 
@@ -94,7 +94,7 @@ final class TreesRing {
       simulation.run(BETWEEN_JOINS);
       progress.accept(joined.size());
     }
-    long end = simulation.now() + LONGEST_FORMING.toNanos();
+    long end = simulation.now() + MAX_FORMING.toNanos();
     Optional<String> wrong = unformed();
     while (wrong.isPresent() && simulation.now() < end) {
       simulation.run(LOOK);
@@ -102,8 +102,8 @@ final class TreesRing {
       wrong = unformed();
     }
     wrong.ifPresent(
-        why -> {
-          throw new IllegalStateException(why);
+        reason -> {
+          throw new IllegalStateException(reason);
         });
   }
 

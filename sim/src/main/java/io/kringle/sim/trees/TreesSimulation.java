@@ -27,9 +27,9 @@ import java.util.stream.IntStream;
  */
 public final class TreesSimulation {
   private static final Duration SUBSCRIBING = Duration.ofSeconds(30);
-  private static final Duration LONGEST_CONFIRMING = Duration.ofSeconds(30);
+  private static final Duration MAX_CONFIRMING = Duration.ofSeconds(30);
   private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(1);
-  private static final Duration LONGEST_DELIVERY = Duration.ofSeconds(30);
+  private static final Duration MAX_DELIVERY = Duration.ofSeconds(30);
   private static final Bytes MESSAGE = Bytes.utf8("one message of a topic");
 
   private final TreesPlan plan;
@@ -81,7 +81,7 @@ public final class TreesSimulation {
    */
   public void subscribe(LongConsumer progress) {
     topics().forEach(this::subscribe);
-    long end = simulation.now() + SUBSCRIBING.plus(LONGEST_CONFIRMING).toNanos();
+    long end = simulation.now() + SUBSCRIBING.plus(MAX_CONFIRMING).toNanos();
     long all = plan.subscriptions();
     while (confirmed < all && simulation.now() < end) {
       simulation.run(BETWEEN_ROUNDS);
@@ -143,7 +143,7 @@ public final class TreesSimulation {
       }
       progress.accept(log.delivered());
     }
-    simulation.runUntil(() -> log.delivered() >= plan.deliveries(), LONGEST_DELIVERY);
+    simulation.runUntil(() -> log.delivered() >= plan.deliveries(), MAX_DELIVERY);
     progress.accept(log.delivered());
   }
 

@@ -64,11 +64,11 @@ class ChurnFileTest {
 
   @Test
   void linesAndNamesAreBounded() {
-    assertThatThrownBy(() -> read("1 join " + "a".repeat(ChurnFile.LONGEST_NAME + 1)))
+    assertThatThrownBy(() -> read("1 join " + "a".repeat(ChurnFile.MAX_NAME + 1)))
         .hasMessageContaining("at most 100 characters");
-    assertThatThrownBy(() -> read("1 join " + "a".repeat(ChurnFile.LONGEST_LINE)))
+    assertThatThrownBy(() -> read("1 join " + "a".repeat(ChurnFile.MAX_LINE)))
         .hasMessageContaining("more than 1000 characters");
-    assertThatThrownBy(() -> read("#\n".repeat(ChurnFile.MOST_LINES + 1)))
+    assertThatThrownBy(() -> read("#\n".repeat(ChurnFile.MAX_LINES + 1)))
         .hasMessageContaining("more than 1000000 lines");
   }
 

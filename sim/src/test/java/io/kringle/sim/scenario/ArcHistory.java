@@ -16,7 +16,7 @@ import java.util.function.Consumer;
  */
 final class ArcHistory {
   private static final Comparator<ArcStatus> AGE =
-      Comparator.comparingLong(ArcStatus::epoch).thenComparingLong(ArcStatus::generation);
+      Comparator.comparingLong(ArcStatus::term).thenComparingLong(ArcStatus::generation);
 
   private final Map<Long, ArcStatus> latest = new LinkedHashMap<>();
   private final Consumer<ArcStatus> changed;
@@ -63,15 +63,15 @@ final class ArcHistory {
 
   private static String describeGroup(ArcStatus arc) {
     String group =
-        "leader %s, epoch %s, members %s"
+        "leader %s, term %s, members %s"
             .formatted(
                 arc.leader().map(NodeNames::of).orElse("unknown"),
-                number(arc.epoch()),
+                number(arc.term()),
                 NodeNames.of(arc.members()));
     return arc.learners().isEmpty() ? group : group + ", learners " + NodeNames.of(arc.learners());
   }
 
-  /** An epoch or index. After a recovery they begin far above all before, here with r+0. */
+  /** A term or index. After a recovery they begin far above all before, here with r+0. */
   private static String number(long number) {
     return number >>> Integer.SIZE == 0 ? String.valueOf(number) : "r+" + (int) number;
   }

@@ -22,8 +22,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Which messages a trace shows, and which of their fields: {@code RequestVote(epoch,pre)}. Kinds
- * and fields are those of the message records. A routed message is shown as what it carries.
+ * Which messages a trace shows, and which of their fields: {@code RequestVote(term,pre)}. Kinds and
+ * fields are those of the message records. A routed message is shown as what it carries.
  */
 final class MessageFilter {
   private static final Pattern KIND = Pattern.compile("([\\w.]+)(?:\\(([\\w.,]+)\\))?");

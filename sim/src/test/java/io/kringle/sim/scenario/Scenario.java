@@ -13,18 +13,18 @@ import java.util.List;
  * <pre>
  * ring 3 seed=1
  * focus apple
- *   arc a0…18: leader a, epoch 5, members a b c
+ *   arc a0…18: leader a, term 5, members a b c
  * put apple red at b
  *   put apple: version 1
  *
- * trace RequestVote(epoch,pre) VoteReply(granted)
+ * trace RequestVote(term,pre) VoteReply(granted)
  * crash a
  * await leader apple
- *   c → a✗ b  RequestVote epoch=6 pre=true
+ *   c → a✗ b  RequestVote term=6 pre=true
  *   b → c  VoteReply granted=true
- *   c → a✗ b  RequestVote epoch=6 pre=false
+ *   c → a✗ b  RequestVote term=6 pre=false
  *   b → c  VoteReply granted=true
- *   arc a0…18: leader c, epoch 6, members a b c
+ *   arc a0…18: leader c, term 6, members a b c
  * get apple at c
  *   get apple: red
  * </pre>
@@ -49,7 +49,7 @@ import java.util.List;
  * <tr><td>{@code partition a | b c}<td>the links between the sides are cut
  * <tr><td>{@code heal}<td>all links are joined again
  * <tr><td>{@code advance 2s}<td>time passes
- * <tr><td>{@code await leader KEY}<td>until the key's arc has a leader of a later epoch than now
+ * <tr><td>{@code await leader KEY}<td>until the key's arc has a leader of a later term than now
  * <tr><td>{@code await message}<td>until a message is sent that is traced; it has not arrived then
  * <tr><td>{@code await quiet}<td>until the nodes are one ring, and no arc has changed for 15 s
  * <tr><td>{@code put KEY VALUE at a}<td>a client of a node writes

@@ -47,9 +47,9 @@ final class ScenarioClient {
 
   private BooleanSupplier ask(
       Map<String, String> words, String text, BiConsumer<NodeStack, Question> asking) {
-    Question question = new Question(text, trace);
-    ring.get().node(words.get("NODE")).step(stack -> asking.accept(stack, question));
-    return question;
+    Question request = new Question(text, trace);
+    ring.get().node(words.get("NODE")).step(stack -> asking.accept(stack, request));
+    return request;
   }
 
   private BooleanSupplier put(Map<String, String> words) {
@@ -58,8 +58,8 @@ final class ScenarioClient {
     return ask(
         words,
         "put " + key,
-        (stack, question) ->
-            stack.store().put(key, value, WriteCondition.NONE, question.answer(this::describe)));
+        (stack, request) ->
+            stack.store().put(key, value, WriteCondition.NONE, request.answer(this::describe)));
   }
 
   private Object describe(WriteOutcome outcome) {
@@ -73,12 +73,12 @@ final class ScenarioClient {
     return ask(
         words,
         "get " + key,
-        (stack, question) ->
+        (stack, request) ->
             stack
                 .store()
                 .get(
                     key,
-                    question.answer(entry -> entry.value().map(Bytes::toUtf8).orElse("no value"))));
+                    request.answer(entry -> entry.value().map(Bytes::toUtf8).orElse("no value"))));
   }
 
   private BooleanSupplier fill(Map<String, String> words) {
@@ -90,12 +90,12 @@ final class ScenarioClient {
     return ask(
         words,
         "fill " + count,
-        (stack, question) ->
+        (stack, request) ->
             stack
                 .store()
                 .writeAll(
                     writes,
-                    question.answer(
+                    request.answer(
                         outcomes -> outcomes.stream().filter(Result::isOk).count() + " written")));
   }
 
@@ -105,11 +105,11 @@ final class ScenarioClient {
     return ask(
         words,
         "recover " + key,
-        (stack, question) ->
+        (stack, request) ->
             stack.recover(
                 arc,
                 RecoveryConsent.LOSE_WRITES,
-                question.answer(
+                request.answer(
                     recovery ->
                         recovery.recovered() ? "done" : "refused, " + recovery.obstacles())));
   }
@@ -119,13 +119,13 @@ final class ScenarioClient {
     return ask(
         words,
         "subscribe " + topic,
-        (stack, question) ->
+        (stack, request) ->
             stack
                 .topics()
                 .subscribe(
                     topic,
                     event -> tell(words.get("NODE") + " receives", event),
-                    question.answer(subscription -> "confirmed")));
+                    request.answer(subscription -> "confirmed")));
   }
 
   private BooleanSupplier work(Map<String, String> words) {
@@ -138,7 +138,7 @@ final class ScenarioClient {
     return ask(
         words,
         "work " + topic,
-        (stack, question) ->
+        (stack, request) ->
             stack
                 .topics()
                 .join(
@@ -146,7 +146,7 @@ final class ScenarioClient {
                     GROUP,
                     member,
                     GroupOptions.DEFAULT,
-                    question.answer(membership -> "confirmed")));
+                    request.answer(membership -> "confirmed")));
   }
 
   private void tell(String what, TopicOperations.Event event) {
@@ -159,11 +159,11 @@ final class ScenarioClient {
     return ask(
         words,
         "publish " + topic,
-        (stack, question) ->
+        (stack, request) ->
             stack
                 .topics()
                 .publish(
-                    topic, text, question.answer(published -> "message " + published.sequence())));
+                    topic, text, request.answer(published -> "message " + published.sequence())));
   }
 
   private BooleanSupplier broadcast(Map<String, String> words) {
@@ -171,13 +171,13 @@ final class ScenarioClient {
     return ask(
         words,
         "broadcast " + text,
-        (stack, question) ->
+        (stack, request) ->
             stack
                 .broadcasts()
                 .broadcast(
                     Bytes.utf8(text),
                     BROADCAST_WITHIN,
-                    question.answer(
+                    request.answer(
                         reach -> (reach.exact() ? "" : "at least ") + reach.nodes() + " nodes")));
   }
 }

@@ -173,7 +173,7 @@ final class ScenarioCommands {
 
   private BooleanSupplier awaitLeader(Map<String, String> words) {
     String key = words.get("KEY");
-    long before = ring().arc(key).epoch();
-    return () -> ring().arcs().find(key).filter(arc -> arc.epoch() > before).isPresent();
+    long before = ring().arc(key).term();
+    return () -> ring().arcs().find(key).filter(arc -> arc.term() > before).isPresent();
   }
 }

@@ -72,11 +72,11 @@ final class ScenarioRunnerTest {
     "advance soon, cannot be parsed to a Duration",
     "ring many seed=1, many",
   })
-  void aWrongCommandIsTold(String command, String why) {
+  void aWrongCommandIsTold(String command, String reason) {
     assertThatThrownBy(scenario(List.of("# Wrong.", "ring 1 seed=1", "", command))::replay)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageStartingWith("test.txt:4: ")
-        .hasMessageContaining(why);
+        .hasMessageContaining(reason);
   }
 
   @Test

@@ -22,7 +22,7 @@ final class ScenarioTest {
   private static final Path FILES = Checkout.root().resolve("sim/src/test/scenarios");
 
   /** More than that is not read. */
-  private static final int MOST_LINES = 80;
+  private static final int MAX_LINES = 80;
 
   @TestFactory
   List<DynamicTest> scenarios() throws IOException {
@@ -63,7 +63,7 @@ final class ScenarioTest {
     }
     List<String> lines = Files.readAllLines(file);
     new Scenario(name, lines).verify();
-    assertThat(lines).as(name).hasSizeLessThanOrEqualTo(MOST_LINES);
+    assertThat(lines).as(name).hasSizeLessThanOrEqualTo(MAX_LINES);
     assertThat(lines.stream().takeWhile(line -> line.startsWith("#")))
         .as("%s begins by what it shows, and names an invariant or a chapter", name)
         .anyMatch(line -> line.contains("docs/"));

@@ -25,19 +25,21 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
-/** Bugs that queues may have, as shelves that make a sound queue behave as if it had them. */
+/**
+ * Bugs that queues may have, as item collections that make a sound queue behave as if it had them.
+ */
 enum PlantedTaskBug {
   /** Tasks are handed out while their attempts are yet to be decided. */
   HANDED_OUT_TOO_EARLY {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+        public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
           if (!holds(codec, change, TaskItem.Claim.class)) {
-            return super.change(shelf, change, done);
+            return super.change(collection, change, done);
           }
-          Optional<Failure> refusal = super.change(shelf, change, isDecided -> {});
+          Optional<Failure> refusal = super.change(collection, change, isDecided -> {});
           if (refusal.isEmpty()) {
             world.after(Duration.ZERO, () -> done.accept(true));
           }
@@ -50,33 +52,34 @@ enum PlantedTaskBug {
   /** The outcome of an attempt that was superseded is taken for that of the present one. */
   OUTCOME_WITHOUT_TOKEN {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
+        protected void pass(
+            Handler handler, Id collection, Message request, Consumer<Message> answer) {
           super.pass(
               handler,
-              shelf,
-              question instanceof TaskMessage.Finish finish
-                  ? ofPresentAttempts(shelf, finish)
-                  : question,
+              collection,
+              request instanceof TaskMessage.Finish finish
+                  ? ofPresentAttempts(collection, finish)
+                  : request,
               answer);
         }
 
-        private TaskMessage ofPresentAttempts(Id shelf, TaskMessage.Finish finish) {
+        private TaskMessage ofPresentAttempts(Id collection, TaskMessage.Finish finish) {
           return new TaskMessage.Finish(
               finish.queue(),
-              finish.attempts().stream().map(each -> ofPresentAttempt(shelf, each)).toList());
+              finish.attempts().stream().map(each -> ofPresentAttempt(collection, each)).toList());
         }
 
-        private TaskMessage.Finished ofPresentAttempt(Id shelf, TaskMessage.Finished told) {
+        private TaskMessage.Finished ofPresentAttempt(Id collection, TaskMessage.Finished told) {
           long token =
-              item(shelf, "c" + told.id())
+              item(collection, "c" + told.id())
                   .map(item -> (TaskItem.Claim) codec.decode(item.array()))
                   .map(TaskItem.Claim::token)
                   .orElse(told.token());
           return new TaskMessage.Finished(
-              told.id(), token, told.why(), told.result(), told.isReturned(), told.micros());
+              told.id(), token, told.reason(), told.result(), told.isReturned(), told.micros());
         }
       };
     }
@@ -85,33 +88,33 @@ enum PlantedTaskBug {
   /** A new leader does not know what is being run, and hands it out at once. */
   ATTEMPTS_FORGOTTEN_IN_A_TAKEOVER {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new Forgetting(codec, shelves, TaskItem.Claim.class);
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new Forgetting(codec, collections, TaskItem.Claim.class);
     }
   },
 
   /** A new leader does not look for the tasks that wait already. */
   LINES_NOT_REBUILT {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new Forgetting(codec, shelves, TaskItem.Waiting.class);
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new Forgetting(codec, collections, TaskItem.Waiting.class);
     }
   },
 
   /** The search for tasks stops at the first one that is not due, though others lie behind it. */
   SCAN_STOPS_AT_THE_FIRST_FRESH_ONE {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        public List<Item> items(Id shelf, String after, int maxBytes) {
-          return super.items(shelf, after, maxBytes).stream()
-              .takeWhile(item -> !isFresh(shelf, item.key()))
+        public List<Item> items(Id collection, String after, int maxBytes) {
+          return super.items(collection, after, maxBytes).stream()
+              .takeWhile(item -> !isFresh(collection, item.key()))
               .toList();
         }
 
-        private boolean isFresh(Id shelf, String key) {
-          return key.matches("t[0-3].{28}") && Long.parseLong(key, 10, 22, 16) > time(shelf);
+        private boolean isFresh(Id collection, String key) {
+          return key.matches("t[0-3].{28}") && Long.parseLong(key, 10, 22, 16) > time(collection);
         }
       };
     }
@@ -120,12 +123,13 @@ enum PlantedTaskBug {
   /** A node that runs tasks is not heard, as if they kept it from saying that it lives. */
   BUSY_WORKER_NOT_HEARD {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
-          if (!(question instanceof TaskMessage.Take take) || take.holding().isEmpty()) {
-            super.pass(handler, shelf, question, answer);
+        protected void pass(
+            Handler handler, Id collection, Message request, Consumer<Message> answer) {
+          if (!(request instanceof TaskMessage.Take take) || take.holding().isEmpty()) {
+            super.pass(handler, collection, request, answer);
           }
         }
       };
@@ -135,28 +139,29 @@ enum PlantedTaskBug {
   /** All tenants stand in one line. */
   TENANTS_IN_ONE_LINE {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return takingIn(shelves, task -> with(task, "", task.delay()));
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return takingIn(collections, task -> with(task, "", task.delay()));
     }
   },
 
   /** Tasks for later are noticed two seconds after their time. */
   TIMERS_LATE {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
       return takingIn(
-          shelves, task -> with(task, task.tenant(), task.delay() == 0 ? 0 : task.delay() + 2_000));
+          collections,
+          task -> with(task, task.tenant(), task.delay() == 0 ? 0 : task.delay() + 2_000));
     }
   },
 
   /** A page of items ends before one of a newer release. */
   UNKNOWN_ITEM_ENDS_A_SCAN {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        public List<Item> items(Id shelf, String after, int maxBytes) {
-          return super.items(shelf, after, maxBytes).stream()
+        public List<Item> items(Id collection, String after, int maxBytes) {
+          return super.items(collection, after, maxBytes).stream()
               .takeWhile(item -> !item.key().equals(MixedReleases.NEW_KEY))
               .toList();
         }
@@ -167,10 +172,10 @@ enum PlantedTaskBug {
   /** How often a task has failed is known in the memory of its leader alone. */
   ATTEMPTS_COUNTED_IN_MEMORY {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+        public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
           List<Item> puts = new ArrayList<>();
           for (Item put : change.puts()) {
             puts.add(
@@ -179,7 +184,7 @@ enum PlantedTaskBug {
                         put.key(), Bytes.of(codec.encode(task.after(0, "nothing is known of it"))))
                     : put);
           }
-          return super.change(shelf, new Change(puts, change.removed()), done);
+          return super.change(collection, new Change(puts, change.removed()), done);
         }
       };
     }
@@ -188,12 +193,12 @@ enum PlantedTaskBug {
   /** An item is written with the fields that this release knows, and no others. */
   UNKNOWN_FIELDS_DROPPED {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+        public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
           return super.change(
-              shelf,
+              collection,
               new Change(change.puts().stream().map(this::known).toList(), change.removed()),
               done);
         }
@@ -209,14 +214,15 @@ enum PlantedTaskBug {
   /** A caller is told that its task is cancelled, and the task goes on. */
   CANCELLED_IN_WORDS_ONLY {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
-          if (question instanceof TaskMessage.Manage) {
+        protected void pass(
+            Handler handler, Id collection, Message request, Consumer<Message> answer) {
+          if (request instanceof TaskMessage.Manage) {
             answer.accept(new TaskMessage.Managed(true));
           } else {
-            super.pass(handler, shelf, question, answer);
+            super.pass(handler, collection, request, answer);
           }
         }
       };
@@ -226,10 +232,10 @@ enum PlantedTaskBug {
   /** A schedule goes on to its next time without the task for the last one. */
   TIME_WITHOUT_TASK {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+        public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
           boolean isOfSchedule = holds(codec, change, TaskItem.Recurring.class);
           List<Item> puts =
               change.puts().stream()
@@ -238,7 +244,7 @@ enum PlantedTaskBug {
                           !isOfSchedule
                               || !(codec.decode(put.value().array()) instanceof TaskItem.Waiting))
                   .toList();
-          return super.change(shelf, new Change(puts, change.removed()), done);
+          return super.change(collection, new Change(puts, change.removed()), done);
         }
       };
     }
@@ -247,10 +253,10 @@ enum PlantedTaskBug {
   /** A new leader begins each schedule from where it was defined. */
   TIMES_COUNTED_IN_MEMORY {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+        public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
           List<Item> puts =
               change.puts().stream()
                   .filter(
@@ -258,7 +264,7 @@ enum PlantedTaskBug {
                           !(codec.decode(put.value().array()) instanceof TaskItem.Recurring item)
                               || item.added() == 0)
                   .toList();
-          return super.change(shelf, new Change(puts, change.removed()), done);
+          return super.change(collection, new Change(puts, change.removed()), done);
         }
       };
     }
@@ -269,15 +275,15 @@ enum PlantedTaskBug {
    */
   ANSWERS_KEPT_IN_MEMORY {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+        public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
           List<Item> puts =
               change.puts().stream()
                   .filter(put -> !(codec.decode(put.value().array()) instanceof IdempotencyMessage))
                   .toList();
-          return super.change(shelf, new Change(puts, change.removed()), done);
+          return super.change(collection, new Change(puts, change.removed()), done);
         }
       };
     }
@@ -286,23 +292,23 @@ enum PlantedTaskBug {
   /** The unique key of a task is free as soon as the task is done. */
   UNIQUE_KEY_FORGOTTEN {
     @Override
-    ItemCollections around(Codec codec, World world, ItemCollections shelves) {
-      return new ForwardingCollections(shelves) {
+    ItemCollections around(Codec codec, World world, ItemCollections collections) {
+      return new ForwardingCollections(collections) {
         @Override
-        public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+        public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
           List<String> removed = new ArrayList<>(change.removed());
           for (Item put : change.puts()) {
             if (codec.decode(put.value().array()) instanceof TaskItem.Ended ended) {
               ended.unique().ifPresent(removed::add);
             }
           }
-          return super.change(shelf, new Change(change.puts(), removed), done);
+          return super.change(collection, new Change(change.puts(), removed), done);
         }
       };
     }
   };
 
-  abstract ItemCollections around(Codec codec, World world, ItemCollections shelves);
+  abstract ItemCollections around(Codec codec, World world, ItemCollections collections);
 
   /** Every node of a run has the bug. */
   final WorldFilter filter(Codec codec) {
@@ -313,28 +319,29 @@ enum PlantedTaskBug {
       }
 
       @Override
-      public ItemCollections around(World world, ItemCollections shelves) {
-        return PlantedTaskBug.this.around(codec, world, shelves);
+      public ItemCollections around(World world, ItemCollections collections) {
+        return PlantedTaskBug.this.around(codec, world, collections);
       }
     };
   }
 
-  /** Shelves at whose leader each new task is altered. */
+  /** Item collections at whose leader each new task is altered. */
   private static ItemCollections takingIn(
-      ItemCollections shelves, UnaryOperator<TaskMessage.NewTask> altered) {
-    return new ForwardingCollections(shelves) {
+      ItemCollections collections, UnaryOperator<TaskMessage.NewTask> altered) {
+    return new ForwardingCollections(collections) {
       @Override
-      protected void pass(Handler handler, Id shelf, Message question, Consumer<Message> answer) {
+      protected void pass(
+          Handler handler, Id collection, Message request, Consumer<Message> answer) {
         Message heard =
-            question instanceof TaskMessage.Enqueue each
+            request instanceof TaskMessage.Enqueue each
                 ? new TaskMessage.Enqueue(
                     each.queue(),
                     each.generation(),
                     each.session(),
                     each.number(),
                     each.tasks().stream().map(altered).toList())
-                : question;
-        super.pass(handler, shelf, heard, answer);
+                : request;
+        super.pass(handler, collection, heard, answer);
       }
     };
   }
@@ -365,21 +372,21 @@ enum PlantedTaskBug {
     private final Class<?> type;
     private final Set<String> own = new HashSet<>();
 
-    Forgetting(Codec codec, ItemCollections shelves, Class<?> type) {
-      super(shelves);
+    Forgetting(Codec codec, ItemCollections collections, Class<?> type) {
+      super(collections);
       this.codec = codec;
       this.type = type;
     }
 
     @Override
-    public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
+    public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
       change.puts().forEach(put -> own.add(put.key()));
-      return super.change(shelf, change, done);
+      return super.change(collection, change, done);
     }
 
     @Override
-    public List<Item> items(Id shelf, String after, int maxBytes) {
-      return super.items(shelf, after, maxBytes).stream()
+    public List<Item> items(Id collection, String after, int maxBytes) {
+      return super.items(collection, after, maxBytes).stream()
           .filter(
               item ->
                   own.contains(item.key()) || !type.isInstance(codec.decode(item.value().array())))

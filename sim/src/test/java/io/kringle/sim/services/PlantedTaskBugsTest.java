@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 class PlantedTaskBugsTest {
-  private static final int MOST_SEEDS = 2_000;
+  private static final int MAX_SEEDS = 2_000;
 
   @ParameterizedTest
   @CsvSource({
@@ -42,7 +42,7 @@ class PlantedTaskBugsTest {
     Codec codec = new KryoCodec(Schemas.all());
     long seed = first;
     Optional<String> found = ServicesRunTest.wrong(seed, codec, bug.filter(codec));
-    while (found.isEmpty() && seed < MOST_SEEDS) {
+    while (found.isEmpty() && seed < MAX_SEEDS) {
       seed++;
       found = ServicesRunTest.wrong(seed, codec, bug.filter(codec));
     }

@@ -30,7 +30,7 @@ import java.util.function.Supplier;
  */
 final class PlantedBugs {
   private static final Duration SHORTLY = Duration.ofMillis(1);
-  private static final Duration PATIENCE = Duration.ofMillis(500);
+  private static final Duration TIMEOUT = Duration.ofMillis(500);
 
   private PlantedBugs() {}
 
@@ -53,9 +53,9 @@ final class PlantedBugs {
   }
 
   /**
-   * A quorum one short: of three members the leader alone takes a write for chosen. In each epoch
-   * it takes the first member that it sends entries for one that has them at once; and sends them
-   * to it until that is so.
+   * A quorum one short: of three members the leader alone takes a write for chosen. In each term it
+   * takes the first member that it sends entries for one that has them at once; and sends them to
+   * it until that is so.
    */
   static WorldFilter quorumOneShort() {
     Map<Holding, Long> held = new HashMap<>();
@@ -65,14 +65,14 @@ final class PlantedBugs {
         @Override
         public boolean send(Peer to, Message message) {
           if (message instanceof AppendReply reply && reply.accepted()) {
-            Term term = new Term(reply.arc(), reply.epoch());
+            Term term = new Term(reply.arc(), reply.term());
             held.merge(new Holding(self, term), reply.index(), Math::max);
           } else if (message instanceof Append append && !append.entries().isEmpty()) {
-            Term term = new Term(append.arc(), append.epoch());
+            Term term = new Term(append.arc(), append.term());
             if (accomplices.computeIfAbsent(term, any -> to).equals(to)) {
               AppendReply taken = accepted(append, last(append), 0);
               after(SHORTLY, () -> node.get().received(to, taken));
-              after(PATIENCE, () -> insist(new Holding(to, term), append));
+              after(TIMEOUT, () -> insist(new Holding(to, term), append));
             }
           }
           return super.send(to, message);
@@ -81,7 +81,7 @@ final class PlantedBugs {
         private void insist(Holding by, Append append) {
           if (held.getOrDefault(by, 0L) < last(append)) {
             super.send(by.member, append);
-            after(PATIENCE, () -> insist(by, append));
+            after(TIMEOUT, () -> insist(by, append));
           }
         }
       };
@@ -92,21 +92,21 @@ final class PlantedBugs {
     return append.previous() + append.entries().size();
   }
 
-  /** What a member has of an epoch. */
+  /** What a member has of a term. */
   private record Holding(Peer member, Term term) {}
 
   private record Term(long arc, long epoch) {}
 
   private static AppendReply accepted(Append append, long index, long round) {
     return new AppendReply(
-        append.arc(), append.generation(), append.epoch(), true, index, 0, round, true, false);
+        append.arc(), append.generation(), append.term(), true, index, 0, round, true, false);
   }
 
   /**
-   * An epoch not compared: members take entries of a leader that was replaced, and it is not told.
+   * A term not compared: members take entries of a leader that was replaced, and it is not told.
    */
-  static WorldFilter epochNotCompared() {
-    Map<Member, Long> epochs = new HashMap<>();
+  static WorldFilter termNotCompared() {
+    Map<Member, Long> terms = new HashMap<>();
     Map<Term, Id> leaders = new HashMap<>();
     return (self, world, node) ->
         new Faulty(world) {
@@ -115,22 +115,22 @@ final class PlantedBugs {
             if (!(message instanceof ReplicationMessage replicated)) {
               return super.send(to, message);
             }
-            epochs.put(new Member(self.id(), replicated.arc()), replicated.epoch());
+            terms.put(new Member(self.id(), replicated.arc()), replicated.term());
             long there =
-                epochs.getOrDefault(new Member(to.id(), replicated.arc()), replicated.epoch());
+                terms.getOrDefault(new Member(to.id(), replicated.arc()), replicated.term());
             if (message instanceof RequestVote request && !request.pre()) {
-              leaders.putIfAbsent(new Term(request.arc(), request.epoch()), self.id());
+              leaders.putIfAbsent(new Term(request.arc(), request.term()), self.id());
             }
             if (message instanceof Append append) {
-              leaders.put(new Term(append.arc(), append.epoch()), self.id());
+              leaders.put(new Term(append.arc(), append.term()), self.id());
               boolean leads = to.id().equals(leaders.get(new Term(append.arc(), there)));
               return super.send(
-                  to, there > append.epoch() && !leads ? inEpoch(there, append) : message);
+                  to, there > append.term() && !leads ? inTerm(there, append) : message);
             }
             return super.send(
                 to,
-                message instanceof AppendReply reply && there < reply.epoch()
-                    ? inEpoch(there, reply)
+                message instanceof AppendReply reply && there < reply.term()
+                    ? inTerm(there, reply)
                     : message);
           }
         };
@@ -138,13 +138,13 @@ final class PlantedBugs {
 
   private record Member(Id node, long arc) {}
 
-  private static Append inEpoch(long epoch, Append append) {
+  private static Append inTerm(long epoch, Append append) {
     return new Append(
         append.arc(),
         append.generation(),
         epoch,
         append.previous(),
-        append.previousEpoch(),
+        append.previousTerm(),
         append.entries(),
         append.commit(),
         append.round(),
@@ -153,7 +153,7 @@ final class PlantedBugs {
         append.lease());
   }
 
-  private static AppendReply inEpoch(long epoch, AppendReply reply) {
+  private static AppendReply inTerm(long epoch, AppendReply reply) {
     return new AppendReply(
         reply.arc(),
         reply.generation(),
@@ -184,13 +184,13 @@ final class PlantedBugs {
           if (message instanceof AppendReply reply && reply.accepted()) {
             long time = times.get(to.id()).ticks;
             leases.put(
-                new Term(reply.arc(), reply.epoch()), new Confirmed(self, reply.index(), time));
+                new Term(reply.arc(), reply.term()), new Confirmed(self, reply.index(), time));
           } else if (message instanceof Append append
               && append.round() > asked.getOrDefault(append.arc(), 0L)) {
             asked.put(append.arc(), append.round());
             OwnTime time = times.get(self.id());
             time.run();
-            Optional.ofNullable(leases.get(new Term(append.arc(), append.epoch())))
+            Optional.ofNullable(leases.get(new Term(append.arc(), append.term())))
                 .filter(lease -> time.ticks - lease.at <= LEASE_TICKS)
                 .ifPresent(
                     lease -> {
@@ -245,9 +245,9 @@ final class PlantedBugs {
         @Override
         public boolean send(Peer to, Message message) {
           if (message instanceof AppendReply reply && reply.leased()) {
-            grants.put(new Term(reply.arc(), reply.epoch()), new Granted(self, reply));
+            grants.put(new Term(reply.arc(), reply.term()), new Granted(self, reply));
           } else if (message instanceof Append append && append.lease() > 0) {
-            Term term = new Term(append.arc(), append.epoch());
+            Term term = new Term(append.arc(), append.term());
             Optional.ofNullable(grants.get(term))
                 .ifPresent(grant -> believe(term, grant, append.round()));
           }
@@ -273,7 +273,7 @@ final class PlantedBugs {
       return new AppendReply(
           reply.arc(),
           reply.generation(),
-          reply.epoch(),
+          reply.term(),
           true,
           reply.index(),
           reply.commit(),
@@ -316,7 +316,7 @@ final class PlantedBugs {
     return new SnapshotStatus(
         append.arc(),
         append.generation(),
-        append.epoch(),
+        append.term(),
         0,
         0,
         Id.ZERO,
@@ -383,7 +383,7 @@ final class PlantedBugs {
                     ? new RequestVote(
                         request.arc(),
                         request.generation(),
-                        request.epoch(),
+                        request.term(),
                         request.pre(),
                         Long.MAX_VALUE,
                         Long.MAX_VALUE,
@@ -435,7 +435,7 @@ final class PlantedBugs {
                 new AppendReply(
                     append.arc(),
                     append.generation(),
-                    append.epoch(),
+                    append.term(),
                     true,
                     last,
                     last,

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("long")
 class PlantedBugsTest {
-  private static final int MOST_SEEDS = 2_000;
+  private static final int MAX_SEEDS = 2_000;
   private static final String NONE = "none";
   private static final String LONG_LEASES = "long leases, none forgotten";
   private static final String FORGOTTEN_LEASE = "a lease forgotten in a restart";
@@ -62,7 +62,7 @@ class PlantedBugsTest {
   private static WorldFilter filter(String bug, Codec codec) {
     return switch (bug) {
       case "a quorum one short" -> PlantedBugs.quorumOneShort();
-      case "an epoch not compared" -> PlantedBugs.epochNotCompared();
+      case "a term not compared" -> PlantedBugs.termNotCompared();
       case "a lease kept after a pause" -> PlantedBugs.leaseKeptAfterAPause();
       case "a lease too long" -> PlantedBugs.leaseTooLong();
       case LEADERS_STAY -> PlantedBugs.leadersThatStay();
@@ -119,7 +119,7 @@ class PlantedBugsTest {
   @ParameterizedTest(name = "{0}, by seed {1}")
   @CsvSource({
     "a quorum one short, 13",
-    "an epoch not compared, 155",
+    "a term not compared, 155",
     "a lease kept after a pause, 752",
     "a lease too long, 344",
     FORGOTTEN_LEASE + ", 1629",
@@ -136,7 +136,7 @@ class PlantedBugsTest {
   void isFound(String bug, long first) {
     long seed = first;
     Optional<String> found = wrong(plan(seed, bug), bug);
-    while (found.isEmpty() && seed < MOST_SEEDS) {
+    while (found.isEmpty() && seed < MAX_SEEDS) {
       seed++;
       found = wrong(plan(seed, bug), bug);
     }

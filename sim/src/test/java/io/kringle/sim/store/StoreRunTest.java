@@ -140,7 +140,7 @@ class StoreRunTest {
 
   private static VoteReply granted(VoteReply reply) {
     return new VoteReply(
-        reply.arc(), reply.generation(), reply.epoch(), reply.pre(), reply.asked(), true);
+        reply.arc(), reply.generation(), reply.term(), reply.pre(), reply.asked(), true);
   }
 
   /** Some seed fails because of the bug, and does not without it. */

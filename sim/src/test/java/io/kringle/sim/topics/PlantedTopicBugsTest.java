@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 @Tag("long")
 class PlantedTopicBugsTest {
-  private static final int MOST_SEEDS = 2_000;
+  private static final int MAX_SEEDS = 2_000;
 
   enum Planted {
     GAP_CHECK_FORGOTTEN(3),
@@ -67,7 +67,7 @@ class PlantedTopicBugsTest {
   void isFound(Planted bug) {
     long seed = bug.first;
     long harm = harmDone(seed, bug);
-    while (harm == 0 && seed < MOST_SEEDS) {
+    while (harm == 0 && seed < MAX_SEEDS) {
       seed++;
       harm = harmDone(seed, bug);
     }

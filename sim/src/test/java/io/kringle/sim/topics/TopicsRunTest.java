@@ -46,12 +46,12 @@ class TopicsRunTest {
     assertThat(counts.published()).isGreaterThan(1_000);
     assertThat(counts.delivered()).isGreaterThan(4 * counts.published());
     assertThat(counts.anycasts()).isGreaterThan(300);
-    assertThat(counts.noTaker()).isPositive();
+    assertThat(counts.noAcceptor()).isPositive();
     assertThat(counts.handled()).isGreaterThan(counts.published() / 4);
     assertThat(counts.handledAgain()).isPositive();
     assertThat(counts.deadLetters()).isGreaterThan(40);
     assertThat(report.deepest()).isGreaterThan(2);
-    assertThat(report.mostChildren()).isGreaterThan(2);
+    assertThat(report.maxChildren()).isGreaterThan(2);
     assertThat(report.deliveryMillis(50)).isPositive().isLessThan(report.deliveryMillis(99));
   }
 

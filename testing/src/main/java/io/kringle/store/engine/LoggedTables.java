@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
  */
 final class LoggedTables {
   /** After so many batches they are flushed, and the log begins anew. */
-  static final int LONGEST_LOG = 256;
+  static final int MAX_LOG = 256;
 
   private static final int WHOLE = Integer.MAX_VALUE;
 
@@ -37,7 +37,7 @@ final class LoggedTables {
   void commit(List<Change> changes) {
     latest.commit(changes);
     log.add(changes);
-    if (log.size() == LONGEST_LOG) {
+    if (log.size() == MAX_LOG) {
       flush();
     }
   }

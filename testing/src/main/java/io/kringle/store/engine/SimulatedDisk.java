@@ -30,7 +30,7 @@ public final class SimulatedDisk {
   /** How long a batch takes on a healthy disk. */
   public static final Duration QUICK = Duration.ofMillis(1);
 
-  private final Deque<List<Change>> underWay = new ArrayDeque<>();
+  private final Deque<List<Change>> inFlight = new ArrayDeque<>();
   private LoggedTables durable = new LoggedTables(new Tables());
 
   /** As the present life of the node sees it. */
@@ -142,7 +142,7 @@ public final class SimulatedDisk {
 
   /** Replaces the contents by an earlier copy. To be called between two lives of the node. */
   public void putBack(Copy copy) {
-    underWay.clear();
+    inFlight.clear();
     durable = new LoggedTables(copy.tables);
     forgotten = true;
   }
@@ -202,17 +202,17 @@ public final class SimulatedDisk {
 
   /** The node has died; of the batches under way the first few may have made it. */
   public void crash(RandomGenerator random) {
-    int made = random.nextInt(underWay.size() + 1);
+    int made = random.nextInt(inFlight.size() + 1);
     for (int i = 0; i < made; i++) {
-      durable.commit(underWay.removeFirst());
+      durable.commit(inFlight.removeFirst());
     }
-    underWay.clear();
+    inFlight.clear();
     opened = Optional.empty();
   }
 
   /** Removes all contents. To be called between two lives of the node. */
   public void lose() {
-    underWay.clear();
+    inFlight.clear();
     rotten.clear();
     durable = new LoggedTables(new Tables());
     forgotten = false;
@@ -239,12 +239,12 @@ public final class SimulatedDisk {
         return;
       }
       tables.commit(changes);
-      underWay.add(changes);
+      inFlight.add(changes);
       lastDue = Math.max(lastDue, world.now() + delay.toNanos());
       world.after(
           Duration.ofNanos(lastDue - world.now()),
           () -> {
-            durable.commit(underWay.removeFirst());
+            durable.commit(inFlight.removeFirst());
             told.accept(Done.RESULT);
           });
     }
@@ -277,8 +277,8 @@ public final class SimulatedDisk {
     /** What is under way becomes durable. The timers of this life do not run any more. */
     @Override
     public void close() {
-      underWay.forEach(durable::commit);
-      underWay.clear();
+      inFlight.forEach(durable::commit);
+      inFlight.clear();
       opened = Optional.empty();
     }
   }

@@ -51,13 +51,13 @@ final class LogTableTest {
         .ofMaxSize(200);
   }
 
-  private static List<List<Object>> rows(MemoryTable table, Span span, int most) {
+  private static List<List<Object>> rows(MemoryTable table, Span span, int max) {
     List<List<Object>> rows = new ArrayList<>();
     table.visit(
         span,
         row -> {
           rows.add(List.of(row.key(), row.value()));
-          return rows.size() < most;
+          return rows.size() < max;
         });
     return rows;
   }

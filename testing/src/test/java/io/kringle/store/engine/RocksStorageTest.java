@@ -204,7 +204,7 @@ final class RocksStorageTest extends StorageContract {
   }
 
   @Test
-  void closingConfirmsWhatWasUnderWay() throws IOException {
+  void closingConfirmsWhatWasInFlight() throws IOException {
     RocksStorage storage = open(temporary.resolve("data"), Durability.FSYNC);
     List<Boolean> told = new ArrayList<>();
     storage.commit(storage.batch(), result -> told.add(result.isOk()));

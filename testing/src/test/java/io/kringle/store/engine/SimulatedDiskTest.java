@@ -222,7 +222,7 @@ final class SimulatedDiskTest extends StorageContract {
     steps.run();
     disk.rotLog(new SplittableRandom(0));
 
-    for (int i = 0; i < LoggedTables.LONGEST_LOG; i++) {
+    for (int i = 0; i < LoggedTables.MAX_LOG; i++) {
       commit(storage, "3");
     }
     steps.run();

@@ -21,10 +21,10 @@ import java.util.regex.Pattern;
  */
 public final class HistoryReader {
   /** The most operations of one file; more would not fit in memory. */
-  public static final int MOST_OPERATIONS = 2_000_000;
+  public static final int MAX_OPERATIONS = 2_000_000;
 
   /** The most characters of a line: the largest value of a store, with every byte escaped. */
-  static final int LONGEST_LINE = 8 << 20;
+  static final int MAX_LINE = 8 << 20;
 
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\v\\p{Cntrl}]");
 
@@ -49,7 +49,7 @@ public final class HistoryReader {
    *
    * @return the operations of each run, by its seed, in the order of the file
    * @throws MalformedHistoryException if it is no history, or one of more than {@link
-   *     #MOST_OPERATIONS}
+   *     #MAX_OPERATIONS}
    * @throws IOException if it cannot be read
    */
   public static Map<Optional<Long>, List<Operation>> read(InputStream in) throws IOException {
@@ -63,8 +63,8 @@ public final class HistoryReader {
   }
 
   private void add(String text) throws MalformedHistoryException {
-    if (operations++ == MOST_OPERATIONS) {
-      throw wrong("a history has at most " + MOST_OPERATIONS + " operations");
+    if (operations++ == MAX_OPERATIONS) {
+      throw wrong("a history has at most " + MAX_OPERATIONS + " operations");
     }
     try {
       HistoryLine read = HistoryJson.read(text);
@@ -83,8 +83,8 @@ public final class HistoryReader {
       return Optional.empty();
     }
     for (; one >= 0 && one != '\n'; one = character()) {
-      if (text.length() == LONGEST_LINE) {
-        throw wrong("it has more than " + LONGEST_LINE + " characters");
+      if (text.length() == MAX_LINE) {
+        throw wrong("it has more than " + MAX_LINE + " characters");
       }
       text.append((char) one);
     }
@@ -100,7 +100,7 @@ public final class HistoryReader {
   }
 
   /** Says it on one line, whatever was quoted from the file. */
-  private MalformedHistoryException wrong(String why) {
-    return new MalformedHistoryException(line, UNPRINTABLE.matcher(why).replaceAll("?"));
+  private MalformedHistoryException wrong(String reason) {
+    return new MalformedHistoryException(line, UNPRINTABLE.matcher(reason).replaceAll("?"));
   }
 }

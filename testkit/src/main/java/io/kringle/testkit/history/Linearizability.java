@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * Linearizability is local (Herlihy and Wing 1990), so each key is checked by itself.
  */
 public final class Linearizability {
-  private final int mostSteps;
+  private final int maxSteps;
   private final Counting counting;
 
   /** How a register gives versions. */
@@ -51,19 +51,19 @@ public final class Linearizability {
   /**
    * A checker for registers of which nothing is known but that their versions ascend.
    *
-   * @param mostSteps after so many for one key it is given up
+   * @param maxSteps after so many for one key it is given up
    */
-  public Linearizability(int mostSteps) {
-    this(mostSteps, Counting.ASCENDING);
+  public Linearizability(int maxSteps) {
+    this(maxSteps, Counting.ASCENDING);
   }
 
   /**
    * A checker.
    *
-   * @param mostSteps after so many for one key it is given up
+   * @param maxSteps after so many for one key it is given up
    */
-  public Linearizability(int mostSteps, Counting counting) {
-    this.mostSteps = mostSteps;
+  public Linearizability(int maxSteps, Counting counting) {
+    this.maxSteps = maxSteps;
     this.counting = counting;
   }
 
@@ -188,7 +188,7 @@ public final class Linearizability {
     Verdict run() {
       int from = 0;
       for (int steps = 0; open > 0; steps++) {
-        if (steps == mostSteps) {
+        if (steps == maxSteps) {
           return new Undecided(key);
         }
         Optional<Integer> idle = from == 0 ? idle() : Optional.empty();

@@ -6,7 +6,7 @@ import java.io.IOException;
 public final class MalformedHistoryException extends IOException {
   private static final long serialVersionUID = 1L;
 
-  MalformedHistoryException(long line, String why) {
-    super("line " + line + ": " + why);
+  MalformedHistoryException(long line, String reason) {
+    super("line " + line + ": " + reason);
   }
 }

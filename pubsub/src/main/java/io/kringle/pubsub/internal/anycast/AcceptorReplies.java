@@ -10,8 +10,8 @@ import io.kringle.ring.Result;
  * reply of more than 64 KiB, or beyond 16 MiB together, is not kept; that there was one is.
  */
 final class AcceptorReplies {
-  private static final int MOST_EACH = 64 << 10;
-  private static final long MOST_TOGETHER = 16L << 20;
+  private static final int MAX_EACH = 64 << 10;
+  private static final long MAX_TOGETHER = 16L << 20;
 
   private long bytes;
 
@@ -21,7 +21,7 @@ final class AcceptorReplies {
   }
 
   void checkInvariants() {
-    if (bytes < 0 || bytes > MOST_TOGETHER) {
+    if (bytes < 0 || bytes > MAX_TOGETHER) {
       throw new IllegalStateException(bytes + " bytes of replies are kept");
     }
   }
@@ -37,7 +37,7 @@ final class AcceptorReplies {
     /** Keeps it, in place of what was kept. */
     void keep(Result<Message> what) {
       int needed = what.fold(Kept::size, failure -> 0);
-      if (needed <= MOST_EACH && bytes - size + needed <= MOST_TOGETHER) {
+      if (needed <= MAX_EACH && bytes - size + needed <= MAX_TOGETHER) {
         bytes += needed - size;
         size = needed;
         answer = what;

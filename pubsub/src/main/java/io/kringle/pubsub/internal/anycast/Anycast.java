@@ -31,10 +31,10 @@ import java.util.function.Consumer;
  * one that may have been accepted: so no more than are wanted ever handle a message. Only when it
  * was declared idempotent is another subscriber asked instead.
  *
- * <p>Invariant: {@code NO_TAKER} is answered only after a look at a root that has been the root for
- * a while. A root that has only just taken over does not know all of its children yet, and while
- * the root changes no node knows the whole tree; so the walk enters the tree again and again, as
- * looks have no effects, until then or until the deadline.
+ * <p>Invariant: {@code NO_ACCEPTOR} is answered only after a look at a root that has been the root
+ * for a while. A root that has only just taken over does not know all of its children yet, and
+ * while the root changes no node knows the whole tree; so the walk enters the tree again and again,
+ * as looks have no effects, until then or until the deadline.
  *
  * <p>{@code done} is called once: each look and each offer ends by the deadline, and the last one
  * ends the whole.
@@ -183,7 +183,7 @@ public final class Anycast {
         .ask(
             Id.ofKey(request.topic()),
             new Look(request.topic()),
-            patience(),
+            timeout(),
             answer -> {
               if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof RootAt named) {
                 looking--;
@@ -198,7 +198,7 @@ public final class Anycast {
   private void lookAtRoot(Peer root) {
     looking++;
     long begun = context.world().now();
-    asking.ask(root, new Look(request.topic()), patience(), answer -> lookedAtRoot(answer, begun));
+    asking.ask(root, new Look(request.topic()), timeout(), answer -> lookedAtRoot(answer, begun));
   }
 
   private void lookedAtRoot(Result<Message> answer, long begun) {
@@ -211,7 +211,7 @@ public final class Anycast {
   }
 
   /** How long one node may take to answer, so that time is left for the others. */
-  private AskOptions patience() {
+  private AskOptions timeout() {
     return AskOptions.within(shorter(context.config().timeouts().offer(), left()));
   }
 
@@ -221,7 +221,7 @@ public final class Anycast {
     asking.ask(
         peer,
         new Look(request.topic()),
-        patience(),
+        timeout(),
         answer -> {
           if (!answer.isOk()) {
             outcome.unreached();
@@ -248,7 +248,7 @@ public final class Anycast {
 
   private void offer(TreeWalk.Candidate candidate) {
     offering++;
-    Duration patience =
+    Duration timeout =
         options.idempotent() ? shorter(context.config().timeouts().offer(), left()) : left();
     Offer offer =
         new Offer(
@@ -256,12 +256,12 @@ public final class Anycast {
             request.id(),
             number++,
             candidate.life(),
-            patience.toMillis(),
+            timeout.toMillis(),
             request.payload());
     asking.ask(
         candidate.node(),
         offer,
-        AskOptions.within(patience),
+        AskOptions.within(timeout),
         answer -> offered(candidate.node(), answer));
   }
 

@@ -91,12 +91,12 @@ final class AnycastOffers {
   }
 
   private Duration longest(Duration repeated) {
-    Duration most = AnycastOptions.MAX_TIMEOUT;
+    Duration max = AnycastOptions.MAX_TIMEOUT;
     return context
         .config()
         .anycasts()
         .rememberedFor()
-        .plus(repeated.compareTo(most) < 0 ? repeated : most);
+        .plus(repeated.compareTo(max) < 0 ? repeated : max);
   }
 
   private Deque<Subscribers.Local> order(List<Subscribers.Local> candidates) {
@@ -108,8 +108,8 @@ final class AnycastOffers {
     return new ArrayDeque<>(order);
   }
 
-  private static Result<Message> unknown(String why) {
-    return Result.failed(Failure.Kind.OUTCOME_UNKNOWN, why);
+  private static Result<Message> unknown(String reason) {
+    return Result.failed(Failure.Kind.OUTCOME_UNKNOWN, reason);
   }
 
   void checkInvariants() {
@@ -222,7 +222,7 @@ final class AnycastOffers {
   private final class Decision {
     private final Round round;
     private final Subscribers.Local candidate;
-    private @Nullable Timer patience;
+    private @Nullable Timer timeout;
     private boolean made;
 
     private Decision(Round round, Subscribers.Local candidate) {
@@ -234,7 +234,7 @@ final class AnycastOffers {
       Offer offer = round.offer;
       Duration within = Duration.ofMillis(Math.max(1, offer.withinMillis()));
       candidate.inHand(1);
-      patience = context.world().after(within, this::silent);
+      timeout = context.world().after(within, this::silent);
       try {
         candidate.subscriber().offered(new Event(offer.topic(), 0, offer.payload()), this::make);
       } catch (RuntimeException thrown) {
@@ -248,8 +248,8 @@ final class AnycastOffers {
       if (!made) {
         made = true;
         candidate.inHand(-1);
-        if (patience != null) {
-          patience.cancel();
+        if (timeout != null) {
+          timeout.cancel();
         }
         round.decided(decision);
       }

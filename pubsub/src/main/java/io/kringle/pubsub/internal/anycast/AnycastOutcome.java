@@ -49,9 +49,9 @@ public final class AnycastOutcome {
     refused += count;
   }
 
-  void unknown(Failure why) {
+  void unknown(Failure reason) {
     unknown++;
-    doubt = why;
+    doubt = reason;
   }
 
   /** A node of the tree did not answer. If it is dead, its children will soon join elsewhere. */
@@ -65,9 +65,9 @@ public final class AnycastOutcome {
   }
 
   /** That no answer came in time says less than an answer that came. */
-  void rootFailed(Failure why) {
-    if (rootMissing == null || why.kind() != Failure.Kind.TIMEOUT) {
-      rootMissing = why;
+  void rootFailed(Failure reason) {
+    if (rootMissing == null || reason.kind() != Failure.Kind.TIMEOUT) {
+      rootMissing = reason;
     }
   }
 
@@ -75,8 +75,8 @@ public final class AnycastOutcome {
     rootMissing = null;
   }
 
-  void notSent(Failure why) {
-    unsent = why;
+  void notSent(Failure reason) {
+    unsent = reason;
   }
 
   /** Why some subscribers could not be asked; they were offered nothing. */
@@ -100,21 +100,21 @@ public final class AnycastOutcome {
     if (!replies.isEmpty()) {
       return Result.ok(replies.get(0));
     }
-    Failure why = doubt;
-    if (why != null) {
+    Failure reason = doubt;
+    if (reason != null) {
       return Result.failed(
           Failure.Kind.OUTCOME_UNKNOWN,
-          "a subscriber of " + topic + " may have taken it: " + why.message());
+          "a subscriber of " + topic + " may have taken it: " + reason.message());
     }
-    return Result.failed(noTaker());
+    return Result.failed(noAcceptor());
   }
 
-  private Failure noTaker() {
-    Failure why = obstacle();
-    if (why != null) {
-      return new Failure(why.kind(), why.message() + asked(", "));
+  private Failure noAcceptor() {
+    Failure reason = obstacle();
+    if (reason != null) {
+      return new Failure(reason.kind(), reason.message() + asked(", "));
     } else if (late) {
-      return Failure.of(Failure.Kind.TIMEOUT, "no taker in time, " + refused + " refused");
+      return Failure.of(Failure.Kind.TIMEOUT, "no acceptor in time, " + refused + " refused");
     } else if (refused == 0 && unreached > 0) {
       return Failure.of(
           Failure.Kind.UNAVAILABLE,
@@ -123,7 +123,7 @@ public final class AnycastOutcome {
               + " nodes of the topic's tree did not answer");
     }
     return Failure.of(
-        Failure.Kind.NO_TAKER, "no taker: " + (refused == 0 ? "0 subscribers" : asked("")));
+        Failure.Kind.NO_ACCEPTOR, "no acceptor: " + (refused == 0 ? "0 subscribers" : asked("")));
   }
 
   private String asked(String before) {
@@ -132,15 +132,15 @@ public final class AnycastOutcome {
   }
 
   /**
-   * The result of a manycast: its takers; a failure only if certainly no subscriber was offered
+   * The result of a manycast: its acceptors; a failure only if certainly no subscriber was offered
    * anything.
    */
   public Result<ManycastResult> several() {
-    Failure why = obstacle();
-    if (why != null && replies.isEmpty() && unknown == 0 && refused == 0) {
-      return Result.failed(why);
+    Failure reason = obstacle();
+    if (reason != null && replies.isEmpty() && unknown == 0 && refused == 0) {
+      return Result.failed(reason);
     }
-    boolean askedAll = ranOut && unreached == 0 && why == null;
+    boolean askedAll = ranOut && unreached == 0 && reason == null;
     return Result.ok(new ManycastResult(wanted, replies, refused, unknown, askedAll));
   }
 }

@@ -82,8 +82,7 @@ public final class BroadcastRelay {
 
   private void passOn(BroadcastRanges.Share share) {
     Spread part = part(share);
-    routing.ask(
-        share.node(), part, patience(part), answer -> reported(answer, () -> passBy(share)));
+    routing.ask(share.node(), part, timeout(part), answer -> reported(answer, () -> passBy(share)));
   }
 
   /** Sends the share to the node that owns the id of the silent one now. */
@@ -94,7 +93,7 @@ public final class BroadcastRelay {
     } else {
       Spread part = part(share);
       routing.ask(
-          share.node().id(), part, patience(part), answer -> reported(answer, this::partEnded));
+          share.node().id(), part, timeout(part), answer -> reported(answer, this::partEnded));
     }
   }
 
@@ -109,7 +108,7 @@ public final class BroadcastRelay {
         spread.payload());
   }
 
-  private static AskOptions patience(Spread part) {
+  private static AskOptions timeout(Spread part) {
     return AskOptions.within(Duration.ofMillis(part.withinMillis()));
   }
 
@@ -123,7 +122,7 @@ public final class BroadcastRelay {
 
   private void reported(Result<Message> answer, Runnable otherwise) {
     if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof Reached part) {
-      nodes = Math.min(RingWideMessage.MOST_NODES, nodes + part.nodes());
+      nodes = Math.min(RingWideMessage.MAX_NODES, nodes + part.nodes());
       exact &= part.exact();
       depth = Math.max(depth, Math.min(part.depth(), Broadcasting.MAX_HOPS - 1) + 1);
       partEnded();

@@ -18,7 +18,7 @@ final class Reassembler {
   private final TopicSource source;
   private final boolean isForManifests;
   private Optional<NumberedMessage> whole = Optional.empty();
-  private boolean isUnderWay;
+  private boolean isInFlight;
 
   /**
    * Of one cursor.
@@ -30,8 +30,8 @@ final class Reassembler {
     this.isForManifests = isForManifests;
   }
 
-  boolean isUnderWay() {
-    return isUnderWay;
+  boolean isInFlight() {
+    return isInFlight;
   }
 
   /** The message of this number, if it is here. */
@@ -57,13 +57,13 @@ final class Reassembler {
    * @param again called when it is to be tried again
    */
   void begin(NumberedMessage item, Runnable here, Runnable gone, Runnable again) {
-    if (isUnderWay) {
+    if (isInFlight) {
       return;
     }
-    isUnderWay = true;
+    isInFlight = true;
     source
         .context()
-        .pieces()
+        .chunks()
         .read(
             source.topic(),
             Manifest.decode(item.payload()),
@@ -77,7 +77,7 @@ final class Reassembler {
       Runnable gone,
       Runnable again) {
     if (result instanceof Result.Ok<Optional<Bytes>> ok) {
-      isUnderWay = false;
+      isInFlight = false;
       whole = ok.value().map(bytes -> new NumberedMessage(item.sequence(), bytes));
       (whole.isPresent() ? here : gone).run();
     } else {
@@ -87,7 +87,7 @@ final class Reassembler {
           .after(
               PAUSE,
               () -> {
-                isUnderWay = false;
+                isInFlight = false;
                 again.run();
               });
     }

@@ -183,7 +183,7 @@ public final class Subscribers {
     private void waitToBeConfirmed() {
       Waiting now = waiting;
       if (now != null) {
-        now.patience = context.world().after(context.config().timeouts().subscribe(), this::giveUp);
+        now.timeout = context.world().after(context.config().timeouts().subscribe(), this::giveUp);
       }
     }
 
@@ -234,14 +234,14 @@ public final class Subscribers {
     }
 
     /** It has not kept up. */
-    private void cutOff(Failure why) {
+    private void cutOff(Failure reason) {
       end(() -> {});
-      later(() -> tellEnd(why));
+      later(() -> tellEnd(reason));
     }
 
-    private void tellEnd(Failure why) {
+    private void tellEnd(Failure reason) {
       try {
-        subscriber.ended(why);
+        subscriber.ended(reason);
       } catch (RuntimeException thrown) {
         context.counters().failing++;
         LOG.warn("a subscriber of {} threw when its subscription ended", source.topic(), thrown);
@@ -282,7 +282,7 @@ public final class Subscribers {
   /** What there is of a subscriber until it is confirmed. */
   private static final class Waiting {
     private final Consumer<Result<Subscription>> done;
-    private @Nullable Timer patience;
+    private @Nullable Timer timeout;
     private boolean isBeginning;
 
     private Waiting(Consumer<Result<Subscription>> done) {
@@ -290,9 +290,9 @@ public final class Subscribers {
     }
 
     private void stop() {
-      if (patience != null) {
-        patience.cancel();
-        patience = null;
+      if (timeout != null) {
+        timeout.cancel();
+        timeout = null;
       }
     }
   }

@@ -218,12 +218,12 @@ final class TopicCursor {
   private boolean isWhole(NumberedMessage message) {
     boolean isManifest = assembly.isManifest(message);
     if (isManifest) {
-      assembly.begin(message, this::advance, () -> pieceIsGone(message.sequence()), this::advance);
+      assembly.begin(message, this::advance, () -> chunkIsGone(message.sequence()), this::advance);
     }
     return !isManifest;
   }
 
-  private void pieceIsGone(long sequence) {
+  private void chunkIsGone(long sequence) {
     if (isOpen && next == sequence) {
       miss(sequence + 1);
     }
@@ -328,7 +328,7 @@ final class TopicCursor {
    */
   private void boundWaiting() {
     long first = next;
-    while (!isReading && !assembly.isUnderWay() && isTooFarBehind(first)) {
+    while (!isReading && !assembly.isInFlight() && isTooFarBehind(first)) {
       first = Math.max(first + 1, source.base() + 1);
     }
     if (first == next) {

@@ -17,7 +17,7 @@ import java.util.function.Consumer;
 /** Some messages of a topic, read once: those that are in pieces are put together, one by one. */
 public final class TopicPageReader {
   /** So much is put together at the most, or one message. */
-  private static final int MOST_BYTES = 4 << 20;
+  private static final int MAX_BYTES = 4 << 20;
 
   private final TopicsContext context;
   private final String topic;
@@ -51,11 +51,11 @@ public final class TopicPageReader {
   }
 
   private void goOn() {
-    while (!left.isEmpty() && bytes < MOST_BYTES) {
+    while (!left.isEmpty() && bytes < MAX_BYTES) {
       Ledgers.Item item = left.remove();
       if (Manifest.isOne(item.payload())) {
         context
-            .pieces()
+            .chunks()
             .read(topic, Manifest.decode(item.payload()), whole -> putTogether(item, whole));
         return;
       }

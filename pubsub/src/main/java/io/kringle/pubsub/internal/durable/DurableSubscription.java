@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  *       any more, which is told.
  *   <li>The subscriber that took it last holds it. The former one is told by the next one; if it
  *       does not hear that, it finds out when it writes its place next, and when it has nothing to
- *       write within {@value #LOOK_EVERY} seconds. Until then both get messages.
+ *       write within {@value #POLL_INTERVAL} seconds. Until then both get messages.
  * </ol>
  *
  * <p>Invariants: a place that was written is never ahead of what the subscriber is done with. One
@@ -38,14 +38,14 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DurableSubscription {
   private static final int EVERY = 256;
-  private static final int LOOK_EVERY = 30;
+  private static final int POLL_INTERVAL = 30;
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** Until something that failed is tried again. */
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /** Some marks, so that a former holder that writes once more finds the one that took it. */
-  private static final Retention MARKS = new Retention(8, 1 << 16, Records.LONGEST_LIFE);
+  private static final Retention MARKS = new Retention(8, 1 << 16, Records.MAX_LIFE);
 
   private final TopicsContext context;
   private final DurableSubscriptions durables;
@@ -191,7 +191,7 @@ public final class DurableSubscription {
     timer = context.world().after(TICK, this::tick);
     if (place.getAsLong() != kept) {
       keep();
-    } else if (++idleTicks >= LOOK_EVERY) {
+    } else if (++idleTicks >= POLL_INTERVAL) {
       look();
     }
   }

@@ -16,7 +16,7 @@ import java.util.TreeMap;
  * @param low everything up to this number is acknowledged, or set aside
  * @param done what is acknowledged above it; at most {@link #WINDOW}
  * @param aside what failed and is not acknowledged, with how often it failed; some of it may be up
- *     to {@code low}. At most {@link #MOST_ASIDE}
+ *     to {@code low}. At most {@link #MAX_ASIDE}
  * @param isQuiet whether no member had anything in hand, and none is handed anything before the
  *     next place is written
  */
@@ -26,7 +26,7 @@ public record CommittedOffset(
   static final int WINDOW = 1_024;
 
   /** So many messages that failed are set aside, so that the others go on. */
-  public static final int MOST_ASIDE = 256;
+  public static final int MAX_ASIDE = 256;
 
   /** Nothing is set aside: as it always was, for nodes that know no more. */
   private static final byte FORM = 2;
@@ -70,7 +70,7 @@ public record CommittedOffset(
       }
       SortedMap<Long, Integer> aside = new TreeMap<>();
       int failed = form == FORM_ASIDE ? buffer.getInt() : 0;
-      for (int i = 0; i < Math.min(failed, MOST_ASIDE); i++) {
+      for (int i = 0; i < Math.min(failed, MAX_ASIDE); i++) {
         aside.put(buffer.getLong(), buffer.getInt());
       }
       return Optional.of(new CommittedOffset(low, done, aside, isQuiet));

@@ -65,7 +65,7 @@ final class DeadLetterTopic {
   void bury(NumberedMessage message, Consumer<Result<Optional<PublishResult>>> done) {
     if (Manifest.isOne(message.payload())) {
       context
-          .pieces()
+          .chunks()
           .read(
               name.topic(),
               Manifest.decode(message.payload()),

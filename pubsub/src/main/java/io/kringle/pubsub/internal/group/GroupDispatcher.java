@@ -40,7 +40,7 @@ import org.slf4j.LoggerFactory;
  * <ul>
  *   <li>Every message above {@link GroupLedger#low} that has come and is not acknowledged is in
  *       {@code messages}, and every one that is set aside: at most {@link CommittedOffset#WINDOW}
- *       and 4 MiB, or one, and {@link CommittedOffset#MOST_ASIDE} and as much.
+ *       and 4 MiB, or one, and {@link CommittedOffset#MAX_ASIDE} and as much.
  *   <li>A message that failed too often is a dead letter before it counts as acknowledged.
  *   <li>A message is with one member at a time; it goes to another only when that one has given it
  *       back, left, died, been silent, or not acknowledged it in time.
@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * </ul>
  */
 final class GroupDispatcher implements RelaySubscriber {
-  private static final int MOST_BYTES = 4 << 20;
+  private static final int MAX_BYTES = 4 << 20;
 
   /** Until a dead letter that could not be published is tried again. */
   private static final Duration BURY_AGAIN = Duration.ofSeconds(2);
@@ -125,7 +125,7 @@ final class GroupDispatcher implements RelaySubscriber {
     }
     Start start = after == Report.FROM_NOW ? new Start.Now() : new Start.After(after);
     SubscribeOptions options =
-        SubscribeOptions.DEFAULT.from(start).buffer(CommittedOffset.WINDOW, MOST_BYTES);
+        SubscribeOptions.DEFAULT.from(start).buffer(CommittedOffset.WINDOW, MAX_BYTES);
     topics.subscribe(name.topic(), this, options, result -> subscribed(result, isNew));
   }
 
@@ -190,7 +190,7 @@ final class GroupDispatcher implements RelaySubscriber {
   }
 
   @Override
-  public void ended(Failure why) {
+  public void ended(Failure reason) {
     end();
   }
 
@@ -322,7 +322,7 @@ final class GroupDispatcher implements RelaySubscriber {
   private void setAside(Waiting waiting) {
     int size = waiting.message.payload().size();
     if (waiting.asideBytes == 0 && waiting.isAtHand) {
-      if (asideBytes + size > MOST_BYTES) {
+      if (asideBytes + size > MAX_BYTES) {
         waiting.message = new NumberedMessage(waiting.message.sequence(), Bytes.EMPTY);
         waiting.isAtHand = false;
       } else {

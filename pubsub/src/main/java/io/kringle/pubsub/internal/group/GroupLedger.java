@@ -154,7 +154,7 @@ final class GroupLedger {
    */
   boolean setAside(long sequence, int failures) {
     if (isDone(sequence)
-        || aside.size() >= CommittedOffset.MOST_ASIDE && !aside.containsKey(sequence)) {
+        || aside.size() >= CommittedOffset.MAX_ASIDE && !aside.containsKey(sequence)) {
       return false;
     }
     aside.put(sequence, failures);
@@ -264,7 +264,7 @@ final class GroupLedger {
   void checkInvariants() {
     if (written > low
         || done.size() > CommittedOffset.WINDOW
-        || aside.size() > CommittedOffset.MOST_ASIDE) {
+        || aside.size() > CommittedOffset.MAX_ASIDE) {
       throw new IllegalStateException(
           "written " + written + ", done up to " + low + ", then " + done);
     }

@@ -51,8 +51,8 @@ import org.slf4j.LoggerFactory;
 final class GroupMember implements Membership {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
   private static final int RECENT = 1_024;
-  private static final int MOST_IN_HAND = 2 * GroupOptions.MAX_CONCURRENCY;
-  private static final Duration PATIENCE = Duration.ofSeconds(3);
+  private static final int MAX_IN_HAND = 2 * GroupOptions.MAX_CONCURRENCY;
+  private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration PAUSE = Duration.ofMillis(200);
 
   private final TopicsContext context;
@@ -77,7 +77,7 @@ final class GroupMember implements Membership {
   private final Set<Long> recent = new LinkedHashSet<>();
   private Optional<Peer> dispatcher = Optional.empty();
   private @Nullable Consumer<Result<Membership>> confirmed;
-  private @Nullable Timer patience;
+  private @Nullable Timer timeout;
   private @Nullable Timer next;
   private @Nullable Runnable left;
   private boolean isReporting;
@@ -111,7 +111,7 @@ final class GroupMember implements Membership {
   }
 
   void begin() {
-    patience = context.world().after(context.config().timeouts().subscribe(), this::giveUp);
+    timeout = context.world().after(context.config().timeouts().subscribe(), this::giveUp);
     report();
   }
 
@@ -127,7 +127,7 @@ final class GroupMember implements Membership {
   private void confirm() {
     Consumer<Result<Membership>> waiting = confirmed;
     confirmed = null;
-    stop(patience);
+    stop(timeout);
     if (waiting != null) {
       waiting.accept(Result.ok(this));
     }
@@ -167,7 +167,7 @@ final class GroupMember implements Membership {
 
   /** More than it can have room for is in hand only if the dispatcher has taken some back. */
   private void forgetOldest() {
-    if (inHand.size() >= MOST_IN_HAND) {
+    if (inHand.size() >= MAX_IN_HAND) {
       inHand.remove(inHand.keySet().iterator().next());
     }
   }
@@ -193,7 +193,7 @@ final class GroupMember implements Membership {
     long sequence = message.sequence();
     if (Manifest.isOne(message.payload())) {
       Manifest manifest = Manifest.decode(message.payload());
-      context.pieces().read(name.topic(), manifest, result -> handle(sequence, result));
+      context.chunks().read(name.topic(), manifest, result -> handle(sequence, result));
     } else {
       give(sequence, message.payload());
     }
@@ -274,7 +274,7 @@ final class GroupMember implements Membership {
             List.copyOf(givenBack),
             options.maxAttempts(),
             options.retryDelay().toMillis());
-    AskOptions within = new AskOptions(PATIENCE, Duration.ofSeconds(1));
+    AskOptions within = new AskOptions(TIMEOUT, Duration.ofSeconds(1));
     Consumer<Result<Message>> answered = answer -> answered(report, answer);
     if (dispatcher.isPresent()) {
       context.routing().ask(dispatcher.get(), report, within, answered);
@@ -361,7 +361,7 @@ final class GroupMember implements Membership {
     if (!hasEnded) {
       hasEnded = true;
       stop(next);
-      stop(patience);
+      stop(timeout);
       inHand.clear();
       gone.accept(this);
       tellLeft();

@@ -15,7 +15,7 @@ import java.util.List;
  */
 final class ForwardQueue {
   /** Bytes of payload that travel together, beyond the first message. */
-  private static final int MOST_BYTES = 256 << 10;
+  private static final int MAX_BYTES = 256 << 10;
 
   private final TopicsContext context;
   private final String topic;
@@ -43,7 +43,7 @@ final class ForwardQueue {
       NumberedMessage next = waiting.get(i);
       bytes += next.payload().size();
       boolean isNext = i == begin || next.sequence() == waiting.get(i - 1).sequence() + 1;
-      if (i > begin && (!isNext || bytes > MOST_BYTES)) {
+      if (i > begin && (!isNext || bytes > MAX_BYTES)) {
         send(waiting.subList(begin, i));
         begin = i;
         bytes = next.payload().size();

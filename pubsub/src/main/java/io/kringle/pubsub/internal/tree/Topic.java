@@ -82,7 +82,7 @@ public final class Topic {
 
   /** How many subscribers there are on this node and below it, as far as is known. */
   int below() {
-    return Math.min(TreeMessage.MOST_SUBSCRIBERS, subscribers.size() + children.below());
+    return Math.min(TreeMessage.MAX_SUBSCRIBERS, subscribers.size() + children.below());
   }
 
   private TopicFlow flow() {
@@ -213,7 +213,7 @@ public final class Topic {
   }
 
   public void beat(Peer from, Beat beat) {
-    boolean tooLong = beat.path().size() >= TreeMessage.LONGEST_PATH;
+    boolean tooLong = beat.path().size() >= TreeMessage.MAX_PATH;
     boolean cycle = tooLong || beat.path().contains(context.self().id());
     boolean other = up.isConnected() && !up.isParent(from);
     if (isRoot || cycle || other || isUnneeded()) {

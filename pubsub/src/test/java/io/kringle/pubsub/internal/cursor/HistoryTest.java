@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 
 /** The latest messages, against a list that is cut by hand. */
 class HistoryTest {
-  private static final int MOST = 8;
-  private static final int MOST_BYTES = 100;
+  private static final int MAX_SIZE = 8;
+  private static final int MAX_BYTES = 100;
 
   private static NumberedMessage message(long sequence, int bytes) {
     return new NumberedMessage(sequence, Bytes.of(new byte[bytes]));
@@ -28,13 +28,13 @@ class HistoryTest {
   @Property(tries = 200)
   void itHoldsTheLatestWithinBothBoundsAndKnowsWhatItForgot(
       @ForAll @Size(max = 40) List<@IntRange(min = 0, max = 150) Integer> sizes) {
-    History history = new History(MOST, MOST_BYTES);
+    History history = new History(MAX_SIZE, MAX_BYTES);
     List<NumberedMessage> model = new ArrayList<>();
     for (int i = 0; i < sizes.size(); i++) {
       NumberedMessage message = message(i + 1, sizes.get(i));
       history.add(message);
       model.add(message);
-      while (model.size() > MOST || bytes(model) > MOST_BYTES && model.size() > 1) {
+      while (model.size() > MAX_SIZE || bytes(model) > MAX_BYTES && model.size() > 1) {
         model.remove(0);
       }
       history.checkInvariants();
@@ -66,8 +66,8 @@ class HistoryTest {
   }
 
   @Test
-  void aPieceHasAtLeastOneMessageAndElseNoMoreThanTheLimit() {
-    History history = new History(MOST, MOST_BYTES);
+  void aChunkHasAtLeastOneMessageAndElseNoMoreThanTheLimit() {
+    History history = new History(MAX_SIZE, MAX_BYTES);
     for (int i = 1; i <= 5; i++) {
       history.add(message(i, 10));
     }

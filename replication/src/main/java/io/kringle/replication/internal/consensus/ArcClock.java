@@ -31,10 +31,10 @@ public final class ArcClock {
   private long base;
   private long since;
 
-  /** What the leader of this epoch has told last; what was sent before that may come after it. */
+  /** What the leader of this term has told last; what was sent before that may come after it. */
   private long told;
 
-  private long epoch;
+  private long term;
 
   /** Of the latest committed entry, which every leader has from now on. */
   private long settled;
@@ -74,15 +74,15 @@ public final class ArcClock {
   }
 
   /**
-   * It is this late for the leader of an epoch.
+   * It is this late for the leader of a term.
    *
    * @return whether that is so much earlier that it is to be noted anew
    */
-  boolean follow(long newEpoch, long time) {
-    if (newEpoch == epoch && time <= told) {
+  boolean follow(long newTerm, long time) {
+    if (newTerm == term && time <= told) {
       return false;
     }
-    epoch = newEpoch;
+    term = newTerm;
     told = time;
     set(time);
     // A restart initializes settled from the note, which may be ahead of this leader.

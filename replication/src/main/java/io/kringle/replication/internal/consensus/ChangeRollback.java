@@ -16,7 +16,7 @@ import java.util.Optional;
  * of. Another change can have followed only if this one was committed,
  *
  * <ul>
- *   <li>by a leader of a later epoch: a majority of the voters has its first entry, so that one of
+ *   <li>by a leader of a later term: a majority of the voters has its first entry, so that one of
  *       the former voters has it, and elects no candidate without it;
  *   <li>or by the leader that proposed this change: it proposes no other before it has recorded
  *       that this one is committed, and then takes nothing back.
@@ -53,7 +53,7 @@ public final class ChangeRollback {
     Peer self = replica.node.self();
     return replica.log.entry(replica.configurations.latestIndex())
             instanceof Entry.ChangeMembers change
-        && change.epoch() == replica.log.lastEpoch()
+        && change.term() == replica.log.lastTerm()
         && Configuration.same(change.by(), self);
   }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param arc of the half
  */
 public record DamagedSplitHalf(long split, Arc arc) {
-  private static final int PIECE_BYTES = 256 * 1024;
+  private static final int CHUNK_BYTES = 256 * 1024;
 
   /** The half that some of a damaged part will be in; empty if none will, as far as is known. */
   public static Optional<DamagedSplitHalf> of(Replica replica, Arc damaged) {
@@ -68,14 +68,14 @@ public record DamagedSplitHalf(long split, Arc arc) {
 
   private static boolean isDamaged(ArcStorage storage, Arc place) {
     Optional<ArcStorage.RecordKey> after = Optional.empty();
-    List<ArcStorage.StoredRecord> piece = storage.scan(place, after, PIECE_BYTES);
-    while (!piece.isEmpty()) {
-      if (!piece.stream().allMatch(each -> RecordChecksum.isIntact(each.record()))) {
+    List<ArcStorage.StoredRecord> chunk = storage.scan(place, after, CHUNK_BYTES);
+    while (!chunk.isEmpty()) {
+      if (!chunk.stream().allMatch(each -> RecordChecksum.isIntact(each.record()))) {
         return true;
       }
-      ArcStorage.StoredRecord last = piece.get(piece.size() - 1);
+      ArcStorage.StoredRecord last = chunk.get(chunk.size() - 1);
       after = Optional.of(new ArcStorage.RecordKey(last.id(), last.key()));
-      piece = storage.scan(place, after, PIECE_BYTES);
+      chunk = storage.scan(place, after, CHUNK_BYTES);
     }
     return false;
   }

@@ -28,7 +28,7 @@ public final class Election {
   private static final long MIN_WAIT_MILLIS = 150;
   private static final long MAX_WAIT_MILLIS = 400;
   private static final int MAX_DOUBLINGS = 3;
-  private static final Duration PING_EVERY = Duration.ofMillis(300);
+  private static final Duration PING_INTERVAL = Duration.ofMillis(300);
   private static final int PINGS = 3;
   private static final Timer NONE = () -> {};
 
@@ -81,7 +81,7 @@ public final class Election {
    * random wait; but at once, too, where a candidate came too early and was refused.
    */
   public void leaderLost() {
-    roles.follow(replica.epoch(), Optional.empty());
+    roles.follow(replica.term(), Optional.empty());
     schedule(isPreferred() || refused ? 0 : randomWait());
     refused = false;
   }
@@ -119,8 +119,8 @@ public final class Election {
     } else {
       node.send(
           leader.get(),
-          new ElectionMessage.Ping(replica.arc, replica.generation(), replica.epoch()));
-      doubt = node.world.after(PING_EVERY, () -> ping(count + 1));
+          new ElectionMessage.Ping(replica.arc, replica.generation(), replica.term()));
+      doubt = node.world.after(PING_INTERVAL, () -> ping(count + 1));
     }
   }
 
@@ -143,12 +143,12 @@ public final class Election {
   }
 
   private ReplicationMessage notLeading() {
-    return new ElectionMessage.NotLeading(replica.arc, replica.generation(), replica.epoch());
+    return new ElectionMessage.NotLeading(replica.arc, replica.generation(), replica.term());
   }
 
   private void denied(Peer from, ElectionMessage.NotLeading denial) {
-    if (denial.epoch() > replica.epoch()) {
-      roles.follow(denial.epoch(), Optional.empty());
+    if (denial.term() > replica.term()) {
+      roles.follow(denial.term(), Optional.empty());
       schedule(randomWait());
     } else if (replica.leader().filter(leader -> Configuration.same(leader, from)).isPresent()) {
       leaderLost();
@@ -230,7 +230,7 @@ public final class Election {
         && !replica.isInstalling()
         && !replica.isRepairing()
         && !node.absences.contains(node.self())
-        && RecoveryFence.hasNext(replica.epoch())
+        && RecoveryFence.hasNext(replica.term())
         && replica.configuration().votes(node.self());
   }
 
@@ -243,7 +243,7 @@ public final class Election {
     attempts++;
     schedule(randomWait());
     grantedBy(node.self().id());
-    request(true, replica.epoch() + 1);
+    request(true, replica.term() + 1);
   }
 
   /** Stands without asking first, unless this voter is bound by a lease. */
@@ -257,14 +257,14 @@ public final class Election {
       return;
     }
     released = isReleased;
-    roles.beginEpoch();
+    roles.beginTerm();
     stage = Stage.STANDING;
     granted.clear();
     schedule(randomWait());
-    long standing = replica.epoch();
+    long standing = replica.term();
     replica.whenSaved(
         () -> {
-          if (stage == Stage.STANDING && replica.epoch() == standing) {
+          if (stage == Stage.STANDING && replica.term() == standing) {
             grantedBy(node.self().id());
             request(false, standing);
           }
@@ -272,12 +272,12 @@ public final class Election {
   }
 
   private void handedOver(ElectionMessage.TimeoutNow now) {
-    if (now.epoch() == replica.epoch()) {
+    if (now.term() == replica.term()) {
       stand(true);
     }
   }
 
-  private void request(boolean pre, long epoch) {
+  private void request(boolean pre, long term) {
     Stage asked = stage;
     for (Peer voter : electorate()) {
       if (stage == asked && !node.isSelf(voter)) {
@@ -286,10 +286,10 @@ public final class Election {
             new ElectionMessage.RequestVote(
                 replica.arc,
                 replica.generation(),
-                epoch,
+                term,
                 pre,
                 replica.log.last(),
-                replica.log.lastEpoch(),
+                replica.log.lastTerm(),
                 released && !pre));
       }
     }
@@ -328,17 +328,14 @@ public final class Election {
   }
 
   private void answered(Peer from, ElectionMessage.VoteReply reply) {
-    if (reply.epoch() > replica.epoch()) {
-      roles.follow(reply.epoch(), Optional.empty());
+    if (reply.term() > replica.term()) {
+      roles.follow(reply.term(), Optional.empty());
       return;
     }
     boolean ours = reply.granted() && Configuration.holds(electorate(), from);
-    if (ours && reply.pre() && stage == Stage.ASKING && reply.asked() == replica.epoch() + 1) {
+    if (ours && reply.pre() && stage == Stage.ASKING && reply.asked() == replica.term() + 1) {
       grantedBy(from.id());
-    } else if (ours
-        && !reply.pre()
-        && stage == Stage.STANDING
-        && reply.asked() == replica.epoch()) {
+    } else if (ours && !reply.pre() && stage == Stage.STANDING && reply.asked() == replica.term()) {
       grantedBy(from.id());
     }
   }
@@ -377,11 +374,11 @@ public final class Election {
   }
 
   private void vote(Peer from, ElectionMessage.RequestVote request) {
-    if (request.epoch() > replica.epoch()) {
-      roles.follow(request.epoch(), Optional.empty());
+    if (request.term() > replica.term()) {
+      roles.follow(request.term(), Optional.empty());
     }
     boolean free = replica.vote().isEmpty() || Configuration.same(replica.vote().get(), from);
-    if (request.epoch() == replica.epoch() && free && mayVote() && isUpToDate(request)) {
+    if (request.term() == replica.term() && free && mayVote() && isUpToDate(request)) {
       replica.voteFor(from);
       schedule(MAX_WAIT_MILLIS + randomWait());
       replica.whenSaved(() -> answer(from, request, true));
@@ -400,11 +397,11 @@ public final class Election {
     boolean content =
         leader.isPresent() && !Configuration.same(leader.get(), from) && !node.isGone(leader.get());
     boolean grants =
-        !content && mayVote() && request.epoch() > replica.epoch() && isUpToDate(request);
+        !content && mayVote() && request.term() > replica.term() && isUpToDate(request);
     if (!grants || !holdWhileLeased(from, request)) {
       answer(from, request, grants);
     }
-    boolean isNew = request.epoch() > replica.epoch();
+    boolean isNew = request.term() > replica.term();
     boolean ledBefore = isNew && leader.filter(each -> Configuration.same(each, from)).isPresent();
     if (replica.isLeader()) {
       roles.reassure(from);
@@ -425,7 +422,7 @@ public final class Election {
    */
   private void standInPlaceOfLesser() {
     if (replica.leader().isPresent()) {
-      roles.follow(replica.epoch(), Optional.empty());
+      roles.follow(replica.term(), Optional.empty());
     }
     if (stage != Stage.STANDING) {
       attempts = 0;
@@ -442,13 +439,13 @@ public final class Election {
 
   /** Raft, section 5.4.1. */
   private boolean isUpToDate(ElectionMessage.RequestVote request) {
-    long epoch = replica.log.lastEpoch();
-    return request.lastEpoch() > epoch
-        || (request.lastEpoch() == epoch && request.lastIndex() >= replica.log.last());
+    long term = replica.log.lastTerm();
+    return request.lastTerm() > term
+        || (request.lastTerm() == term && request.lastIndex() >= replica.log.last());
   }
 
   private void answer(Peer to, ElectionMessage.RequestVote request, boolean grant) {
-    if (grant && !request.pre() && replica.epoch() != request.epoch()) {
+    if (grant && !request.pre() && replica.term() != request.term()) {
       return;
     }
     node.send(
@@ -456,9 +453,9 @@ public final class Election {
         new ElectionMessage.VoteReply(
             replica.arc,
             replica.generation(),
-            replica.epoch(),
+            replica.term(),
             request.pre(),
-            request.epoch(),
+            request.term(),
             grant));
   }
 }

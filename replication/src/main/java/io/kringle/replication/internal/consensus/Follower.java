@@ -25,7 +25,7 @@ public final class Follower {
   private final LogApplier application;
   private final RecordConsistency consistency;
 
-  /** Up to here the log is known to be the leader's, in this epoch. */
+  /** Up to here the log is known to be the leader's, in this term. */
   private long verified;
 
   private long round;
@@ -47,11 +47,11 @@ public final class Follower {
     inbox.on(LogMessage.Append.class, this::append);
   }
 
-  /** Another epoch: its leader may have another log. */
-  public void forgetEpoch() {
+  /** Another term: its leader may have another log. */
+  public void forgetTerm() {
     verified = 0;
     round = 0;
-    replica.lease.epochEnded();
+    replica.lease.termEnded();
     answerDue = false;
   }
 
@@ -91,28 +91,28 @@ public final class Follower {
   }
 
   /**
-   * Whether the sender leads in this epoch or a later one; then it is followed. If not, it hears of
-   * the present epoch.
+   * Whether the sender leads in this term or a later one; then it is followed. If not, it hears of
+   * the present term.
    */
   public boolean heeds(Peer from, ReplicationMessage message) {
-    boolean leadsItself = message.epoch() == replica.epoch() && replica.isLeader();
+    boolean leadsItself = message.term() == replica.term() && replica.isLeader();
     if (leadsItself) {
       LOG.warn(
-          "{} says that it leads {} in epoch {}, which this node does",
+          "{} says that it leads {} in term {}, which this node does",
           from,
           replica,
-          replica.epoch());
+          replica.term());
     }
-    if (leadsItself || message.epoch() < replica.epoch()) {
+    if (leadsItself || message.term() < replica.term()) {
       answer(from, false, replica.log.last(), 0);
       return false;
     }
-    roles.follow(message.epoch(), Optional.of(from));
+    roles.follow(message.term(), Optional.of(from));
     return true;
   }
 
   /**
-   * Where to try next if the log does not fit: before the whole epoch that differs (Raft, section
+   * Where to try next if the log does not fit: before the whole term that differs (Raft, section
    * 5.3).
    */
   private Optional<Long> misfit(LogMessage.Append append) {
@@ -121,12 +121,12 @@ public final class Follower {
     if (previous > log.last()) {
       return Optional.of(log.last());
     }
-    if (previous <= replica.commit() || log.epochAt(previous) == append.previousEpoch()) {
+    if (previous <= replica.commit() || log.termAt(previous) == append.previousTerm()) {
       return Optional.empty();
     }
-    long wrong = log.epochAt(previous);
+    long wrong = log.termAt(previous);
     long hint = previous - 1;
-    while (hint > replica.commit() && log.epochAt(hint) == wrong) {
+    while (hint > replica.commit() && log.termAt(hint) == wrong) {
       hint--;
     }
     return Optional.of(hint);
@@ -138,7 +138,7 @@ public final class Follower {
     for (Bytes encoded : append.entries()) {
       try {
         if (!(replica.node.codec.decode(encoded.array()) instanceof Entry entry)
-            || !isSound(entry, append.epoch())) {
+            || !isSound(entry, append.term())) {
           return Optional.empty();
         }
         entries.add(entry);
@@ -180,12 +180,12 @@ public final class Follower {
     return !(entry instanceof Entry.Split split) || arc.canSplit(split.at());
   }
 
-  /** Whether a leader of this epoch can have it in its log. */
-  private static boolean isSound(Entry entry, long epoch) {
+  /** Whether a leader of this term can have it in its log. */
+  private static boolean isSound(Entry entry, long term) {
     boolean isOfMembers =
         !(entry instanceof Entry.ChangeMembers change)
             || Configuration.isSound(change.voters(), change.learners());
-    return entry.epoch() >= 0 && entry.epoch() <= epoch && isOfMembers;
+    return entry.term() >= 0 && entry.term() <= term && isOfMembers;
   }
 
   /** With a full disk it takes no more values, but all that comes before the first of them. */
@@ -207,7 +207,7 @@ public final class Follower {
       }
       Entry entry = entries.get(i);
       if (index <= log.last()) {
-        if (log.epochAt(index) == entry.epoch()) {
+        if (log.termAt(index) == entry.term()) {
           continue;
         }
         replica.truncateFrom(index);
@@ -243,7 +243,7 @@ public final class Follower {
         new LogMessage.AppendReply(
             replica.arc,
             replica.generation(),
-            replica.epoch(),
+            replica.term(),
             accepted,
             index,
             replica.commit(),

@@ -25,7 +25,7 @@ public final class FormerMembers {
           new MemberMessage.Removed(
               replica.arc,
               committed.generation(),
-              replica.epoch(),
+              replica.term(),
               replica.splits.all(),
               Optional.empty()));
     }

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One term of office: how the leader of an arc replicates its log in one epoch, and commits it.
- * Made when it is elected, dropped when it steps down. It serves no client: the duties of a leader
- * are other classes, which use this one.
+ * One term of office: how the leader of an arc replicates its log in one term, and commits it. Made
+ * when it is elected, dropped when it steps down. It serves no client: the duties of a leader are
+ * other classes, which use this one.
  *
- * <p>Invariant: nothing is served before this epoch's first entry is committed, and with it all
+ * <p>Invariant: nothing is served before this term's first entry is committed, and with it all
  * before it.
  */
 public final class Leadership {
@@ -38,10 +38,10 @@ public final class Leadership {
   private final LeadershipTransfer transfer;
   private final Placement placement;
 
-  /** Index of this epoch's first entry. */
+  /** Index of this term's first entry. */
   private long ownStart;
 
-  private long ownEpoch;
+  private long ownTerm;
 
   /** Since when it has been settled; meaningless before. */
   private long settledAt;
@@ -103,9 +103,9 @@ public final class Leadership {
 
   public void begin() {
     ownStart = replica.log.last() + 1;
-    ownEpoch = replica.epoch();
+    ownTerm = replica.term();
     members.followConfiguration();
-    replica.append(new Entry.Noop(replica.epoch()));
+    replica.append(new Entry.Noop(replica.term()));
   }
 
   public Quorum members() {
@@ -144,7 +144,7 @@ public final class Leadership {
   public boolean mayPropose() {
     return !over
         && isSettled()
-        && !transfer.isUnderWay()
+        && !transfer.isInFlight()
         && !isMerging()
         && members.mayReachMajority();
   }
@@ -175,12 +175,12 @@ public final class Leadership {
   }
 
   /**
-   * Commits what a majority has (Raft, section 5.4.2: only by an entry of the own epoch), and
-   * serves reads.
+   * Commits what a majority has (Raft, section 5.4.2: only by an entry of the own term), and serves
+   * reads.
    */
   public void advance() {
     long candidate = members.agreed(progress -> progress.match, replica.log.durable());
-    if (candidate > replica.commit() && replica.log.epochAt(candidate) == replica.epoch()) {
+    if (candidate > replica.commit() && replica.log.termAt(candidate) == replica.term()) {
       boolean settled = isSettled();
       busySince = node.world.now();
       members.reached(candidate);
@@ -193,7 +193,7 @@ public final class Leadership {
                 .event("arc-led")
                 .with("from", replica.range().from())
                 .with("to", replica.range().to())
-                .with("epoch", replica.epoch())
+                .with("term", replica.term())
                 .with("members", replica.configuration().voters()));
         consistency.committed(replica.commit());
         govern();
@@ -261,7 +261,7 @@ public final class Leadership {
   }
 
   public void appended(Peer from, LogMessage.AppendReply reply) {
-    if (reply.epoch() == replica.epoch() && reply.index() <= replica.log.last()) {
+    if (reply.term() == replica.term() && reply.index() <= replica.log.last()) {
       progress(from).ifPresent(progress -> appended(progress, reply));
     }
   }
@@ -272,7 +272,7 @@ public final class Leadership {
   }
 
   public void received(Peer from, SnapshotMessage.SnapshotStatus reply) {
-    if (reply.epoch() == replica.epoch()) {
+    if (reply.term() == replica.term()) {
       progress(from)
           .ifPresent(
               progress -> {
@@ -335,7 +335,7 @@ public final class Leadership {
 
   /** Compares the group with the ring, and takes the next step towards it. */
   public void govern() {
-    if (!over && isSettled() && !recording && !transfer.isUnderWay() && node.ring.isActive()) {
+    if (!over && isSettled() && !recording && !transfer.isInFlight() && node.ring.isActive()) {
       placement.step();
     }
   }
@@ -388,7 +388,7 @@ public final class Leadership {
   }
 
   private void replicate() {
-    boolean mayWait = !transfer.isUnderWay() && members.isPromptMajority();
+    boolean mayWait = !transfer.isInFlight() && members.isPromptMajority();
     for (MemberProgress progress : members.others()) {
       if (mayWait && replicator.mayWait(progress)) {
         tellLater();
@@ -399,7 +399,7 @@ public final class Leadership {
   }
 
   private boolean isWorking() {
-    return replica.commit() < replica.log.last() || reads.isWaiting() || transfer.isUnderWay();
+    return replica.commit() < replica.log.last() || reads.isWaiting() || transfer.isInFlight();
   }
 
   private boolean isOutstanding() {
@@ -415,7 +415,7 @@ public final class Leadership {
     tick = NONE;
     if (isWorking() && !hearsMajority()) {
       if (!placement.takesBack()) {
-        roles.follow(replica.epoch(), Optional.empty());
+        roles.follow(replica.term(), Optional.empty());
         return;
       }
       busySince = node.world.now();
@@ -426,15 +426,15 @@ public final class Leadership {
 
   /** Check-quorum (Ongaro 2014, section 6.2): callers that wait are better sent to another node. */
   private boolean hearsMajority() {
-    long patience = node.config.quorumTimeout().toNanos();
+    long timeout = node.config.quorumTimeout().toNanos();
     long now = node.world.now();
-    return members.agree(progress -> now - Math.max(progress.heardAt, busySince) <= patience);
+    return members.agree(progress -> now - Math.max(progress.heardAt, busySince) <= timeout);
   }
 
   /** The term is over. */
   public void end() {
     if (isSettled()) {
-      node.world.report(replica.event("arc-lead-ended").with("epoch", ownEpoch));
+      node.world.report(replica.event("arc-lead-ended").with("term", ownTerm));
     }
     over = true;
     members.end();

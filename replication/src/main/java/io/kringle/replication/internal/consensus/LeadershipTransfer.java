@@ -15,12 +15,12 @@ import java.util.function.Consumer;
  * until it is over, and are sent to the successor then, or go on here if there is none: a caller
  * that is turned away earlier would only ask in vain, with growing pauses.
  *
- * <p>Invariant: at most {@value #MOST_HELD} writes wait; more are turned away.
+ * <p>Invariant: at most {@value #MAX_HELD} writes wait; more are turned away.
  */
 public final class LeadershipTransfer {
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
-  private static final int MOST_HELD = 1_024;
+  private static final int MAX_HELD = 1_024;
 
   private final Replica replica;
   private final List<Held> held = new ArrayList<>();
@@ -38,7 +38,7 @@ public final class LeadershipTransfer {
     this.lease = lease;
   }
 
-  public boolean isUnderWay() {
+  public boolean isInFlight() {
     return successor.isPresent();
   }
 
@@ -55,7 +55,7 @@ public final class LeadershipTransfer {
    * @param goOn begins it if this node leads on
    */
   public void hold(Runnable goOn, Consumer<ClientMessage.Reply> caller) {
-    if (held.size() < MOST_HELD) {
+    if (held.size() < MAX_HELD) {
       held.add(new Held(goOn, caller));
     } else {
       caller.accept(ClientMessage.NotLeader.UNKNOWN);
@@ -86,14 +86,14 @@ public final class LeadershipTransfer {
       return;
     }
     Optional<MemberProgress> next = successor.flatMap(members::progress);
-    if (next.isEmpty() || replica.node.world.now() - since > PATIENCE_NANOS) {
+    if (next.isEmpty() || replica.node.world.now() - since > TIMEOUT_NANOS) {
       giveUp();
     } else if (next.get().match == replica.log.last()
         && next.get().knownCommit == replica.commit()) {
       lease.release();
       replica.node.send(
           next.get().peer,
-          new ElectionMessage.TimeoutNow(replica.arc, replica.generation(), replica.epoch()));
+          new ElectionMessage.TimeoutNow(replica.arc, replica.generation(), replica.term()));
     }
   }
 }

@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
  * leader's part.
  *
  * <p>Invariant: a grant never becomes shorter, whatever else the voter hears. One that it may have
- * forgotten in a restart was no longer than {@link ReplicationConfig#LONGEST_LEASE}, so for that
- * long it takes itself for bound.
+ * forgotten in a restart was no longer than {@link ReplicationConfig#MAX_LEASE}, so for that long
+ * it takes itself for bound.
  */
 final class LeaseGrant {
   private final World world;
@@ -32,11 +32,11 @@ final class LeaseGrant {
 
   /** This node has started anew, and may have granted something before. */
   void forgotten() {
-    extend(ReplicationConfig.LONGEST_LEASE.toNanos());
+    extend(ReplicationConfig.MAX_LEASE.toNanos());
   }
 
-  /** Another epoch: its leader counts its own rounds. */
-  void epochEnded() {
+  /** Another term: its leader counts its own rounds. */
+  void termEnded() {
     round = 0;
   }
 
@@ -47,7 +47,7 @@ final class LeaseGrant {
    * @param millis from now on; 0 if it does not ask
    */
   void asked(Peer leader, long newRound, long millis) {
-    if (newRound > round && millis > 0 && millis <= ReplicationConfig.LONGEST_LEASE.toMillis()) {
+    if (newRound > round && millis > 0 && millis <= ReplicationConfig.MAX_LEASE.toMillis()) {
       holder = Optional.of(leader);
       round = newRound;
       extend(TimeUnit.MILLISECONDS.toNanos(millis));

@@ -28,7 +28,7 @@ public final class Log {
   private long cachedFrom;
   private long cachedBytes;
   private long base;
-  private long baseEpoch;
+  private long baseTerm;
 
   /** Lowest and highest index that storage may hold, committed batches counted. */
   private long storedFirst;
@@ -44,14 +44,14 @@ public final class Log {
 
   /** An entry in memory. */
   private static final class Slot {
-    private final long epoch;
+    private final long term;
     private final Bytes bytes;
 
     /** Null once it is applied: few parts ask for it then, and it would outlive young garbage. */
     private @Nullable Entry entry;
 
     Slot(Entry entry, Bytes bytes) {
-      this.epoch = entry.epoch();
+      this.term = entry.term();
       this.bytes = bytes;
       this.entry = entry;
     }
@@ -60,11 +60,11 @@ public final class Log {
   /** What a batch wrote, to be remembered until it is durable. */
   record Mark(long last, long truncations) {}
 
-  public Log(long arc, ArcStorage storage, Codec codec, long base, long baseEpoch) {
+  public Log(long arc, ArcStorage storage, Codec codec, long base, long baseTerm) {
     this.arc = arc;
     this.storage = storage;
     this.codec = codec;
-    reset(base, baseEpoch);
+    reset(base, baseTerm);
     storedFirst = base + 1;
     storedLast = base;
   }
@@ -93,28 +93,28 @@ public final class Log {
     return base;
   }
 
-  public long baseEpoch() {
-    return baseEpoch;
+  public long baseTerm() {
+    return baseTerm;
   }
 
   public long last() {
     return cachedFrom + slots.size() - 1;
   }
 
-  public long lastEpoch() {
-    return epochAt(last());
+  public long lastTerm() {
+    return termAt(last());
   }
 
   long durable() {
     return durable;
   }
 
-  /** The epoch of an entry from {@code base} to {@code last}. */
-  public long epochAt(long index) {
+  /** The term of an entry from {@code base} to {@code last}. */
+  public long termAt(long index) {
     if (index == base) {
-      return baseEpoch;
+      return baseTerm;
     }
-    return index >= cachedFrom ? slot(index).epoch : entry(index).epoch();
+    return index >= cachedFrom ? slot(index).term : entry(index).term();
   }
 
   public Entry entry(long index) {
@@ -193,7 +193,7 @@ public final class Log {
 
   /** Lets go of the entries up to {@code index}, which are applied. */
   public void compactTo(long index) {
-    baseEpoch = epochAt(index);
+    baseTerm = termAt(index);
     base = index;
     if (cachedFrom <= index) {
       List<Slot> dropped = slots.subList(0, (int) (index + 1 - cachedFrom));
@@ -204,12 +204,12 @@ public final class Log {
   }
 
   /** Begins anew after {@code index}: a snapshot takes the place of everything before. */
-  public void reset(long index, long epoch) {
+  public void reset(long index, long term) {
     slots.clear();
     cachedBytes = 0;
     cachedFrom = index + 1;
     base = index;
-    baseEpoch = epoch;
+    baseTerm = term;
     saved = index;
     durable = index;
     truncations++;

@@ -107,16 +107,16 @@ public final class LogApplier {
    * @param splits of this arc, all of them committed
    */
   public void applyKnown(List<PastSplit> splits) {
-    splits.forEach(split -> applyKnown(split.index(), split.epoch()));
+    splits.forEach(split -> applyKnown(split.index(), split.term()));
   }
 
   /** Applies everything up to an entry that is known to be committed, if it is in the log. */
-  public void applyKnown(long index, long epoch) {
+  public void applyKnown(long index, long term) {
     boolean isInLog =
         !replica.isInstalling()
             && index > replica.log.base()
             && index <= replica.log.last()
-            && replica.log.epochAt(index) == epoch;
+            && replica.log.termAt(index) == term;
     if (isInLog) {
       commitTo(index);
     }
@@ -300,7 +300,7 @@ public final class LogApplier {
     long number = PastSplit.numberOfHalf(replica.arc, index);
     boolean isLost = lost.filter(each -> each.split() == index).isPresent();
     ArcMeta half = isLost ? emptyHalf(split, before) : half(index, split, before);
-    replica.splits.add(new PastSplit(index, split.epoch(), half.configuration()));
+    replica.splits.add(new PastSplit(index, split.term(), half.configuration()));
     ArcStorage.Batch batch = node.storage.batch();
     Consumer<Result<Void>> saved = replica.save(batch);
     if (isLost) {
@@ -316,10 +316,10 @@ public final class LogApplier {
   private ArcMeta half(long index, Entry.Split split, Configuration before) {
     return new ArcMeta(
         before.splitOff(split.at()),
-        split.epoch(),
+        split.term(),
         Optional.empty(),
         index,
-        split.epoch(),
+        split.term(),
         index,
         false,
         Optional.empty(),
@@ -329,6 +329,6 @@ public final class LogApplier {
   }
 
   private static ArcMeta emptyHalf(Entry.Split split, Configuration before) {
-    return ArcMeta.toBeFilled(before.splitOff(split.at()), split.epoch());
+    return ArcMeta.toBeFilled(before.splitOff(split.at()), split.term());
   }
 }

@@ -16,12 +16,12 @@ public final class MemberProgress {
   /** Entries that a member may be behind and still count as up to date. */
   private static final long SMALL_LAG = 64;
 
-  static final long FIRST_PATIENCE = Duration.ofMillis(300).toNanos();
-  private static final long LAST_PATIENCE = Duration.ofSeconds(2).toNanos();
+  static final long FIRST_TIMEOUT = Duration.ofMillis(300).toNanos();
+  private static final long LAST_TIMEOUT = Duration.ofSeconds(2).toNanos();
   private static final int WINDOW = 16;
 
   /** So often, with growing pauses, that a node which has died is missed by then. */
-  private static final int MOST_ASKED = 4;
+  private static final int MAX_ASKED = 4;
 
   final Peer peer;
 
@@ -46,7 +46,7 @@ public final class MemberProgress {
 
   long heardAt;
   long sentAt;
-  long patience = FIRST_PATIENCE;
+  long timeout = FIRST_TIMEOUT;
 
   /** How often it was asked for the end of its log since it was heard of. */
   private int asked;
@@ -63,8 +63,8 @@ public final class MemberProgress {
   /** The next index is a guess. */
   boolean probing = true;
 
-  /** Whether it knows of shelves; taken for granted until it says that it does not. */
-  boolean knowsShelves = true;
+  /** Whether it knows of item collections; taken for granted until it says that it does not. */
+  boolean knowsCollections = true;
 
   /** It was among the first to have what was committed last. */
   boolean prompt;
@@ -77,7 +77,7 @@ public final class MemberProgress {
   /** It has got its records, but not yet the log that goes with them. */
   boolean catchingUp;
 
-  private final Deque<Long> underWay = new ArrayDeque<>();
+  private final Deque<Long> inFlight = new ArrayDeque<>();
 
   MemberProgress(Peer peer, long next, long now) {
     this.peer = peer;
@@ -131,23 +131,23 @@ public final class MemberProgress {
   }
 
   boolean hasWindow() {
-    return underWay.size() < (probing ? 1 : WINDOW);
+    return inFlight.size() < (probing ? 1 : WINDOW);
   }
 
   void sent(long last) {
-    underWay.add(last);
+    inFlight.add(last);
     next = last + 1;
   }
 
   void accepted(long index) {
     match = Math.max(match, index);
     next = Math.max(next, match + 1);
-    while (!underWay.isEmpty() && underWay.peekFirst() <= match) {
-      underWay.removeFirst();
+    while (!inFlight.isEmpty() && inFlight.peekFirst() <= match) {
+      inFlight.removeFirst();
     }
     if (probing) {
       probing = false;
-      underWay.clear();
+      inFlight.clear();
       next = match + 1;
     }
   }
@@ -175,7 +175,7 @@ public final class MemberProgress {
   /** Begins again from {@code index}, one message at a time, until one is accepted. */
   void probeFrom(long index) {
     probing = true;
-    underWay.clear();
+    inFlight.clear();
     next = Math.max(match + 1, index);
   }
 
@@ -185,7 +185,7 @@ public final class MemberProgress {
    * nothing never says, until it is offered everything.
    */
   void probeAgain(long last) {
-    boolean isAsked = match == 0 && asked < MOST_ASKED;
+    boolean isAsked = match == 0 && asked < MAX_ASKED;
     asked++;
     probeFrom(isAsked ? last + 1 : match + 1);
   }
@@ -203,13 +203,13 @@ public final class MemberProgress {
 
   void heard(long now) {
     heardAt = now;
-    patience = FIRST_PATIENCE;
+    timeout = FIRST_TIMEOUT;
     asked = 0;
   }
 
   /** Waits longer next time; whether it has waited for as long as it ever does. */
   boolean lostPatience() {
-    patience = Math.min(LAST_PATIENCE, 2 * patience);
-    return patience == LAST_PATIENCE;
+    timeout = Math.min(LAST_TIMEOUT, 2 * timeout);
+    return timeout == LAST_TIMEOUT;
   }
 }

@@ -121,9 +121,9 @@ public final class Quorum {
     return others().stream().allMatch(MemberProgress::hasRoom);
   }
 
-  /** Whether no member is known to be of a build that does not know of shelves. */
-  public boolean knowShelves() {
-    return others().stream().allMatch(progress -> progress.knowsShelves);
+  /** Whether no member is known to be of a build that does not know of item collections. */
+  public boolean knowCollections() {
+    return others().stream().allMatch(progress -> progress.knowsCollections);
   }
 
   /**

@@ -20,7 +20,7 @@ public final class ReadQueue {
   private boolean wanted;
 
   private record Waiting(
-      long round, long index, Question question, Consumer<ClientMessage.Reply> done) {}
+      long round, long index, Question request, Consumer<ClientMessage.Reply> done) {}
 
   /** What is asked of the records. */
   public interface Question {
@@ -33,12 +33,12 @@ public final class ReadQueue {
    *
    * @param index what must be applied before it is answered: everything committed by now
    */
-  public void add(Question question, long index, Consumer<ClientMessage.Reply> done) {
+  public void add(Question request, long index, Consumer<ClientMessage.Reply> done) {
     if (waiting.size() >= MAX_WAITING) {
       done.accept(new ClientMessage.Busy());
       return;
     }
-    waiting.add(new Waiting(wantRound(), index, question, done));
+    waiting.add(new Waiting(wantRound(), index, request, done));
   }
 
   /** Has a round begin at the end of this turn; its number. */
@@ -73,7 +73,7 @@ public final class ReadQueue {
         && waiting.peekFirst().round() <= confirmed
         && waiting.peekFirst().index() <= applied) {
       Waiting first = waiting.removeFirst();
-      first.question().answer(first.done());
+      first.request().answer(first.done());
     }
   }
 

@@ -6,7 +6,7 @@ package io.kringle.replication.internal.consensus;
  * while the log is applied over them, some are as they never were. All is well once everything is
  * applied that was committed when that began.
  *
- * <p>A leader that has committed an entry of its own epoch has committed all that ever was (Ongaro,
+ * <p>A leader that has committed an entry of its own term has committed all that ever was (Ongaro,
  * Ousterhout 2014, section 8). So what it says to be committed is far enough.
  */
 public final class RecordConsistency {
@@ -30,11 +30,11 @@ public final class RecordConsistency {
     atLeast = replica.log.last();
   }
 
-  /** The leader of this epoch says that everything up to {@code index} is committed. */
+  /** The leader of this term says that everything up to {@code index} is committed. */
   void committed(long index) {
     Log log = replica.log;
     boolean isInLog = index >= log.base() && index <= log.last();
-    if (from == UNKNOWN && isInLog && log.epochAt(index) == replica.epoch()) {
+    if (from == UNKNOWN && isInLog && log.termAt(index) == replica.term()) {
       from = Math.max(index, atLeast);
     }
   }

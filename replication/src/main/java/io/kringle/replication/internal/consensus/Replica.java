@@ -27,8 +27,8 @@ import java.util.function.Consumer;
  * (Ongaro, Ousterhout 2014, figure 2) and its records. It decides nothing: the parts of the group
  * decide, and change it.
  *
- * <p>Invariants: the epoch never falls; one vote in an epoch; applied ≤ commit ≤ last, and the
- * first two only grow, except when a snapshot begins; what is committed is never taken back.
+ * <p>Invariants: the term never falls; one vote in a term; applied ≤ commit ≤ last, and the first
+ * two only grow, except when a snapshot begins; what is committed is never taken back.
  */
 public final class Replica implements Journal.Writer {
   public final ReplicationContext node;
@@ -41,7 +41,7 @@ public final class Replica implements Journal.Writer {
   final RecordMachine machine;
   private final Owner owner;
   private final List<Runnable> whenSaved = new ArrayList<>();
-  private long epoch;
+  private long term;
   private Optional<Peer> vote;
   private Optional<Peer> leader = Optional.empty();
   private long commit;
@@ -72,13 +72,13 @@ public final class Replica implements Journal.Writer {
     this.node = node;
     this.arc = arc;
     this.owner = owner;
-    this.log = new Log(arc, node.storage, node.codec, meta.base(), meta.baseEpoch());
+    this.log = new Log(arc, node.storage, node.codec, meta.base(), meta.baseTerm());
     this.configurations = new Configurations(meta.applied(), meta.configuration());
     this.splits = new PastSplits(meta.splits());
     this.clock = new ArcClock(node.world, meta.time());
     this.lease = new LeaseGrant(node.world);
     this.machine = new RecordMachine(node.storage, node.codec, meta.floor());
-    this.epoch = RecoveryFence.epochWithin(meta.configuration().generation(), meta.epoch());
+    this.term = RecoveryFence.termWithin(meta.configuration().generation(), meta.term());
     this.vote = meta.vote();
     this.commit = meta.applied();
     this.applied = meta.applied();
@@ -100,10 +100,10 @@ public final class Replica implements Journal.Writer {
   public ArcMeta meta() {
     return new ArcMeta(
         configurations.applied(),
-        epoch,
+        term,
         vote,
         log.base(),
-        log.baseEpoch(),
+        log.baseTerm(),
         applied,
         installing,
         cursor,
@@ -127,17 +127,17 @@ public final class Replica implements Journal.Writer {
     return configurations.latest().generation();
   }
 
-  // Epochs.
+  // Terms.
 
-  public long epoch() {
-    return epoch;
+  public long term() {
+    return term;
   }
 
   public Optional<Peer> vote() {
     return vote;
   }
 
-  /** The leader of this epoch, as far as it is known; maybe this node. */
+  /** The leader of this term, as far as it is known; maybe this node. */
   public Optional<Peer> leader() {
     return leader;
   }
@@ -151,9 +151,9 @@ public final class Replica implements Journal.Writer {
     leader = newLeader;
   }
 
-  /** Goes on to a later epoch, in which this node has not voted. */
-  public void enterEpoch(long newEpoch) {
-    epoch = newEpoch;
+  /** Goes on to a later term, in which this node has not voted. */
+  public void enterTerm(long newTerm) {
+    term = newTerm;
     vote = Optional.empty();
     metaChanged();
   }
@@ -165,7 +165,7 @@ public final class Replica implements Journal.Writer {
 
   /** It is this late for the leader. */
   public void followTime(long time) {
-    if (clock.follow(epoch, time)) {
+    if (clock.follow(term, time)) {
       metaChanged();
     }
   }
@@ -217,7 +217,7 @@ public final class Replica implements Journal.Writer {
   }
 
   /**
-   * Whether the arc is known to have gone on in an epoch after this one, without having been merged
+   * Whether the arc is known to have gone on in a term after this one, without having been merged
    * before.
    */
   public boolean hasOutlived(long older) {
@@ -225,7 +225,7 @@ public final class Replica implements Journal.Writer {
     for (long index = applied + 1; index <= commit; index++) {
       isMerged |= log.entry(index) instanceof Entry.CommitMerge;
     }
-    return log.epochAt(commit) > older && !isMerged;
+    return log.termAt(commit) > older && !isMerged;
   }
 
   /**
@@ -275,7 +275,7 @@ public final class Replica implements Journal.Writer {
     installing = true;
     cursor = Optional.empty();
     offer.splits().forEach(splits::add);
-    log.reset(offer.index(), offer.indexEpoch());
+    log.reset(offer.index(), offer.indexTerm());
     configurations.reset(offer.index(), offer.configuration());
     applied = offer.index();
     commit = offer.index();
@@ -298,8 +298,8 @@ public final class Replica implements Journal.Writer {
     return repairing;
   }
 
-  public void repairing(boolean isUnderWay) {
-    repairing = isUnderWay;
+  public void repairing(boolean isInFlight) {
+    repairing = isInFlight;
   }
 
   /** The records of a part of the arc are not what was written. */

@@ -16,9 +16,9 @@ final class Replicator {
   private static final int BATCH_BYTES = 256 * 1024;
 
   /** So many entries, or bytes of them, wait at the most for {@link #mayWait}. */
-  static final int MOST_HELD = 32;
+  static final int MAX_HELD = 32;
 
-  private static final int MOST_HELD_BYTES = 64 * 1024;
+  private static final int MAX_HELD_BYTES = 64 * 1024;
 
   private final Replica replica;
   private final ReplicationContext node;
@@ -56,8 +56,8 @@ final class Replicator {
         && !progress.probing
         && progress.snapshot.isEmpty()
         && progress.askedRound == reads.round()
-        && replica.log.last() - progress.next < MOST_HELD
-        && replica.log.written() - progress.sentBytes < MOST_HELD_BYTES
+        && replica.log.last() - progress.next < MAX_HELD
+        && replica.log.written() - progress.sentBytes < MAX_HELD_BYTES
         && replica.configurations.latestIndex() <= replica.commit()
         && replica.configuration().votes(progress.peer);
   }
@@ -136,9 +136,9 @@ final class Replicator {
         new LogMessage.Append(
             replica.arc,
             replica.generation(),
-            replica.epoch(),
+            replica.term(),
             previous,
-            replica.log.epochAt(previous),
+            replica.log.termAt(previous),
             entries,
             replica.commit(),
             reads.round(),
@@ -157,7 +157,7 @@ final class Replicator {
     progress.hasRoom = reply.hasRoom();
     progress.exhausted = reply.exhausted();
     progress.mergeable = reply.mergeable();
-    progress.knowsShelves = reply.knowsShelves();
+    progress.knowsCollections = reply.knowsCollections();
     if (reply.accepted()) {
       progress.accepted(reply.index());
       progress.catchingUp &= replica.log.last() - progress.match > node.config.log().entries() / 4;
@@ -203,7 +203,7 @@ final class Replicator {
 
   private boolean isOverdue(MemberProgress progress) {
     long waited = node.world.now() - Math.max(progress.heardAt, progress.sentAt);
-    return waited >= progress.patience
+    return waited >= progress.timeout
         || progress.snapshot.filter(SnapshotTransfer::isOverdue).isPresent();
   }
 

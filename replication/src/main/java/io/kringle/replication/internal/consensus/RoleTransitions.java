@@ -6,12 +6,12 @@ import java.util.Optional;
 /** How the parts of a Raft server change its role (Ongaro, Ousterhout 2014, figure 4). */
 public interface RoleTransitions {
   /**
-   * Goes on as a follower in {@code epoch}, which is not lower than the present one (section 5.1).
+   * Goes on as a follower in {@code term}, which is not lower than the present one (section 5.1).
    */
-  void follow(long epoch, Optional<Peer> leader);
+  void follow(long term, Optional<Peer> leader);
 
-  /** Begins an epoch of its own, by voting for itself. */
-  void beginEpoch();
+  /** Begins a term of its own, by voting for itself. */
+  void beginTerm();
 
   /**
    * Leads, once it is elected.

@@ -46,7 +46,7 @@ public record SkippedArc(long arc, ArcMeta meta) {
             split ->
                 new SkippedArc(
                     PastSplit.numberOfHalf(replica.arc, split.index()),
-                    ArcMeta.toBeFilled(split.half(), split.epoch())))
+                    ArcMeta.toBeFilled(split.half(), split.term())))
         .toList();
   }
 

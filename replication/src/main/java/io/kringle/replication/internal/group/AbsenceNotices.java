@@ -69,7 +69,7 @@ public final class AbsenceNotices {
                     new MemberMessage.AwayNoted(
                         group.replica.arc,
                         group.replica.generation(),
-                        group.replica.epoch(),
+                        group.replica.term(),
                         lead.spares(member))));
   }
 
@@ -109,7 +109,7 @@ public final class AbsenceNotices {
         new MemberMessage.Away(
             group.replica.arc,
             group.replica.generation(),
-            group.replica.epoch(),
+            group.replica.term(),
             member,
             lasts.toMillis()));
   }

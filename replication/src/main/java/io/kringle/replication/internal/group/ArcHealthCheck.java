@@ -62,7 +62,7 @@ public final class ArcHealthCheck {
     return new ArcStatus(
         replica.arc,
         replica.range(),
-        replica.epoch(),
+        replica.term(),
         replica.leader().map(Peer::id),
         newest.voters(),
         newest.learners(),

@@ -20,7 +20,7 @@ public final class Availability {
   /** How long a member that is no leaf may be silent; it is asked a few times meanwhile. */
   private static final Duration SILENCE = Duration.ofSeconds(15);
 
-  private static final Duration ASK_EVERY = Duration.ofSeconds(5);
+  private static final Duration ASK_INTERVAL = Duration.ofSeconds(5);
 
   private final RaftGroup group;
   private final ReplicationContext node;
@@ -76,7 +76,7 @@ public final class Availability {
 
   /** Asks those that nothing else would show to be dead. */
   public void ask() {
-    if (node.world.now() - askedAt < ASK_EVERY.toNanos()) {
+    if (node.world.now() - askedAt < ASK_INTERVAL.toNanos()) {
       return;
     }
     askedAt = node.world.now();
@@ -116,7 +116,7 @@ public final class Availability {
   }
 
   /**
-   * Whether there is a leader, which has committed an entry of its own epoch: before that it serves
+   * Whether there is a leader, which has committed an entry of its own term: before that it serves
    * nothing. A replica that is being filled has no entries that could show it.
    */
   boolean isLed() {
@@ -126,7 +126,7 @@ public final class Availability {
     }
     return group.replica.leader().filter(this::isThere).isPresent()
         && (group.replica.isInstalling()
-            || group.replica.log.epochAt(group.replica.commit()) == group.replica.epoch());
+            || group.replica.log.termAt(group.replica.commit()) == group.replica.term());
   }
 
   /** How many voters are there, and may vote. */

@@ -36,13 +36,13 @@ import java.util.function.Consumer;
  * Every node is asked by a message that is routed to its id. So only nodes of the ring answer, and
  * no address is dialled because a message has named it.
  *
- * <p>Invariant: at most {@value #MOST_ASKED} nodes are asked, each once; it ends once, when a
- * useful answer is confirmed, or no answer is outstanding.
+ * <p>Invariant: at most {@value #MAX_ASKED} nodes are asked, each once; it ends once, when a useful
+ * answer is confirmed, or no answer is outstanding.
  */
 final class ConfigurationLookup {
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
-  private static final AskOptions ONCE = new AskOptions(PATIENCE, PATIENCE);
-  private static final int MOST_ASKED = 24;
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
+  private static final AskOptions ONCE = new AskOptions(TIMEOUT, TIMEOUT);
+  private static final int MAX_ASKED = 24;
 
   private final ReplicationContext node;
   private final Terms terms;
@@ -125,7 +125,7 @@ final class ConfigurationLookup {
   }
 
   private void ask(Id target) {
-    if (!target.equals(node.self().id()) && asked.size() < MOST_ASKED && asked.add(target)) {
+    if (!target.equals(node.self().id()) && asked.size() < MAX_ASKED && asked.add(target)) {
       outstanding.add(target);
       node.routing.ask(
           target,

@@ -18,7 +18,7 @@ import java.util.Optional;
  *
  * @param by the node that has said it
  * @param arc number of its replica
- * @param epoch highest that it has heard of
+ * @param term highest that it has heard of
  * @param voters by the newest configuration that is committed, as far as it knows
  * @param members voters and learners of the configurations that it goes by
  * @param vouched all of it; empty from a node of an older build, which tells its members only, and
@@ -27,7 +27,7 @@ import java.util.Optional;
 record ConfigurationReport(
     Peer by,
     long arc,
-    long epoch,
+    long term,
     List<Peer> voters,
     List<Peer> members,
     Optional<ClientMessage.Vouched> vouched) {
@@ -47,7 +47,7 @@ record ConfigurationReport(
           new ConfigurationReport(
               told.by(),
               told.arc(),
-              told.epoch(),
+              told.term(),
               told.committed().voters(),
               members,
               Optional.of(told)));
@@ -60,7 +60,7 @@ record ConfigurationReport(
           new ConfigurationReport(
               located.leader(),
               status.number(),
-              status.epoch(),
+              status.term(),
               status.members(),
               members,
               Optional.empty()));
@@ -116,7 +116,7 @@ record ConfigurationReport(
             committed ->
                 RecoveryFence.lineage(committed.generation())
                     == RecoveryFence.lineage(replica.generation()))
-        .map(committed -> PastMerge.into(replica.arc, arc, epoch, committed));
+        .map(committed -> PastMerge.into(replica.arc, arc, term, committed));
   }
 
   /** Whether this replica is no member of its arc any more, as of what is committed. */
@@ -126,8 +126,7 @@ record ConfigurationReport(
         && vouched
             .filter(told -> told.committed().generation() >= replica.generation())
             .filter(
-                told ->
-                    RecoveryFence.lineage(told.epoch()) == RecoveryFence.lineage(replica.epoch()))
+                told -> RecoveryFence.lineage(told.term()) == RecoveryFence.lineage(replica.term()))
             .filter(told -> !told.committed().includes(self) && !told.newest().includes(self))
             .isPresent();
   }

@@ -26,7 +26,7 @@ import java.util.function.Predicate;
  * the ring for a moment, and would take along a vote that a leader counts on.
  */
 public final class Decommission {
-  private static final Duration LOOK_EVERY = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
@@ -40,7 +40,7 @@ public final class Decommission {
     this.groups = groups;
   }
 
-  public boolean isUnderWay() {
+  public boolean isInFlight() {
     return done.isPresent();
   }
 
@@ -79,7 +79,7 @@ public final class Decommission {
   }
 
   private void look() {
-    if (!isUnderWay()) {
+    if (!isInFlight()) {
       return;
     }
     boolean alone = node.ring.leafSet().peers().isEmpty();
@@ -101,7 +101,7 @@ public final class Decommission {
         sayGoodbye(group);
         group.leadership().ifPresent(Leadership::govern);
       }
-      node.world.after(LOOK_EVERY, this::look);
+      node.world.after(POLL_INTERVAL, this::look);
     }
   }
 
@@ -112,7 +112,7 @@ public final class Decommission {
         node.send(
             member,
             new MemberMessage.Leave(
-                group.replica.arc, group.replica.generation(), group.replica.epoch()));
+                group.replica.arc, group.replica.generation(), group.replica.term()));
       }
     }
   }

@@ -52,14 +52,14 @@ public final class DiskCheck implements ReplicationContext.Promises {
   /** Voters that have not answered by then may have been replaced. */
   private static final Duration IN_VAIN = Duration.ofSeconds(2);
 
-  private static final long FIRST_PATIENCE = 300;
-  private static final long LAST_PATIENCE = 2_000;
+  private static final long FIRST_TIMEOUT = 300;
+  private static final long LAST_TIMEOUT = 2_000;
 
   /** After that a node in doubt goes on, though some may yet come back that have what it lacks. */
-  private static final Duration LONGEST_DOUBT = Duration.ofMinutes(5);
+  private static final Duration MAX_DOUBT = Duration.ofMinutes(5);
 
   /** Of messages that are held back; beyond that the oldest is lost. */
-  private static final int MOST_HELD = 1_024;
+  private static final int MAX_HELD = 1_024;
 
   private static final Timer NONE = () -> {};
 
@@ -104,7 +104,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
   private boolean goesOn;
   private boolean over;
   private Timer timer = NONE;
-  private long patience = FIRST_PATIENCE;
+  private long timeout = FIRST_TIMEOUT;
 
   /** One life of a node. */
   private record Name(Id id, long incarnation) {
@@ -197,8 +197,8 @@ public final class DiskCheck implements ReplicationContext.Promises {
   private void ask(Fellow fellow) {
     node.transmit(fellow.peer(), new DiskMessage.RestartNotice(life, start, goesOn, isInDoubt()));
     if (timer == NONE) {
-      timer = node.world.after(Duration.ofMillis(patience), this::askAll);
-      patience = Math.min(LAST_PATIENCE, 2 * patience);
+      timer = node.world.after(Duration.ofMillis(timeout), this::askAll);
+      timeout = Math.min(LAST_TIMEOUT, 2 * timeout);
     }
   }
 
@@ -227,7 +227,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
     }
     if (!isInDoubt() && isClosed(promise.arc())) {
       held.add(new Held(member, promise));
-      if (held.size() > MOST_HELD) {
+      if (held.size() > MAX_HELD) {
         held.remove();
       }
       return;
@@ -331,7 +331,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
         .filter(group -> group.replica.configuration().votes(voter))
         .filter(group -> group.leadership().filter(lead -> lead.spares(voter)).isPresent())
         .map(group -> group.replica.arc)
-        .limit(DiskMessage.RestartReply.MOST_SPARING)
+        .limit(DiskMessage.RestartReply.MAX_SPARING)
         .toList();
   }
 
@@ -467,7 +467,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
       over = true;
       timer.cancel();
       outdated.accept(reason());
-    } else if (node.world.now() - doubtedAt.get() >= LONGEST_DOUBT.toNanos() || isIrreplaceable()) {
+    } else if (node.world.now() - doubtedAt.get() >= MAX_DOUBT.toNanos() || isIrreplaceable()) {
       goOn();
     }
   }

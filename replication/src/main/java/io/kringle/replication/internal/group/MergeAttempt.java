@@ -12,43 +12,43 @@ import java.time.Duration;
  * ({@link Entry.PrepareMerge}), all members get everything that it has come to, and the left one
  * decides ({@link Entry.CommitMerge}).
  *
- * <p>Invariants: only this attempt decides the merge that it has prepared, and only in the epoch of
+ * <p>Invariants: only this attempt decides the merge that it has prepared, and only in the term of
  * the left arc in which it did. If it gives up, it either takes the right arc back itself, or has
- * the left arc go on to another epoch; by that any leader of the right arc knows that it may take
- * it back ({@link Replica#hasOutlived}).
+ * the left arc go on to another term; by that any leader of the right arc knows that it may take it
+ * back ({@link Replica#hasOutlived}).
  */
 final class MergeAttempt {
   private static final Duration STEP = Duration.ofMillis(2);
-  private static final long PATIENCE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final ReplicationContext node;
   private final RaftGroup left;
   private final RaftGroup right;
-  private final long leftEpoch;
+  private final long leftTerm;
   private final long leftGeneration;
-  private final long rightEpoch;
+  private final long rightTerm;
   private final long since;
   private long prepared;
   private boolean isToldCommit;
-  private boolean isUnderWay = true;
+  private boolean isInFlight = true;
 
   /** An attempt that has not begun, of a node that leads both. */
   MergeAttempt(ReplicationContext node, RaftGroup left, RaftGroup right) {
     this.node = node;
     this.left = left;
     this.right = right;
-    leftEpoch = left.replica.epoch();
+    leftTerm = left.replica.term();
     leftGeneration = left.replica.generation();
-    rightEpoch = right.replica.epoch();
+    rightTerm = right.replica.term();
     since = node.world.now();
   }
 
-  boolean isUnderWay() {
-    return isUnderWay;
+  boolean isInFlight() {
+    return isInFlight;
   }
 
   void begin() {
-    leading(right).change(new Entry.PrepareMerge(rightEpoch, left.replica.arc, leftEpoch));
+    leading(right).change(new Entry.PrepareMerge(rightTerm, left.replica.arc, leftTerm));
     prepared = right.replica.log.last();
     node.world.after(STEP, this::goOn);
   }
@@ -57,23 +57,23 @@ final class MergeAttempt {
     return group.leadership().orElseThrow();
   }
 
-  private static boolean isLed(RaftGroup group, long epoch) {
-    return group.replica.isAlive() && group.replica.isLeader() && group.replica.epoch() == epoch;
+  private static boolean isLed(RaftGroup group, long term) {
+    return group.replica.isAlive() && group.replica.isLeader() && group.replica.term() == term;
   }
 
   private void goOn() {
-    boolean isPrepared = isLed(right, rightEpoch) && right.replica.applied() >= prepared;
-    if (!isLed(left, leftEpoch)) {
-      isUnderWay = false;
-    } else if (!isLed(right, rightEpoch)) {
-      isUnderWay = false;
+    boolean isPrepared = isLed(right, rightTerm) && right.replica.applied() >= prepared;
+    if (!isLed(left, leftTerm)) {
+      isInFlight = false;
+    } else if (!isLed(right, rightTerm)) {
+      isInFlight = false;
       left.election.leaderLost();
     } else if (isPrepared && haveAllEverything() && isUnchanged()) {
-      isUnderWay = false;
+      isInFlight = false;
       decide();
-    } else if (isPrepared && node.world.now() - since > PATIENCE_NANOS) {
-      isUnderWay = false;
-      leading(right).change(new Entry.RollbackMerge(rightEpoch));
+    } else if (isPrepared && node.world.now() - since > TIMEOUT_NANOS) {
+      isInFlight = false;
+      leading(right).change(new Entry.RollbackMerge(rightTerm));
       awaitRollback(right.replica.log.last());
     } else {
       if (isPrepared && !isToldCommit) {
@@ -86,10 +86,10 @@ final class MergeAttempt {
 
   /** A rollback that is not committed may be lost with the leadership of the right arc. */
   private void awaitRollback(long index) {
-    if (!isLed(left, leftEpoch)) {
+    if (!isLed(left, leftTerm)) {
       return;
     }
-    if (!isLed(right, rightEpoch)) {
+    if (!isLed(right, rightTerm)) {
       left.election.leaderLost();
     } else if (right.replica.commit() < index) {
       node.world.after(STEP, () -> awaitRollback(index));
@@ -120,10 +120,10 @@ final class MergeAttempt {
     leading(left)
         .change(
             new Entry.CommitMerge(
-                leftEpoch,
+                leftTerm,
                 right.replica.arc,
                 prepared,
-                rightEpoch,
+                rightTerm,
                 right.replica.range().to(),
                 Math.max(leftGeneration, right.replica.generation()) + 2));
   }

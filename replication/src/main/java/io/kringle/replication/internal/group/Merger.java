@@ -21,11 +21,11 @@ import java.util.Optional;
  */
 public final class Merger {
   /** By which a merge raises the generation, and some. */
-  private static final int MOST_CHANGES = 8;
+  private static final int MAX_CHANGES = 8;
 
   private final ReplicationContext node;
   private final RaftGroups groups;
-  private Optional<MergeAttempt> underWay = Optional.empty();
+  private Optional<MergeAttempt> inFlight = Optional.empty();
 
   public Merger(ReplicationContext node, RaftGroups groups) {
     this.node = node;
@@ -34,9 +34,9 @@ public final class Merger {
 
   /** Begins to merge two arcs, if there are any. */
   public void look() {
-    underWay = underWay.filter(MergeAttempt::isUnderWay);
+    inFlight = inFlight.filter(MergeAttempt::isInFlight);
     boolean isReady =
-        underWay.isEmpty()
+        inFlight.isEmpty()
             && !node.config.mergeAfter().isZero()
             && node.room() == SpaceLevel.PLENTY
             && !node.isGoing(node.self());
@@ -47,7 +47,7 @@ public final class Merger {
       Optional<RaftGroup> right = rightOf(left).filter(each -> mayMerge(left, each));
       if (right.isPresent()) {
         MergeAttempt attempt = new MergeAttempt(node, left, right.get());
-        underWay = Optional.of(attempt);
+        inFlight = Optional.of(attempt);
         attempt.begin();
         return;
       }
@@ -98,7 +98,7 @@ public final class Merger {
         && left.voters().stream().allMatch(right::votes)
         && left.claim().equals(right.claim())
         && RecoveryFence.lineage(left.generation()) == RecoveryFence.lineage(right.generation())
-        && RecoveryFence.lineage(Math.max(left.generation(), right.generation()) + MOST_CHANGES)
+        && RecoveryFence.lineage(Math.max(left.generation(), right.generation()) + MAX_CHANGES)
             == RecoveryFence.lineage(left.generation());
   }
 

@@ -63,7 +63,7 @@ public final class Merges {
     @Nullable RaftGroup right = groups.get(entry.right());
     if (right != null && right.replica.isAlive()) {
       // The merge was decided when all members had this.
-      right.applyKnown(entry.prepared(), entry.preparedEpoch());
+      right.applyKnown(entry.prepared(), entry.preparedTerm());
     }
     return Optional.ofNullable(right)
         .map(group -> group.replica)
@@ -72,19 +72,19 @@ public final class Merges {
   }
 
   private static ArcMeta toBeFilled(PastMerge merge) {
-    return ArcMeta.toBeFilled(merge.whole(), merge.epoch());
+    return ArcMeta.toBeFilled(merge.whole(), merge.term());
   }
 
   private static ArcMeta whole(
       PastMerge merge, Entry.CommitMerge entry, Replica left, Replica right) {
     long index = Math.max(merge.index(), entry.prepared());
-    long epoch = Math.max(merge.epoch(), entry.preparedEpoch());
+    long term = Math.max(merge.term(), entry.preparedTerm());
     return new ArcMeta(
         merge.whole(),
-        epoch,
+        term,
         Optional.empty(),
         index,
-        epoch,
+        term,
         index,
         false,
         Optional.empty(),
@@ -111,7 +111,7 @@ public final class Merges {
   public void heard(PastMerge merge, long arc, List<PastSplit> splits) {
     @Nullable RaftGroup left = groups.get(merge.left());
     if (left != null && left.replica.isAlive()) {
-      left.applyKnown(merge.index(), merge.epoch());
+      left.applyKnown(merge.index(), merge.term());
     }
     known.keySet().retainAll(groups.keySet());
     @Nullable RaftGroup late = groups.get(arc);
@@ -180,9 +180,9 @@ public final class Merges {
     ArcStorage.Batch batch = node.storage.batch();
     for (RaftGroup group : over) {
       Replica replica = group.replica;
-      long epoch = RecoveryFence.epochWithin(merge.whole().generation(), replica.epoch());
+      long term = RecoveryFence.termWithin(merge.whole().generation(), replica.term());
       node.removedReplicas.add(
-          replica.arc, Math.max(merge.epoch(), epoch), merge, replica.splits.all(), batch);
+          replica.arc, Math.max(merge.term(), term), merge, replica.splits.all(), batch);
       replica.log.erase(batch);
       if (!keepsRecords) {
         batch.removeRecords(replica.range());

@@ -78,7 +78,7 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
   public boolean isUseful(ConfigurationReport report) {
     boolean isNews =
         report.names(sender)
-            && SenderVerification.isInReach(group, message, report.epoch(), report.generation());
+            && SenderVerification.isInReach(group, message, report.term(), report.generation());
     return isNews
         || report.isWithout(group.replica)
         || successor(report).isPresent()

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * is asked about an arc once in a second at the most.
  */
 public final class NewerVoterSets {
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final ReplicationContext node;
   private final Set<Question> askedLately = new HashSet<>();
@@ -40,14 +40,14 @@ public final class NewerVoterSets {
 
   /** Asks a node that is known or confirmed to be a member. */
   public void ask(RaftGroup group, Peer member) {
-    Question question = new Question(group.replica.arc, member.id());
-    if (askedLately.add(question)) {
-      node.world.after(PATIENCE, () -> askedLately.remove(question));
+    Question request = new Question(group.replica.arc, member.id());
+    if (askedLately.add(request)) {
+      node.world.after(TIMEOUT, () -> askedLately.remove(request));
       node.routing.ask(
           member,
-          new ClientMessage.Vouch(question.arc(), group.replica.range().from()),
-          new AskOptions(PATIENCE, PATIENCE),
-          result -> answered(question.arc(), result));
+          new ClientMessage.Vouch(request.arc(), group.replica.range().from()),
+          new AskOptions(TIMEOUT, TIMEOUT),
+          result -> answered(request.arc(), result));
     }
   }
 

@@ -51,6 +51,6 @@ record OfferChecks(Peer self, Peer sender, SnapshotMessage.Offer offer)
     return isCurrent
         && report.names(sender)
         && report.names(self)
-        && offer.epoch() - report.epoch() <= SenderVerification.REACH;
+        && offer.term() - report.term() <= SenderVerification.REACH;
   }
 }

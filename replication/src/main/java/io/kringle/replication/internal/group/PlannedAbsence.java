@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class PlannedAbsence {
   private static final Logger LOG = LoggerFactory.getLogger(PlannedAbsence.class);
-  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
   private static final long SILENCE_NANOS = Duration.ofSeconds(2).toNanos();
 
   private final ReplicationContext node;
@@ -39,7 +39,7 @@ public final class PlannedAbsence {
   private final List<Long> spared = new ArrayList<>();
   private Runnable done = () -> {};
   private long begun;
-  private boolean underWay;
+  private boolean inFlight;
 
   public PlannedAbsence(ReplicationContext node, Map<Long, RaftGroup> groups) {
     this.node = node;
@@ -50,7 +50,7 @@ public final class PlannedAbsence {
   public void begin(Runnable whenDone) {
     done = whenDone;
     begun = node.world.now();
-    underWay = true;
+    inFlight = true;
     node.absences.add(node.self(), node.config.stop().keepPlace(), node.world.now());
     look();
   }
@@ -58,7 +58,7 @@ public final class PlannedAbsence {
   /** What the leader of an arc says to it. */
   public void noted(Peer from, MemberMessage.AwayNoted noted) {
     RaftGroup group = groups.get(noted.arc());
-    if (!underWay || group == null || group.replica.leader().filter(from::equals).isEmpty()) {
+    if (!inFlight || group == null || group.replica.leader().filter(from::equals).isEmpty()) {
       return;
     }
     if (noted.spared() && !spared.contains(noted.arc())) {
@@ -79,11 +79,11 @@ public final class PlannedAbsence {
       group.absenceNotices.tellOthers(node.config.stop().keepPlace());
       group.leadership().ifPresent(Leadership::govern);
     }
-    node.world.after(LOOK_EVERY, this::look);
+    node.world.after(POLL_INTERVAL, this::look);
   }
 
   private void end(List<RaftGroup> left) {
-    underWay = false;
+    inFlight = false;
     // Also to the groups that were ready at once: after a slow stop they take that word for void.
     groups
         .values()

@@ -135,8 +135,8 @@ public final class RaftGroup implements RoleTransitions {
   }
 
   private void hear(ReplicationMessage reply) {
-    if (reply.epoch() > replica.epoch()) {
-      follow(reply.epoch(), Optional.empty());
+    if (reply.term() > replica.term()) {
+      follow(reply.term(), Optional.empty());
     }
   }
 
@@ -158,9 +158,9 @@ public final class RaftGroup implements RoleTransitions {
 
   @Override
   public void follow(long epoch, Optional<Peer> leader) {
-    if (epoch > replica.epoch()) {
-      replica.enterEpoch(epoch);
-      follower.forgetEpoch();
+    if (epoch > replica.term()) {
+      replica.enterTerm(epoch);
+      follower.forgetTerm();
     }
     boolean another = !replica.leader().equals(leader);
     replica.follow(leader);
@@ -172,11 +172,11 @@ public final class RaftGroup implements RoleTransitions {
   }
 
   @Override
-  public void beginEpoch() {
-    replica.enterEpoch(replica.epoch() + 1);
+  public void beginTerm() {
+    replica.enterTerm(replica.term() + 1);
     replica.voteFor(node.self());
     replica.follow(Optional.empty());
-    follower.forgetEpoch();
+    follower.forgetTerm();
   }
 
   @Override
@@ -313,7 +313,7 @@ public final class RaftGroup implements RoleTransitions {
    * more.
    */
   void applyAll() {
-    follow(replica.epoch(), Optional.empty());
+    follow(replica.term(), Optional.empty());
     application.commitTo(replica.log.last());
   }
 
@@ -352,7 +352,7 @@ public final class RaftGroup implements RoleTransitions {
     retire();
     node.world.report(replica.event("replica-removed").with("generation", generation));
     ArcStorage.Batch batch = node.storage.batch();
-    node.removedReplicas.add(replica.arc, replica.epoch(), generation, batch);
+    node.removedReplicas.add(replica.arc, replica.term(), generation, batch);
     replica.log.erase(batch);
     batch.removeRecords(replica.range());
     List<SkippedArc> missed = SkippedArc.of(replica, passed);

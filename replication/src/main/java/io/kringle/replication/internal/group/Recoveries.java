@@ -36,7 +36,7 @@ public final class Recoveries {
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
   private final RaftGroup.Adoption adoption;
-  private Optional<Under> underWay = Optional.empty();
+  private Optional<Under> inFlight = Optional.empty();
 
   /** A survey, and what has come in. */
   private record Under(
@@ -59,12 +59,12 @@ public final class Recoveries {
       done.accept(
           Result.failed(
               Failure.Kind.INVALID, "this node keeps no replica of arc %016x".formatted(arc)));
-    } else if (underWay.isPresent()) {
+    } else if (inFlight.isPresent()) {
       done.accept(Result.failed(Failure.Kind.OVERLOADED, "another arc is being looked at"));
     } else {
       Under survey =
           new Under(node.world.random().nextLong(), group, consent, done, new TreeMap<>());
-      underWay = Optional.of(survey);
+      inFlight = Optional.of(survey);
       ask(survey, 1);
     }
   }
@@ -75,7 +75,7 @@ public final class Recoveries {
     List<Peer> all = RecoverySurvey.asked(group);
     boolean isComplete = all.stream().allMatch(peer -> survey.answers().containsKey(peer.id()));
     if (isComplete || time > TIMES) {
-      underWay = Optional.empty();
+      inFlight = Optional.empty();
       decide(survey);
       return;
     }
@@ -86,7 +86,7 @@ public final class Recoveries {
             new RecoveryMessage.Survey(
                 group.replica.arc,
                 group.replica.generation(),
-                group.replica.epoch(),
+                group.replica.term(),
                 survey.number(),
                 group.replica.range().from(),
                 group.replica.range().to()));
@@ -105,11 +105,11 @@ public final class Recoveries {
     node.send(
         from,
         new RecoveryMessage.Surveyed(
-            survey.arc(), survey.generation(), survey.epoch(), survey.number(), holdings));
+            survey.arc(), survey.generation(), survey.term(), survey.number(), holdings));
   }
 
   public void answered(Peer from, RecoveryMessage.Surveyed surveyed) {
-    underWay
+    inFlight
         .filter(survey -> survey.number() == surveyed.number())
         .ifPresent(
             survey ->
@@ -140,11 +140,11 @@ public final class Recoveries {
   /** Takes all that is in the log as committed: no majority is left that could decide otherwise. */
   private void carryOut(RaftGroup group, Recovery found, Consumer<Result<Recovery>> done) {
     LOG.warn(
-        "{} is recovered without a majority, as of entry {} of epoch {}: what others have decided"
+        "{} is recovered without a majority, as of entry {} of term {}: what others have decided"
             + " beyond that is lost; it was {}",
         group,
         found.lastIndex(),
-        found.lastEpoch(),
+        found.lastTerm(),
         group.replica.configuration());
     group.applyAll();
     if (!group.replica.isAlive() || group.replica.applied() < group.replica.log.last()) {
@@ -169,7 +169,7 @@ public final class Recoveries {
             .replica
             .event("arc-recovered")
             .with("index", found.lastIndex())
-            .with("epoch", found.lastEpoch()));
+            .with("term", found.lastTerm()));
   }
 
   /** Another replica of the arc takes the place of one, with the same records. */

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  * the claim are exchanged, and the older lineage yields.
  */
 public final class RecoveryFencing {
-  private static final long TELL_EVERY = Duration.ofSeconds(10).toNanos();
+  private static final long TELL_INTERVAL = Duration.ofSeconds(10).toNanos();
 
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
@@ -50,7 +50,7 @@ public final class RecoveryFencing {
           new MemberMessage.StaleCheck(
               group.replica.arc,
               group.replica.generation(),
-              group.replica.epoch(),
+              group.replica.term(),
               Optional.of(group.replica.range().from())));
     }
     return false;
@@ -68,7 +68,7 @@ public final class RecoveryFencing {
                     new RecoveryMessage.Recovered(
                         group.replica.arc,
                         claim.generation(),
-                        group.replica.epoch(),
+                        group.replica.term(),
                         claim,
                         group.replica.splits.all())));
   }
@@ -84,7 +84,7 @@ public final class RecoveryFencing {
       Optional<RecoveryFence> claim =
           group.replica.configuration().claim().filter(each -> group.replica.isLeader());
       Long last = toldAt.get(group.replica.arc);
-      if (claim.isPresent() && (last == null || now - last >= TELL_EVERY)) {
+      if (claim.isPresent() && (last == null || now - last >= TELL_INTERVAL)) {
         toldAt.put(group.replica.arc, now);
         claim.get().former().forEach(each -> tellFormer(group, each));
       }

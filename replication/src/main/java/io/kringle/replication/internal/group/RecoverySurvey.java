@@ -39,9 +39,9 @@ public final class RecoverySurvey {
     return new RecoveryMessage.Holding(
         group.replica.arc,
         group.replica.generation(),
-        group.replica.epoch(),
+        group.replica.term(),
         group.replica.log.last(),
-        group.replica.log.lastEpoch(),
+        group.replica.log.lastTerm(),
         isFilled(group),
         group.replica.isBroken());
   }
@@ -64,7 +64,7 @@ public final class RecoverySurvey {
     return new Recovery(
         ArcHealthCheck.status(group),
         own.lastIndex(),
-        own.lastEpoch(),
+        own.lastTerm(),
         own.filled(),
         now.members().stream().map(peer -> new Recovery.Member(peer, state(peer))).toList(),
         obstacles(own),
@@ -97,7 +97,7 @@ public final class RecoverySurvey {
 
   private static String words(RecoveryMessage.Holding held) {
     String log =
-        "its log ends with entry %d of epoch %d".formatted(held.lastIndex(), held.lastEpoch());
+        "its log ends with entry %d of term %d".formatted(held.lastIndex(), held.lastTerm());
     if (held.broken()) {
       return "its disk has failed; " + log;
     }
@@ -142,7 +142,7 @@ public final class RecoverySurvey {
 
   /**
    * One with all records among a majority is enough to go on by the usual way, as long as there are
-   * epochs to be elected in.
+   * terms to be elected in.
    */
   private Optional<String> majority() {
     List<Peer> there = new ArrayList<>();
@@ -155,7 +155,7 @@ public final class RecoverySurvey {
     }
     return there.size() >= now.majority()
             && anyFilled
-            && RecoveryFence.hasNext(group.replica.epoch())
+            && RecoveryFence.hasNext(group.replica.term())
         ? Optional.of("a majority of the members is there: " + there)
         : Optional.empty();
   }
@@ -165,8 +165,8 @@ public final class RecoverySurvey {
       return false;
     }
     boolean isLonger =
-        held.lastEpoch() > own.lastEpoch()
-            || (held.lastEpoch() == own.lastEpoch() && held.lastIndex() > own.lastIndex());
+        held.lastTerm() > own.lastTerm()
+            || (held.lastTerm() == own.lastTerm() && held.lastIndex() > own.lastIndex());
     return !own.filled() || isLonger;
   }
 }

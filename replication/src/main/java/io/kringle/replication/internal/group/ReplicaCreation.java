@@ -73,7 +73,7 @@ public final class ReplicaCreation {
           new LogMessage.AppendReply(
               append.arc(),
               0,
-              append.epoch(),
+              append.term(),
               false,
               LogMessage.AppendReply.NOTHING,
               0,
@@ -88,7 +88,7 @@ public final class ReplicaCreation {
       node.send(
           from,
           new SnapshotMessage.SnapshotStatus(
-              chunk.arc(), 0, chunk.epoch(), 0, 0, Id.ZERO, Optional.empty(), false));
+              chunk.arc(), 0, chunk.term(), 0, 0, Id.ZERO, Optional.empty(), false));
     } else if (message instanceof ElectionMessage.RequestVote) {
       checkThoseLedBy(from);
     }
@@ -118,7 +118,7 @@ public final class ReplicaCreation {
           new MemberMessage.Removed(
               message.arc(),
               removed.generation(),
-              removed.epoch(),
+              removed.term(),
               removed.splits(),
               removed.merge()));
     }
@@ -144,31 +144,31 @@ public final class ReplicaCreation {
                   == RecoveryFence.lineage(check.generation());
       boolean isOfMerge = merge.filter(each -> each.number() == group.replica.arc).isPresent();
       if (isInPlace && !isOfMerge && !group.replica.isInstalling()) {
-        long epoch = group.replica.epoch();
-        PastMerge into = PastMerge.into(check.arc(), group.replica.arc, epoch, committed);
+        long term = group.replica.term();
+        PastMerge into = PastMerge.into(check.arc(), group.replica.arc, term, committed);
         node.send(
             from,
             new MemberMessage.Removed(
-                check.arc(), committed.generation(), epoch, List.of(), Optional.of(into)));
+                check.arc(), committed.generation(), term, List.of(), Optional.of(into)));
         return true;
       }
     }
     return false;
   }
 
-  /** A leader of an earlier epoch than that of this node's removal hears of the later epoch. */
+  /** A leader of an earlier term than that of this node's removal hears of the later term. */
   private void depose(Peer from, ReplicationMessage message, RemovedReplica removed) {
     boolean isLeaders =
         message instanceof LogMessage.Append
             || message instanceof SnapshotMessage.Offer
             || message instanceof SnapshotMessage.Chunk;
-    if (isLeaders && message.epoch() < removed.epoch()) {
+    if (isLeaders && message.term() < removed.term()) {
       node.send(
           from,
           new LogMessage.AppendReply(
               message.arc(),
               0,
-              removed.epoch(),
+              removed.term(),
               false,
               LogMessage.AppendReply.NOTHING,
               0,
@@ -194,7 +194,7 @@ public final class ReplicaCreation {
   private void begin(Peer from, SnapshotMessage.Offer offer) {
     boolean isClosed = node.removedReplicas.unknownTo(offer.arc(), offer.generation()).isPresent();
     if (!groups.containsKey(offer.arc()) && !isClosed && isFree(offer)) {
-      ArcMeta nothing = ArcMeta.toBeFilled(offer.configuration(), offer.epoch());
+      ArcMeta nothing = ArcMeta.toBeFilled(offer.configuration(), offer.term());
       verification.received(adoption.adopt(offer.arc(), nothing), from, offer);
     }
   }

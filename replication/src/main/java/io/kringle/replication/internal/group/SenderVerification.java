@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
  * looks up the arc's members ({@link ConfigurationLookup}), and acts on what is confirmed.
  *
  * <p>Invariants: nothing is erased, led or persisted on the word of a node that is neither in a
- * configuration that the replica knows nor in one that was confirmed. An epoch rises by {@value
+ * configuration that the replica knows nor in one that was confirmed. A term rises by {@value
  * #REACH} at most, and a generation by {@value #CHANGES}, beyond what the replica or a confirmation
- * knows, whichever node says it. One lookup for an arc at a time, {@value #MOST} in all.
+ * knows, whichever node says it. One lookup for an arc at a time, {@value #MAX_SIZE} in all.
  */
 public final class SenderVerification {
   private static final Logger LOG = LoggerFactory.getLogger(SenderVerification.class);
@@ -45,7 +45,7 @@ public final class SenderVerification {
   /** Nor so many changes of its members. */
   private static final long CHANGES = 1L << 10;
 
-  private static final int MOST = 256;
+  private static final int MAX_SIZE = 256;
 
   /** For so long nothing more is asked because of a sender whose word was not confirmed. */
   private static final long REST = Duration.ofMillis(500).toNanos();
@@ -57,7 +57,7 @@ public final class SenderVerification {
   private final StaleReplicaCheck staleReplicas;
 
   /** The lookups under way, by arc. */
-  private final Map<Long, ConfigurationLookup> underWay = new TreeMap<>();
+  private final Map<Long, ConfigurationLookup> inFlight = new TreeMap<>();
 
   /** When it may be asked again. One sender's useless word does not keep another's from use. */
   private final Map<Word, Long> restsUntil = new LinkedHashMap<>();
@@ -69,7 +69,7 @@ public final class SenderVerification {
 
   /** What is confirmed of the arc of a replica. */
   private record Confirmed(
-      RaftGroup group, List<Peer> members, long epoch, long generation, long until) {}
+      RaftGroup group, List<Peer> members, long term, long generation, long until) {}
 
   public SenderVerification(ReplicationContext node, StaleReplicaCheck staleReplicas) {
     this.node = node;
@@ -133,7 +133,7 @@ public final class SenderVerification {
   }
 
   /**
-   * Messages that are only answered; also those of a leader of an earlier epoch, which hears of the
+   * Messages that are only answered; also those of a leader of an earlier term, which hears of the
    * present one.
    */
   private static boolean isHarmless(RaftGroup group, ReplicationMessage message) {
@@ -141,7 +141,7 @@ public final class SenderVerification {
         || message instanceof MemberMessage.StaleCheck
         || message instanceof RepairMessage.RepairRequest
         || message instanceof MemberMessage.Leave
-        || (isOfLeader(message) && message.epoch() < group.replica.epoch());
+        || (isOfLeader(message) && message.term() < group.replica.term());
   }
 
   private static boolean isOfLeader(ReplicationMessage message) {
@@ -163,14 +163,14 @@ public final class SenderVerification {
     return isInReach(
         group,
         message,
-        told.map(Confirmed::epoch).orElse(0L),
+        told.map(Confirmed::term).orElse(0L),
         told.map(Confirmed::generation).orElse(0L));
   }
 
   /** Whether a message's numbers are near those of the replica, or those that were confirmed. */
   static boolean isInReach(
-      RaftGroup group, ReplicationMessage message, long epoch, long generation) {
-    return message.epoch() - Math.max(group.replica.epoch(), epoch) <= REACH
+      RaftGroup group, ReplicationMessage message, long term, long generation) {
+    return message.term() - Math.max(group.replica.term(), term) <= REACH
         && message.generation() - Math.max(group.replica.generation(), generation) <= CHANGES;
   }
 
@@ -208,7 +208,7 @@ public final class SenderVerification {
     long arc = word.arc();
     Long until = restsUntil.get(word);
     boolean rests = until != null && until - node.world.now() > 0;
-    if (rests || underWay.containsKey(arc) || underWay.size() >= MOST) {
+    if (rests || inFlight.containsKey(arc) || inFlight.size() >= MAX_SIZE) {
       return;
     }
     ConfigurationLookup lookup =
@@ -216,16 +216,16 @@ public final class SenderVerification {
             node,
             terms,
             report -> {
-              underWay.remove(arc);
+              inFlight.remove(arc);
               report.ifPresentOrElse(useful, () -> rest(word));
             });
-    underWay.put(arc, lookup);
+    inFlight.put(arc, lookup);
     lookup.begin(members);
   }
 
   private void rest(Word word) {
     restsUntil.put(word, node.world.now() + REST);
-    if (restsUntil.size() > MOST) {
+    if (restsUntil.size() > MAX_SIZE) {
       restsUntil.remove(restsUntil.keySet().iterator().next());
     }
   }
@@ -254,7 +254,7 @@ public final class SenderVerification {
           new Confirmed(
               group,
               report.members(),
-              report.epoch(),
+              report.term(),
               report.generation(),
               node.world.now() + GOOD_FOR));
       again.run();

@@ -30,7 +30,7 @@ public final class StaleReplicaCheck {
   private final Map<Long, RaftGroup> groups;
 
   /** After so many questions without an answer, any node that has the place is asked. */
-  private static final int PATIENCE = 5;
+  private static final int TIMEOUT = 5;
 
   private final Map<Long, Checks> checks = new TreeMap<>();
 
@@ -72,7 +72,7 @@ public final class StaleReplicaCheck {
   /** Whether the members of a replica were asked in vain, or its arc is known to be over. */
   boolean isInQuestion(RaftGroup group) {
     return gaps.containsKey(group.replica.arc)
-        || checks.getOrDefault(group.replica.arc, NEVER).count() >= PATIENCE;
+        || checks.getOrDefault(group.replica.arc, NEVER).count() >= TIMEOUT;
   }
 
   private boolean isWanted(RaftGroup group) {
@@ -91,18 +91,16 @@ public final class StaleReplicaCheck {
     }
     checks.put(group.replica.arc, new Checks(before.count() + 1, now));
     @Nullable Id gap = gaps.get(group.replica.arc);
-    boolean asksMembers = gap == null && (before.count() < PATIENCE || before.count() % 2 == 0);
+    boolean asksMembers = gap == null && (before.count() < TIMEOUT || before.count() % 2 == 0);
     Id id = gap == null ? group.replica.range().from() : gap;
-    MemberMessage.StaleCheck question =
+    MemberMessage.StaleCheck request =
         new MemberMessage.StaleCheck(
             group.replica.arc,
             group.replica.generation(),
-            group.replica.epoch(),
+            group.replica.term(),
             Optional.of(id).filter(any -> !asksMembers));
     List<Peer> asked = asksMembers ? members(group) : oneNearby();
-    asked.stream()
-        .filter(other -> !node.isSelf(other))
-        .forEach(other -> node.send(other, question));
+    asked.stream().filter(other -> !node.isSelf(other)).forEach(other -> node.send(other, request));
   }
 
   private List<Peer> members(RaftGroup group) {

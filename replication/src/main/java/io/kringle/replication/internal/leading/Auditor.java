@@ -27,7 +27,7 @@ final class Auditor implements Audit.Judge {
   private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
   /** How long all have to answer at the least, however often they are asked. */
-  private static final Duration SHORTEST_PATIENCE = Duration.ofSeconds(30);
+  private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);
 
   private final Replica replica;
   private final ReplicationContext node;
@@ -68,17 +68,17 @@ final class Auditor implements Audit.Judge {
       told.clear();
       round = node.world.random().nextLong();
       isOpen = true;
-      timer = node.world.after(patience(), this::judge);
-      replica.append(new Entry.Audit(replica.epoch(), round));
+      timer = node.world.after(timeout(), this::judge);
+      replica.append(new Entry.Audit(replica.term(), round));
     } else {
       rest();
     }
   }
 
   /** How long members have to answer. The next audit asks those again that have not. */
-  private Duration patience() {
+  private Duration timeout() {
     Duration half = node.config.auditEvery().dividedBy(2);
-    return half.compareTo(SHORTEST_PATIENCE) < 0 ? SHORTEST_PATIENCE : half;
+    return half.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : half;
   }
 
   @Override
@@ -137,7 +137,7 @@ final class Auditor implements Audit.Judge {
                             new RepairMessage.Differs(
                                 replica.arc,
                                 replica.generation(),
-                                replica.epoch(),
+                                replica.term(),
                                 parts.part(part).from(),
                                 parts.part(part).to())));
           }

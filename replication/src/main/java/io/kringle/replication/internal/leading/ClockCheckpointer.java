@@ -59,7 +59,7 @@ final class ClockCheckpointer {
       schedule(RETRY_MILLIS);
     } else {
       if (hasDeadline.getAsBoolean()) {
-        replica.append(new Entry.Tick(replica.epoch(), replica.clock.now()));
+        replica.append(new Entry.Tick(replica.term(), replica.clock.now()));
       }
       schedule(INTERVAL_MILLIS);
     }

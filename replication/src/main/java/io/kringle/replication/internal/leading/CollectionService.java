@@ -28,10 +28,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The leader's side of shelves: reads their items, and proposes what becomes of them. */
+/** The leader's side of item collections: reads their items, and proposes what becomes of them. */
 final class CollectionService {
   /** So many questions wait for their answers at the most; others are turned away. */
-  private static final int MOST_OPEN = 65_536;
+  private static final int MAX_OPEN = 65_536;
 
   private final Replica replica;
   private final Quorum members;
@@ -40,7 +40,7 @@ final class CollectionService {
   /** Questions without an answer, by their numbers. */
   private final Map<Long, Consumer<ClientMessage.Reply>> open = new LinkedHashMap<>();
 
-  private long questions;
+  private long requests;
 
   CollectionService(Replica replica, Quorum members, Proposals proposals) {
     this.replica = replica;
@@ -53,30 +53,31 @@ final class CollectionService {
    * not answered when the term is over is for the next leader.
    */
   void ask(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
-    if (open.size() >= MOST_OPEN) {
+    if (open.size() >= MAX_OPEN) {
       done.accept(new ClientMessage.Busy());
       return;
     }
-    Optional<ItemCollections.Handler> handler = replica.node.shelfHandlers.of(ask.shelf());
+    Optional<ItemCollections.Handler> handler =
+        replica.node.collectionHandlers.of(ask.collection());
     if (handler.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
     }
     Codec codec = replica.node.codec;
-    Message question;
+    Message request;
     try {
-      question = codec.decode(ask.question().array());
+      request = codec.decode(ask.request().array());
     } catch (MalformedMessageException unreadable) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
     }
-    long number = questions++;
+    long number = requests++;
     open.put(number, done);
     handler
         .get()
         .asked(
-            ask.shelf(),
-            question,
+            ask.collection(),
+            request,
             answer -> {
               if (open.remove(number) != null) {
                 done.accept(new CollectionMessage.CollectionReply(Bytes.of(codec.encode(answer))));
@@ -93,21 +94,27 @@ final class CollectionService {
 
   /** Proposes a change, as {@link ItemCollections#change} promises. */
   Optional<Failure> change(
-      OpId op, Id shelf, ItemCollections.Change change, Consumer<Boolean> done) {
+      OpId op, Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
     if (change.bytes() > ItemCollections.MAX_CHANGE_BYTES) {
       return refused(
           Failure.Kind.TOO_LARGE,
           "a change has more than " + ItemCollections.MAX_CHANGE_BYTES + " bytes");
     }
-    if (!members.knowShelves()) {
-      return refused(Failure.Kind.UNAVAILABLE, "a member of the arc does not know of shelves yet");
+    if (!members.knowCollections()) {
+      return refused(
+          Failure.Kind.UNAVAILABLE, "a member of the arc does not know of item collections yet");
     }
     // Without any space, even bookkeeping is rejected unless it removes something.
     boolean addsData =
         change.addsData() || (replica.node.room() == SpaceLevel.NONE && change.removed().isEmpty());
     Entry entry =
         new Entry.ChangeCollection(
-            replica.epoch(), shelf, change.puts(), change.removed(), replica.clock.now(), addsData);
+            replica.term(),
+            collection,
+            change.puts(),
+            change.removed(),
+            replica.clock.now(),
+            addsData);
     Optional<ClientMessage.Reply> refusal = proposals.refusal(entry);
     if (refusal.isPresent()) {
       return refusal.get() instanceof ClientMessage.Busy
@@ -122,34 +129,38 @@ final class CollectionService {
     return Optional.empty();
   }
 
-  private static Optional<Failure> refused(Failure.Kind kind, String why) {
-    return Optional.of(Failure.of(kind, why));
+  private static Optional<Failure> refused(Failure.Kind kind, String reason) {
+    return Optional.of(Failure.of(kind, reason));
   }
 
   /** An item; empty also if it is damaged: then this node leads the arc no more. */
-  Optional<Bytes> item(Id shelf, String key) {
+  Optional<Bytes> item(Id collection, String key) {
     WriteBuffer.Found<Stored.CollectionItem> found =
         new WriteBuffer(replica.node.storage, replica.node.codec)
-            .stored(Stored.CollectionItem.class, shelf, StorageKeys.ofShelfItem(shelf, key));
+            .stored(
+                Stored.CollectionItem.class,
+                collection,
+                StorageKeys.ofCollectionItem(collection, key));
     if (found.isDamaged()) {
-      replica.damaged(shelf);
+      replica.damaged(collection);
     }
     return found.value().map(Stored.CollectionItem::value);
   }
 
   /** Items behind a key; none if one is damaged: then this node leads the arc no more. */
-  List<ItemCollections.Item> items(Id shelf, String after, int maxBytes) {
+  List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
     ArcStorage.RecordKey place =
-        new ArcStorage.RecordKey(shelf, StorageKeys.ofShelfItem(shelf, after));
+        new ArcStorage.RecordKey(collection, StorageKeys.ofCollectionItem(collection, after));
     List<ItemCollections.Item> items = new ArrayList<>();
     for (ArcStorage.StoredRecord stored :
-        replica.node.storage.scan(new Arc(shelf, shelf.next()), Optional.of(place), maxBytes)) {
+        replica.node.storage.scan(
+            new Arc(collection, collection.next()), Optional.of(place), maxBytes)) {
       Optional<Stored> opened = RecordChecksum.open(replica.node.codec, stored.record());
       if (opened.isEmpty()) {
-        replica.damaged(shelf);
+        replica.damaged(collection);
         return List.of();
       }
-      Optional<String> key = StorageKeys.keyOnShelf(stored.key());
+      Optional<String> key = StorageKeys.keyOnCollection(stored.key());
       if (key.isPresent() && opened.get() instanceof Stored.CollectionItem item) {
         items.add(new ItemCollections.Item(key.get(), item.value()));
       }

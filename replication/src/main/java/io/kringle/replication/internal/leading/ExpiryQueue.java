@@ -12,15 +12,15 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * What the leader is to delete once its time is over: the nearest {@value #MOST} such records.
+ * What the leader is to delete once its time is over: the nearest {@value #MAX_SIZE} such records.
  * Those behind are found again by the {@link RecordSweeper}.
  *
  * <p>Invariant: {@code order} has an element for each of {@code dueAt}.
  */
 final class ExpiryQueue {
-  private static final int MOST = 65_536;
+  private static final int MAX_SIZE = 65_536;
   private static final int AT_A_TIME = 256;
-  private static final Duration LONGEST_WAIT = Duration.ofDays(1);
+  private static final Duration MAX_WAIT = Duration.ofDays(1);
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Timer NONE = () -> {};
 
@@ -45,7 +45,7 @@ final class ExpiryQueue {
     if (state.expires() != 0 && state.value().isPresent()) {
       dueAt.put(key, state.expires());
       order.add(new Due(state.expires(), key));
-      if (order.size() > MOST) {
+      if (order.size() > MAX_SIZE) {
         forget(order.last().key());
       }
       schedule(Duration.ZERO);
@@ -78,7 +78,7 @@ final class ExpiryQueue {
   /** Milliseconds; what is further away than a timer reaches is looked at again in between. */
   private long untilDue(long at) {
     long now = replica.clock.now();
-    return at <= now ? 1 : Math.min(LONGEST_WAIT.toMillis(), Math.max(1, at - now));
+    return at <= now ? 1 : Math.min(MAX_WAIT.toMillis(), Math.max(1, at - now));
   }
 
   private void run() {
@@ -89,7 +89,7 @@ final class ExpiryQueue {
     for (int i = 0; mayPropose && i < AT_A_TIME && isDue(now); i++) {
       String key = order.first().key();
       forget(key);
-      replica.append(new Entry.Expire(replica.epoch(), key, now));
+      replica.append(new Entry.Expire(replica.term(), key, now));
     }
     schedule(mayPropose ? Duration.ZERO : RETRY);
   }

@@ -13,7 +13,7 @@ import java.util.List;
  * retention, because others that were appended with them are not, are left out.
  */
 final class LedgerPageBuilder {
-  private static final int MOST_BYTES = 256 * 1024;
+  private static final int MAX_BYTES = 256 * 1024;
 
   /** What an item costs in a message besides its payload, about. */
   private static final int OVERHEAD = 16;
@@ -51,7 +51,7 @@ final class LedgerPageBuilder {
   /** Adds items from the next one on, all of them or, if they do not fit, none. */
   void add(LedgerItems some) {
     long size = some.bytes() + (long) OVERHEAD * some.ops().size();
-    if (!items.isEmpty() && bytes + size > MOST_BYTES) {
+    if (!items.isEmpty() && bytes + size > MAX_BYTES) {
       isFull = true;
       return;
     }

@@ -24,10 +24,11 @@ import java.util.function.Consumer;
 
 /**
  * The leader's side of ledgers: takes items in, each once, and has the oldest go when there are too
- * many. What it remembers of ledgers is read back from their items: at most {@value #MOST} ledgers.
+ * many. What it remembers of ledgers is read back from their items: at most {@value #MAX_SIZE}
+ * ledgers.
  */
 final class LedgerService {
-  private static final int MOST = 1_024;
+  private static final int MAX_SIZE = 1_024;
 
   /** Bytes that one more item takes in an entry besides its payload, about. */
   private static final int ENVELOPE = 32;
@@ -94,7 +95,7 @@ final class LedgerService {
     long first = ledger.firstToKeep(now, payloads.size(), bytes);
     List<OpId> ops = List.copyOf(operations.keySet());
     Entry entry =
-        new Entry.AddItems(replica.epoch(), add.ledger(), ops, payloads, add.at(), now, first);
+        new Entry.AddItems(replica.term(), add.ledger(), ops, payloads, add.at(), now, first);
     if (proposals.propose(entry, operations)) {
       ledger.proposed(replica.log.last(), payloads.size(), bytes, first);
     }
@@ -120,7 +121,7 @@ final class LedgerService {
     if (!proposals.takeOver(retain.op(), done)) {
       proposals.propose(
           retain.op(),
-          new Entry.KeepItems(replica.epoch(), retain.ledger(), Optional.of(retain.retention()), 0),
+          new Entry.KeepItems(replica.term(), retain.ledger(), Optional.of(retain.retention()), 0),
           done);
     }
   }
@@ -175,7 +176,7 @@ final class LedgerService {
     if (found.isPresent() && head.isPresent()) {
       long first = found.get().firstToKeep(replica.clock.now(), 0, 0);
       if (first > head.get().first()) {
-        replica.append(new Entry.KeepItems(replica.epoch(), ledger, Optional.empty(), first));
+        replica.append(new Entry.KeepItems(replica.term(), ledger, Optional.empty(), first));
       }
     }
   }
@@ -196,7 +197,7 @@ final class LedgerService {
     read.ifPresent(
         ledger -> {
           open.put(id, ledger);
-          if (open.size() > MOST) {
+          if (open.size() > MAX_SIZE) {
             OpenLedger evicted = open.remove(open.keySet().iterator().next());
             evictedExpireAt = Math.max(evictedExpireAt, requireNonNull(evicted).expiresAt());
           }

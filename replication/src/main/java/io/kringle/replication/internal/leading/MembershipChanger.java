@@ -46,7 +46,7 @@ public final class MembershipChanger implements Leadership.Placement {
 
   @Override
   public boolean isWaiting() {
-    return rollCall.isUnderWay();
+    return rollCall.isInFlight();
   }
 
   @Override
@@ -64,7 +64,7 @@ public final class MembershipChanger implements Leadership.Placement {
   }
 
   private void change(List<Peer> voters, List<Peer> learners) {
-    leadership.change(new Entry.ChangeMembers(replica.epoch(), node.self(), voters, learners));
+    leadership.change(new Entry.ChangeMembers(replica.term(), node.self(), voters, learners));
   }
 
   @Override
@@ -85,12 +85,12 @@ public final class MembershipChanger implements Leadership.Placement {
   }
 
   /**
-   * Takes the arc back from a merge that never comes: only the leader of one epoch of the other arc
+   * Takes the arc back from a merge that never comes: only the leader of one term of the other arc
    * could decide it, and that arc has gone on without.
    */
   private void goOnAlone(Merging merging) {
     if (node.replicas.isOff(merging, replica.arc, replica.range().from())) {
-      leadership.change(new Entry.RollbackMerge(replica.epoch()));
+      leadership.change(new Entry.RollbackMerge(replica.term()));
     }
   }
 
@@ -98,7 +98,7 @@ public final class MembershipChanger implements Leadership.Placement {
     Arc arc = now.arc();
     Optional<Id> border = around.borderWithin(arc);
     if (border.isPresent()) {
-      leadership.change(new Entry.Split(replica.epoch(), border.get()));
+      leadership.change(new Entry.Split(replica.term(), border.get()));
       return;
     }
     List<Peer> keepers = around.keepers(arc.from(), node.config.replicas());

@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 final class NeighbourhoodLookup {
   private static final Duration FRESH = Duration.ofSeconds(1);
-  private static final AskOptions PATIENCE = new AskOptions(FRESH, FRESH);
+  private static final AskOptions TIMEOUT = new AskOptions(FRESH, FRESH);
 
   private final ReplicationContext node;
   private final Leadership leadership;
@@ -60,7 +60,7 @@ final class NeighbourhoodLookup {
     node.routing.ask(
         now.arc().from(),
         new ClientMessage.LookAround(now.arc(), node.self()),
-        PATIENCE,
+        TIMEOUT,
         this::answered);
   }
 

@@ -39,10 +39,10 @@ final class OpenLedger {
   private long forgotten;
 
   /** Items that are proposed, by their entries, the first of which may be applied. */
-  private final Deque<UnderWay> underWay = new ArrayDeque<>();
+  private final Deque<UnderWay> inFlight = new ArrayDeque<>();
 
-  private int itemsUnderWay;
-  private long bytesUnderWay;
+  private int itemsInFlight;
+  private long bytesInFlight;
 
   /** The arc's time of the newest item. */
   private long newest;
@@ -116,9 +116,9 @@ final class OpenLedger {
    */
   void proposed(long index, int items, int bytes, long first) {
     leaving = Math.max(leaving, first);
-    underWay.add(new UnderWay(index, items, bytes));
-    itemsUnderWay += items;
-    bytesUnderWay += bytes;
+    inFlight.add(new UnderWay(index, items, bytes));
+    itemsInFlight += items;
+    bytesInFlight += bytes;
   }
 
   void added(LedgerItems items) {
@@ -128,10 +128,10 @@ final class OpenLedger {
 
   /** What became of all items up to this entry can be read, also of those that became nothing. */
   private void applied(long index) {
-    while (!underWay.isEmpty() && underWay.peekFirst().index() <= index) {
-      UnderWay applied = underWay.removeFirst();
-      itemsUnderWay -= applied.items();
-      bytesUnderWay -= applied.bytes();
+    while (!inFlight.isEmpty() && inFlight.peekFirst().index() <= index) {
+      UnderWay applied = inFlight.removeFirst();
+      itemsInFlight -= applied.items();
+      bytesInFlight -= applied.bytes();
     }
   }
 
@@ -147,12 +147,12 @@ final class OpenLedger {
     LedgerHead head = found.get();
     applied(Math.max(head.index(), reader.applied()));
     Retention bounds = head.retention();
-    long last = head.last() + itemsUnderWay + moreItems;
-    long end = head.total() + bytesUnderWay + moreBytes;
+    long last = head.last() + itemsInFlight + moreItems;
+    long end = head.total() + bytesInFlight + moreBytes;
     long first = Math.max(head.first(), leaving);
-    expiresAt = first > last ? 0 : expiry(moreItems + itemsUnderWay > 0 ? now : newest, bounds);
-    long most = first + AT_A_TIME;
-    while (first <= head.last() && first < most) {
+    expiresAt = first > last ? 0 : expiry(moreItems + itemsInFlight > 0 ? now : newest, bounds);
+    long max = first + AT_A_TIME;
+    while (first <= head.last() && first < max) {
       Optional<Oldest> beyond =
           oldest(head, first)
               .filter(

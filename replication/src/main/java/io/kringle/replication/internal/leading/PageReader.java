@@ -23,10 +23,10 @@ import java.util.Optional;
  */
 final class PageReader {
   /** Of what is read at a time, wanted or not; and of what is told, unless it is one record. */
-  private static final int PIECE_BYTES = 128 * 1024;
+  private static final int CHUNK_BYTES = 128 * 1024;
 
   /** A page is one step's work: no more than so many pieces. */
-  private static final int PIECES = 8;
+  private static final int CHUNKS = 8;
 
   private final Replica replica;
   private final RecordMessage.ScanRequest browse;
@@ -56,8 +56,8 @@ final class PageReader {
   /** The page; empty if a record is damaged. */
   Optional<RecordMessage.Browsed> page() {
     boolean isSound = true;
-    for (int piece = 0; isSound && mayGoOn() && piece < PIECES; piece++) {
-      List<ArcStorage.StoredRecord> read = replica.node.storage.scan(part, at, PIECE_BYTES);
+    for (int chunk = 0; isSound && mayGoOn() && chunk < CHUNKS; chunk++) {
+      List<ArcStorage.StoredRecord> read = replica.node.storage.scan(part, at, CHUNK_BYTES);
       at = at.filter(here -> !read.isEmpty());
       isSound = take(read);
     }
@@ -106,7 +106,7 @@ final class PageReader {
       expired.add(key);
     } else if (state.value().isPresent()) {
       bytes += key.length() + state.value().get().size();
-      isFull = found.size() == browse.limit() || (!found.isEmpty() && bytes > PIECE_BYTES);
+      isFull = found.size() == browse.limit() || (!found.isEmpty() && bytes > CHUNK_BYTES);
       if (!isFull) {
         found.add(new Scan.Listed(key, state.version(), state.value().get(), state.contentType()));
       }

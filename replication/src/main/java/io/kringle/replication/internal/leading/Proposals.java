@@ -64,7 +64,7 @@ final class Proposals {
 
   /**
    * Appends a write, unless it is known already: waiting here, or remembered by its record. Nothing
-   * else needs a look, for before this epoch's first entry was applied no write is taken in.
+   * else needs a look, for before this term's first entry was applied no write is taken in.
    */
   void write(Id id, RecordMessage.WriteRequest operate, Consumer<ClientMessage.Reply> done) {
     if (takeOver(operate.op(), done)) {
@@ -89,7 +89,7 @@ final class Proposals {
     } else {
       Entry entry =
           new Entry.Put(
-              replica.epoch(),
+              replica.term(),
               operate.op(),
               operate.write(),
               replica.clock.now(),

@@ -10,12 +10,12 @@ import java.util.function.Consumer;
 
 /**
  * What the arcs of one leader answer to one question about several keys, until all have. The
- * records of the reply have {@value #MOST_BYTES} bytes together, or there is a single one that is
+ * records of the reply have {@value #MAX_BYTES} bytes together, or there is a single one that is
  * larger.
  */
 public final class ReadReplies {
   /** Or a single record that is larger: either fits a frame. */
-  public static final int MOST_BYTES = 512 * 1024;
+  public static final int MAX_BYTES = 512 * 1024;
 
   private final Consumer<ClientMessage.Reply> done;
   private final List<RecordMessage.FoundAll.At> found = new ArrayList<>();
@@ -31,7 +31,7 @@ public final class ReadReplies {
   }
 
   boolean isEnoughFor(int more) {
-    return bytes + more <= MOST_BYTES;
+    return bytes + more <= MAX_BYTES;
   }
 
   boolean isEmpty() {

@@ -24,12 +24,12 @@ import java.util.TreeMap;
  * answered by a walk over the records, piece by piece.
  *
  * <p>Invariants: each key that changed by an entry after {@code since} is remembered, by the last
- * such entry; at most {@value #MOST} are.
+ * such entry; at most {@value #MAX_SIZE} are.
  */
 final class RecordChanges {
-  private static final int MOST = 1_024;
+  private static final int MAX_SIZE = 1_024;
   private static final int LOOK_BACK = 512;
-  private static final int PIECE_BYTES = 256 * 1024;
+  private static final int CHUNK_BYTES = 256 * 1024;
 
   private final Replica replica;
   private final TreeMap<Long, ArcStorage.RecordKey> byIndex = new TreeMap<>();
@@ -70,7 +70,7 @@ final class RecordChanges {
     }
     indexOf.put(key, index);
     byIndex.put(index, new ArcStorage.RecordKey(Id.ofKey(key), key));
-    if (byIndex.size() > MOST) {
+    if (byIndex.size() > MAX_SIZE) {
       Map.Entry<Long, ArcStorage.RecordKey> eldest = byIndex.pollFirstEntry();
       indexOf.remove(eldest.getValue().key());
       since = eldest.getKey();
@@ -78,10 +78,10 @@ final class RecordChanges {
   }
 
   /** RecordReader from what is applied; empty if a record is damaged. */
-  Optional<WatchMessage.Told> tell(WatchMessage.WatchArc question) {
-    Arc arc = question.within(replica.range());
-    long after = question.after();
-    boolean mayMiss = !question.exact() && after > 0 && after < replica.floor().index();
+  Optional<WatchMessage.Told> tell(WatchMessage.WatchArc request) {
+    Arc arc = request.within(replica.range());
+    long after = request.after();
+    boolean mayMiss = !request.exact() && after > 0 && after < replica.floor().index();
     // An index from the future is one of a log that an operator has given up.
     if (mayMiss || after > replica.applied()) {
       return Optional.of(told(arc, 0, false, true, List.of()));
@@ -89,12 +89,10 @@ final class RecordChanges {
     if (after == WatchMessage.WatchArc.FROM_NOW) {
       return Optional.of(told(arc, replica.known(), true, false, List.of()));
     }
-    if (question.exact()) {
-      return tellKey(arc, question);
+    if (request.exact()) {
+      return tellKey(arc, request);
     }
-    return question.target() == 0 && after >= since
-        ? tellLatest(arc, question)
-        : walk(arc, question);
+    return request.target() == 0 && after >= since ? tellLatest(arc, request) : walk(arc, request);
   }
 
   private static WatchMessage.Told told(
@@ -103,39 +101,39 @@ final class RecordChanges {
   }
 
   /** The present state of a key, if it is a change; also if its tombstone may be gone. */
-  private Optional<WatchMessage.Told> tellKey(Arc arc, WatchMessage.WatchArc question) {
-    long after = question.after();
+  private Optional<WatchMessage.Told> tellKey(Arc arc, WatchMessage.WatchArc request) {
+    long after = request.after();
     return replica
-        .read(arc.from(), question.text())
+        .read(arc.from(), request.text())
         .map(
             state -> {
               boolean mayBeGone = state.version() == 0 && after < replica.floor().index();
               boolean isNews = after == 0 || state.changed() > after || mayBeGone;
               List<WatchMessage.Change> changes =
-                  isNews ? List.of(change(question.text(), state, question)) : List.of();
+                  isNews ? List.of(change(request.text(), state, request)) : List.of();
               return told(arc, replica.known(), true, false, changes);
             });
   }
 
-  private Optional<WatchMessage.Told> tellLatest(Arc arc, WatchMessage.WatchArc question) {
+  private Optional<WatchMessage.Told> tellLatest(Arc arc, WatchMessage.WatchArc request) {
     List<WatchMessage.Change> changes = new ArrayList<>();
-    long upTo = question.after();
+    long upTo = request.after();
     int bytes = 0;
     for (Map.Entry<Long, ArcStorage.RecordKey> each :
-        byIndex.tailMap(question.after(), false).entrySet()) {
+        byIndex.tailMap(request.after(), false).entrySet()) {
       ArcStorage.RecordKey at = each.getValue();
-      if (arc.contains(at.id()) && question.matches(at.key())) {
+      if (arc.contains(at.id()) && request.matches(at.key())) {
         Optional<StoredState> state = replica.read(at.id(), at.key());
         if (state.isEmpty()) {
           damaged(at.id());
           return Optional.empty();
         }
-        WatchMessage.Change change = change(at.key(), state.get(), question);
+        WatchMessage.Change change = change(at.key(), state.get(), request);
         bytes += size(change);
-        if (bytes > PIECE_BYTES && !changes.isEmpty()) {
+        if (bytes > CHUNK_BYTES && !changes.isEmpty()) {
           return Optional.of(told(arc, upTo, false, false, changes));
         }
-        if (isNews(question, state.get())) {
+        if (isNews(request, state.get())) {
           changes.add(change);
         }
       }
@@ -148,43 +146,43 @@ final class RecordChanges {
    * One piece of a walk. What changes while it is under way is told after it, and not twice: hence
    * the target.
    */
-  private Optional<WatchMessage.Told> walk(Arc arc, WatchMessage.WatchArc question) {
-    long target = question.target() == 0 ? replica.known() : question.target();
-    List<ArcStorage.StoredRecord> piece =
-        replica.node.storage.scan(arc, Optional.empty(), PIECE_BYTES);
+  private Optional<WatchMessage.Told> walk(Arc arc, WatchMessage.WatchArc request) {
+    long target = request.target() == 0 ? replica.known() : request.target();
+    List<ArcStorage.StoredRecord> chunk =
+        replica.node.storage.scan(arc, Optional.empty(), CHUNK_BYTES);
     List<WatchMessage.Change> changes = new ArrayList<>();
-    for (ArcStorage.StoredRecord item : piece) {
+    for (ArcStorage.StoredRecord item : chunk) {
       Optional<Stored> stored = RecordChecksum.open(replica.node.codec, item.record());
       if (stored.isEmpty()) {
         damaged(item.id());
         return Optional.empty();
       }
       if (stored.get() instanceof StoredState state
-          && state.changed() > question.after()
+          && state.changed() > request.after()
           && state.changed() <= target
-          && question.matches(item.key())
-          && isNews(question, state)) {
-        changes.add(change(item.key(), state, question));
+          && request.matches(item.key())
+          && isNews(request, state)) {
+        changes.add(change(item.key(), state, request));
       }
     }
-    Id end = piece.isEmpty() ? arc.to() : piece.get(piece.size() - 1).id().next();
-    boolean all = question.target() == 0 && end.equals(arc.to());
+    Id end = chunk.isEmpty() ? arc.to() : chunk.get(chunk.size() - 1).id().next();
+    boolean all = request.target() == 0 && end.equals(arc.to());
     return Optional.of(new WatchMessage.Told(end, arc.to(), target, all, false, changes));
   }
 
   /** A watch that was told nothing yet has no use for tombstones. */
-  private static boolean isNews(WatchMessage.WatchArc question, StoredState state) {
-    return question.after() > 0 || state.value().isPresent();
+  private static boolean isNews(WatchMessage.WatchArc request, StoredState state) {
+    return request.after() > 0 || state.value().isPresent();
   }
 
   private static WatchMessage.Change change(
-      String key, StoredState state, WatchMessage.WatchArc question) {
+      String key, StoredState state, WatchMessage.WatchArc request) {
     return new WatchMessage.Change(
         key,
         state.version(),
         state.value().isPresent(),
-        state.value().filter(value -> question.values()),
-        state.contentType().filter(type -> question.values()));
+        state.value().filter(value -> request.values()),
+        state.contentType().filter(type -> request.values()));
   }
 
   private static int size(WatchMessage.Change change) {

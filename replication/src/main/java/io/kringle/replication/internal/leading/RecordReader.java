@@ -108,12 +108,12 @@ final class RecordReader {
 
   /** That a record is gone is told when it is decided, or another leader might tell otherwise. */
   private void expireFirst(
-      List<String> keys, ReadQueue.Question question, Consumer<ClientMessage.Reply> done) {
+      List<String> keys, ReadQueue.Question request, Consumer<ClientMessage.Reply> done) {
     if (leadership.mayPropose()) {
       for (String key : keys) {
-        replica.append(new Entry.Expire(replica.epoch(), key, replica.clock.now()));
+        replica.append(new Entry.Expire(replica.term(), key, replica.clock.now()));
       }
-      reads.add(question, replica.log.last(), done);
+      reads.add(request, replica.log.last(), done);
       replica.touch();
     } else {
       done.accept(ClientMessage.NotLeader.UNKNOWN);

@@ -33,7 +33,7 @@ public final class RecordService {
   private final ReadQueue reads;
   private final Proposals proposals;
   private final LedgerService ledgerService;
-  private final CollectionService shelfService;
+  private final CollectionService collectionService;
   private final RecordReader reader;
   private final ExpiryQueue expiry;
   private final RecordSweeper sweep;
@@ -47,7 +47,7 @@ public final class RecordService {
     this.reads = leadership.reads();
     this.proposals = new Proposals(replica, leadership.members());
     this.ledgerService = new LedgerService(replica, proposals);
-    this.shelfService = new CollectionService(replica, leadership.members(), proposals);
+    this.collectionService = new CollectionService(replica, leadership.members(), proposals);
     this.reader = new RecordReader(replica, leadership, reads);
     this.expiry = new ExpiryQueue(replica, leadership);
     this.sweep = new RecordSweeper(replica, leadership, expiry, ledgerService);
@@ -70,7 +70,7 @@ public final class RecordService {
     return sweep.isInFirstPass()
         || expiry.hasDeadline()
         || ledgerService.hasDeadline()
-        || replica.node.shelfHandlers.hasDeadline(replica.range());
+        || replica.node.collectionHandlers.hasDeadline(replica.range());
   }
 
   /** Removes tombstones and expired data early if space is low. */
@@ -120,11 +120,12 @@ public final class RecordService {
   }
 
   /**
-   * Has the handler of a shelf answer. What it says goes out once it is sure that no newer leader
-   * had taken over when it was said: a shelf that is led elsewhere may have changed since.
+   * Has the handler of an item collection answer. What it says goes out once it is sure that no
+   * newer leader had taken over when it was said: an item collection that is led elsewhere may have
+   * changed since.
    */
   public void ask(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
-    admit(ask.shelf(), () -> shelfService.ask(ask, reply -> vouchFor(reply, done)), done);
+    admit(ask.collection(), () -> collectionService.ask(ask, reply -> vouchFor(reply, done)), done);
   }
 
   private void vouchFor(ClientMessage.Reply reply, Consumer<ClientMessage.Reply> done) {
@@ -137,11 +138,11 @@ public final class RecordService {
     }
   }
 
-  /** Has items of a shelf changed, as the handler on this node wants it. */
+  /** Has items of an item collection changed, as the handler on this node wants it. */
   public Optional<Failure> change(
-      OpId op, Id shelf, ItemCollections.Change change, Consumer<Boolean> done) {
+      OpId op, Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
     return leadership.mayPropose()
-        ? shelfService.change(op, shelf, change, done)
+        ? collectionService.change(op, collection, change, done)
         : Optional.of(
             Failure.of(Failure.Kind.UNAVAILABLE, "another leader or arc is about to take over"));
   }
@@ -149,7 +150,7 @@ public final class RecordService {
   private void admit(Id id, Runnable write, Consumer<ClientMessage.Reply> done) {
     if (!isSettled() || !replica.range().contains(id)) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
-    } else if (leadership.transfer().isUnderWay() || leadership.isMerging()) {
+    } else if (leadership.transfer().isInFlight() || leadership.isMerging()) {
       leadership.transfer().hold(() -> admit(id, write, done), done);
     } else {
       write.run();
@@ -190,46 +191,46 @@ public final class RecordService {
     return replica.clock.now();
   }
 
-  /** An item of a shelf, as it is applied. */
-  public Optional<Bytes> item(Id shelf, String key) {
-    return shelfService.item(shelf, key);
+  /** An item of an item collection, as it is applied. */
+  public Optional<Bytes> item(Id collection, String key) {
+    return collectionService.item(collection, key);
   }
 
-  /** Items of a shelf, as they are applied. */
-  public List<ItemCollections.Item> items(Id shelf, String after, int maxBytes) {
-    return shelfService.items(shelf, after, maxBytes);
+  /** Items of an item collection, as they are applied. */
+  public List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
+    return collectionService.items(collection, after, maxBytes);
   }
 
   public void browse(RecordMessage.ScanRequest browse, Consumer<ClientMessage.Reply> done) {
     confirm(reply -> reader.browse(browse, reply), done);
   }
 
-  public void watch(WatchMessage.WatchArc question, Consumer<ClientMessage.Reply> done) {
-    askMembers(reply -> watches.asked(question, reply), done);
+  public void watch(WatchMessage.WatchArc request, Consumer<ClientMessage.Reply> done) {
+    askMembers(reply -> watches.asked(request, reply), done);
   }
 
   /** Has a question answered that no newer leader can have had a better answer to. */
-  private void confirm(ReadQueue.Question question, Consumer<ClientMessage.Reply> done) {
+  private void confirm(ReadQueue.Question request, Consumer<ClientMessage.Reply> done) {
     LeaderLease lease = leadership.lease();
     if (!leadership.isCurrent() || !lease.isHeld()) {
-      askMembers(question, done);
+      askMembers(request, done);
       return;
     }
     lease.use();
-    question.answer(
+    request.answer(
         reply -> {
           if (lease.isHeld() || reply instanceof ClientMessage.NotLeader) {
             done.accept(reply);
           } else {
-            askMembers(question, done);
+            askMembers(request, done);
           }
         });
   }
 
   /** Has a question answered once it is sure that no newer leader had taken over when it came. */
-  private void askMembers(ReadQueue.Question question, Consumer<ClientMessage.Reply> done) {
+  private void askMembers(ReadQueue.Question request, Consumer<ClientMessage.Reply> done) {
     if (leadership.members().mayReachMajority()) {
-      reads.add(question, Math.max(replica.commit(), leadership.ownStart()), done);
+      reads.add(request, Math.max(replica.commit(), leadership.ownStart()), done);
       replica.touch();
     } else {
       done.accept(new ClientMessage.NoMajority());
@@ -239,7 +240,7 @@ public final class RecordService {
   /** The term is over: callers that wait are told what is certain. */
   public void end() {
     proposals.end();
-    shelfService.end();
+    collectionService.end();
     reads.end();
     expiry.end();
     sweep.end();

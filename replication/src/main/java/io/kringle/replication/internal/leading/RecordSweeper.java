@@ -29,10 +29,10 @@ import java.util.Set;
  * left. It must not go while an entry for its key is on the way.
  */
 final class RecordSweeper {
-  private static final int PIECE_BYTES = 64 * 1024;
-  private static final Duration BETWEEN_PIECES = Duration.ofMillis(10);
-  private static final Duration SHORTEST_REST = Duration.ofSeconds(1);
-  private static final Duration LONGEST_REST = Duration.ofMinutes(10);
+  private static final int CHUNK_BYTES = 64 * 1024;
+  private static final Duration BETWEEN_CHUNKS = Duration.ofMillis(10);
+  private static final Duration MIN_REST = Duration.ofSeconds(1);
+  private static final Duration MAX_REST = Duration.ofMinutes(10);
   private static final int ROUNDS_PER_AGE = 4;
 
   /**
@@ -70,7 +70,7 @@ final class RecordSweeper {
   }
 
   void begin() {
-    timer = node.world.after(BETWEEN_PIECES, this::step);
+    timer = node.world.after(BETWEEN_CHUNKS, this::step);
   }
 
   void end() {
@@ -103,39 +103,40 @@ final class RecordSweeper {
   private void step() {
     idleSince = OptionalLong.empty();
     if (!leadership.mayPropose()) {
-      // What is found here waits for it: what expires, and shelves that have something to do.
-      timer = node.world.after(SHORTEST_REST, this::step);
+      // What is found here waits for it: what expires, and item collections that have something to
+      // do.
+      timer = node.world.after(MIN_REST, this::step);
       return;
     }
-    List<ArcStorage.StoredRecord> piece = node.storage.scan(replica.range(), cursor, PIECE_BYTES);
-    look(piece);
-    isInFirstPass &= !piece.isEmpty();
+    List<ArcStorage.StoredRecord> chunk = node.storage.scan(replica.range(), cursor, CHUNK_BYTES);
+    look(chunk);
+    isInFirstPass &= !chunk.isEmpty();
     cursor =
-        piece.stream()
+        chunk.stream()
             .reduce((one, next) -> next)
             .map(last -> new ArcStorage.RecordKey(last.id(), last.key()));
     if (replica.isLeader()) {
-      idleSince = piece.isEmpty() ? OptionalLong.of(node.world.now()) : OptionalLong.empty();
-      timer = node.world.after(piece.isEmpty() ? rest() : BETWEEN_PIECES, this::step);
+      idleSince = chunk.isEmpty() ? OptionalLong.of(node.world.now()) : OptionalLong.empty();
+      timer = node.world.after(chunk.isEmpty() ? rest() : BETWEEN_CHUNKS, this::step);
     }
   }
 
   private Duration rest() {
     Duration rest = node.config.tombstoneAge().dividedBy(ROUNDS_PER_AGE);
-    if (rest.compareTo(SHORTEST_REST) < 0) {
-      return SHORTEST_REST;
+    if (rest.compareTo(MIN_REST) < 0) {
+      return MIN_REST;
     }
-    return rest.compareTo(LONGEST_REST) < 0 ? rest : LONGEST_REST;
+    return rest.compareTo(MAX_REST) < 0 ? rest : MAX_REST;
   }
 
-  private void look(List<ArcStorage.StoredRecord> piece) {
+  private void look(List<ArcStorage.StoredRecord> chunk) {
     List<Entry.Gone> gone = new ArrayList<>();
-    Set<Id> shelves = new LinkedHashSet<>();
+    Set<Id> collections = new LinkedHashSet<>();
     long maxAge = node.config.tombstoneAge().toMillis();
     if (isSpaceLow()) {
       maxAge = Math.min(maxAge, LOW_SPACE_DELAY.toMillis());
     }
-    for (ArcStorage.StoredRecord item : piece) {
+    for (ArcStorage.StoredRecord item : chunk) {
       Optional<Stored> stored = RecordChecksum.open(node.codec, item.record());
       if (stored.isEmpty()) {
         replica.damaged(item.id());
@@ -149,16 +150,18 @@ final class RecordSweeper {
       } else if (stored.get() instanceof LedgerHead && leadership.mayPropose()) {
         ledgerService.look(item.id());
       } else if (stored.get() instanceof Stored.CollectionItem) {
-        shelves.add(item.id());
+        collections.add(item.id());
       }
     }
-    shelves.forEach(shelf -> node.shelfHandlers.of(shelf).ifPresent(each -> each.found(shelf)));
+    collections.forEach(
+        collection ->
+            node.collectionHandlers.of(collection).ifPresent(each -> each.found(collection)));
     if (!gone.isEmpty()) {
       Set<String> onTheWay = onTheWay();
       gone.removeIf(tombstone -> onTheWay.contains(tombstone.key()));
     }
     if (!gone.isEmpty()) {
-      replica.append(new Entry.Collect(replica.epoch(), gone));
+      replica.append(new Entry.Collect(replica.term(), gone));
     }
   }
 

@@ -12,10 +12,10 @@ import java.util.List;
  * was heard a moment ago may have lost its disk since. A change that most of its voters cannot
  * accept is neither committed nor taken back, though the voters of before live.
  *
- * <p>Invariant: at most one call is under way; it ends with an answer or after {@link #PATIENCE}.
+ * <p>Invariant: at most one call is under way; it ends with an answer or after {@link #TIMEOUT}.
  */
 public final class VoterLivenessCheck {
-  private static final Duration PATIENCE = Duration.ofSeconds(2);
+  private static final Duration TIMEOUT = Duration.ofSeconds(2);
   private static final Timer NONE = () -> {};
 
   private final ReplicationContext node;
@@ -38,7 +38,7 @@ public final class VoterLivenessCheck {
       end();
       called = voters;
       round = leadership.startRound();
-      timer = node.world.after(PATIENCE, this::giveUp);
+      timer = node.world.after(TIMEOUT, this::giveUp);
     }
     long there =
         voters.stream()
@@ -51,7 +51,7 @@ public final class VoterLivenessCheck {
     return true;
   }
 
-  boolean isUnderWay() {
+  boolean isInFlight() {
     return !called.isEmpty();
   }
 

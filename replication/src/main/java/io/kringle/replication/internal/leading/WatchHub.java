@@ -19,8 +19,8 @@ import java.util.function.Consumer;
 /**
  * The leader's side of watches. Watchers ask what has changed; where nothing has, the question is
  * held until something does, or for {@link #HOLD}. Between two questions of a watcher nothing about
- * it is here. A question that finds {@value #MOST} of its kind held, keys or prefixes, is {@code
- * Busy}.
+ * it is here. A question that finds {@value #MAX_SIZE} of its kind held, keys or prefixes, is
+ * {@code Busy}.
  *
  * <p>Invariant: each question that is held is in {@code held}, and in {@code prefixes} or under its
  * key in {@code keys}.
@@ -29,8 +29,8 @@ public final class WatchHub {
   /** How long a question is held. */
   public static final Duration HOLD = Duration.ofSeconds(2);
 
-  private static final int MOST_KEYS = 4_096;
-  private static final int MOST = 256;
+  private static final int MAX_KEYS = 4_096;
+  private static final int MAX_SIZE = 256;
   private static final Set<Held> NO_QUESTIONS = new LinkedHashSet<>();
   private static final Timer NONE = () -> {};
 
@@ -50,12 +50,12 @@ public final class WatchHub {
 
   /** A question that waits; each is only equal to itself. */
   private static final class Held {
-    final WatchMessage.WatchArc question;
+    final WatchMessage.WatchArc request;
     final long until;
     final Consumer<ClientMessage.Reply> done;
 
-    Held(WatchMessage.WatchArc question, long until, Consumer<ClientMessage.Reply> done) {
-      this.question = question;
+    Held(WatchMessage.WatchArc request, long until, Consumer<ClientMessage.Reply> done) {
+      this.request = request;
       this.until = until;
       this.done = done;
     }
@@ -70,42 +70,42 @@ public final class WatchHub {
    * Takes a question. That this node leads was confirmed since it came: so no earlier answer, of
    * any leader, knew more.
    */
-  void asked(WatchMessage.WatchArc question, Consumer<ClientMessage.Reply> done) {
+  void asked(WatchMessage.WatchArc request, Consumer<ClientMessage.Reply> done) {
     if (changes.isEmpty()) {
       changes = Optional.of(new RecordChanges(replica));
     }
-    ClientMessage.Reply reply = answer(question);
+    ClientMessage.Reply reply = answer(request);
     boolean isNews =
         !(reply instanceof WatchMessage.Told told)
             || !told.changes().isEmpty()
             || told.reset()
             || !told.all();
-    if (isNews || !question.hold()) {
+    if (isNews || !request.hold()) {
       done.accept(reply);
-    } else if (question.exact()
-        ? held.size() - prefixes.size() >= MOST_KEYS
-        : prefixes.size() >= MOST) {
+    } else if (request.exact()
+        ? held.size() - prefixes.size() >= MAX_KEYS
+        : prefixes.size() >= MAX_SIZE) {
       done.accept(new ClientMessage.Busy());
     } else {
-      hold(question, done);
+      hold(request, done);
     }
   }
 
-  private ClientMessage.Reply answer(WatchMessage.WatchArc question) {
-    if (!replica.range().contains(question.at())) {
+  private ClientMessage.Reply answer(WatchMessage.WatchArc request) {
+    if (!replica.range().contains(request.at())) {
       return ClientMessage.NotLeader.UNKNOWN;
     }
     return changes
-        .flatMap(each -> each.tell(question))
+        .flatMap(each -> each.tell(request))
         .<ClientMessage.Reply>map(told -> told)
         .orElse(ClientMessage.NotLeader.UNKNOWN);
   }
 
-  private void hold(WatchMessage.WatchArc question, Consumer<ClientMessage.Reply> done) {
-    Held waiting = new Held(question, replica.node.world.now() + HOLD.toNanos(), done);
+  private void hold(WatchMessage.WatchArc request, Consumer<ClientMessage.Reply> done) {
+    Held waiting = new Held(request, replica.node.world.now() + HOLD.toNanos(), done);
     held.add(waiting);
-    if (question.exact()) {
-      keys.computeIfAbsent(question.text(), key -> new LinkedHashSet<>()).add(waiting);
+    if (request.exact()) {
+      keys.computeIfAbsent(request.text(), key -> new LinkedHashSet<>()).add(waiting);
     } else {
       prefixes.add(waiting);
     }
@@ -127,7 +127,7 @@ public final class WatchHub {
       for (RecordMachine.Touched record : touched) {
         concerned.addAll(keys.getOrDefault(record.key(), NO_QUESTIONS));
         prefixes.stream()
-            .filter(each -> each.question.matches(record.key()))
+            .filter(each -> each.request.matches(record.key()))
             .forEach(concerned::add);
       }
       release(List.copyOf(concerned));
@@ -151,14 +151,14 @@ public final class WatchHub {
   /** RecordReader, whatever there is to say; only then do the answered come back with more. */
   private void release(List<Held> some) {
     some.forEach(this::drop);
-    some.forEach(each -> each.done.accept(answer(each.question)));
+    some.forEach(each -> each.done.accept(answer(each.request)));
   }
 
   private void drop(Held waiting) {
     held.remove(waiting);
     prefixes.remove(waiting);
     keys.computeIfPresent(
-        waiting.question.text(),
+        waiting.request.text(),
         (key, waitingForIt) -> {
           waitingForIt.remove(waiting);
           return waitingForIt.isEmpty() ? null : waitingForIt;

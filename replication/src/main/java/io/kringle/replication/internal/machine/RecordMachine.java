@@ -122,19 +122,19 @@ public final class RecordMachine {
     return new RecordMessage.WriteReply(outcome, index);
   }
 
-  /** Applies what becomes of some items of a shelf. */
+  /** Applies what becomes of some items of an item collection. */
   public ClientMessage.Reply apply(
       long index, Entry.ChangeCollection change, Configuration configuration) {
-    Id shelf = change.shelf();
-    if (!configuration.arc().contains(shelf)) {
+    Id collection = change.collection();
+    if (!configuration.arc().contains(collection)) {
       return ClientMessage.NotLeader.UNKNOWN;
     }
-    String place = StorageKeys.ofShelfItem(shelf, "");
+    String place = StorageKeys.ofCollectionItem(collection, "");
     for (ItemCollections.Item item : change.puts()) {
-      draft.put(shelf, place + item.key(), new Stored.CollectionItem(index, item.value()));
+      draft.put(collection, place + item.key(), new Stored.CollectionItem(index, item.value()));
     }
     for (String key : change.removed()) {
-      draft.remove(shelf, place + key);
+      draft.remove(collection, place + key);
     }
     return new RecordMessage.WriteReply(new WriteOutcome.Written(index, false), index);
   }

@@ -15,9 +15,9 @@ import java.util.function.BiConsumer;
 /** What is stored, under what is to be stored by the next batch. */
 public final class WriteBuffer {
   /** So many records are kept from a proposal to its application, none larger than this. */
-  private static final int MOST_AHEAD = 1_024;
+  private static final int MAX_AHEAD = 1_024;
 
-  private static final int MOST_AHEAD_BYTES = 4 * 1024;
+  private static final int MAX_AHEAD_BYTES = 4 * 1024;
 
   private final ArcStorage storage;
   private final Codec codec;
@@ -73,8 +73,8 @@ public final class WriteBuffer {
   <T extends Stored> Found<T> readAhead(Class<T> type, Id id, String key) {
     Optional<Bytes> sealed = storage.record(id, key);
     Found<T> found = open(type, sealed);
-    if (!found.isDamaged() && sealed.filter(each -> each.size() > MOST_AHEAD_BYTES).isEmpty()) {
-      if (ahead.size() >= MOST_AHEAD) {
+    if (!found.isDamaged() && sealed.filter(each -> each.size() > MAX_AHEAD_BYTES).isEmpty()) {
+      if (ahead.size() >= MAX_AHEAD) {
         ahead.clear();
       }
       ahead.put(new ArcStorage.RecordKey(id, key), found.value().map(Stored.class::cast));

@@ -27,9 +27,9 @@ final class AppendLane {
    * So many items travel together, and so many bytes of payload beyond the first. The leader
    * remembers the last 1 024 items.
    */
-  private static final int MOST = 512;
+  private static final int MAX_SIZE = 512;
 
-  private static final int MOST_BYTES = 256 * 1024;
+  private static final int MAX_BYTES = 256 * 1024;
 
   /**
    * Items that travel together are given up together, when it is time for the first one. The others
@@ -43,7 +43,7 @@ final class AppendLane {
   private final long togetherNanos;
   private final Runnable emptied;
   private final Deque<Waiting> waiting = new ArrayDeque<>();
-  private boolean isUnderWay;
+  private boolean isInFlight;
   private boolean isTouched;
 
   /** An item that waits to be sent. */
@@ -83,7 +83,7 @@ final class AppendLane {
   }
 
   private void send() {
-    if (!waiting.isEmpty() && !isUnderWay) {
+    if (!waiting.isEmpty() && !isInFlight) {
       send(next());
     }
   }
@@ -95,8 +95,8 @@ final class AppendLane {
     long bytes = 0;
     Waiting next = waiting.peek();
     while (next != null
-        && items.size() < MOST
-        && (items.isEmpty() || bytes + next.payload().size() <= MOST_BYTES)
+        && items.size() < MAX_SIZE
+        && (items.isEmpty() || bytes + next.payload().size() <= MAX_BYTES)
         && next.deadline() - until <= 0) {
       bytes += next.payload().size();
       items.add(waiting.remove());
@@ -106,7 +106,7 @@ final class AppendLane {
   }
 
   private void send(List<Waiting> items) {
-    isUnderWay = true;
+    isInFlight = true;
     client.carryOut(
         ledger, request(items), items.get(0).deadline(), result -> answered(items, result));
   }
@@ -122,7 +122,7 @@ final class AppendLane {
   }
 
   private void answered(List<Waiting> items, Result<ClientMessage.Reply> result) {
-    isUnderWay = false;
+    isInFlight = false;
     if (result instanceof Result.Ok<ClientMessage.Reply> ok
         && ok.value() instanceof RecordMessage.DecidedAll all
         && all.each().size() == items.size()) {
@@ -137,7 +137,7 @@ final class AppendLane {
   }
 
   private void checkEmpty() {
-    if (!isTouched && waiting.isEmpty() && !isUnderWay) {
+    if (!isTouched && waiting.isEmpty() && !isInFlight) {
       emptied.run();
     }
   }

@@ -20,7 +20,7 @@ import java.util.Optional;
  */
 final class BatchPart {
   /** So many requests are in a piece. */
-  static final int PIECE = 256;
+  static final int CHUNK = 256;
 
   private final Batch batch;
   private final Peer leader;
@@ -38,25 +38,25 @@ final class BatchPart {
       takeRest().forEach(batch::leaveOut);
       return;
     }
-    List<Batch.Item> piece = takePiece();
-    if (piece.isEmpty()) {
+    List<Batch.Item> chunk = takeChunk();
+    if (chunk.isEmpty()) {
       return;
     }
     OperationClient client = batch.client;
-    client.ask(leader, message(piece), batch.deadline, result -> answered(piece, result));
+    client.ask(leader, message(chunk), batch.deadline, result -> answered(chunk, result));
   }
 
-  private List<Batch.Item> takePiece() {
-    List<Batch.Item> piece = new ArrayList<>();
+  private List<Batch.Item> takeChunk() {
+    List<Batch.Item> chunk = new ArrayList<>();
     long bytes = 0;
-    while (!left.isEmpty() && piece.size() < PIECE) {
+    while (!left.isEmpty() && chunk.size() < CHUNK) {
       bytes += left.peekFirst().request.bytes();
-      if (bytes > ReadReplies.MOST_BYTES && !piece.isEmpty()) {
+      if (bytes > ReadReplies.MAX_BYTES && !chunk.isEmpty()) {
         break;
       }
-      piece.add(left.removeFirst());
+      chunk.add(left.removeFirst());
     }
-    return piece;
+    return chunk;
   }
 
   private List<Batch.Item> takeRest() {
@@ -65,10 +65,10 @@ final class BatchPart {
     return rest;
   }
 
-  private ClientMessage message(List<Batch.Item> piece) {
+  private ClientMessage message(List<Batch.Item> chunk) {
     List<String> keys = new ArrayList<>();
     List<RecordMessage.WriteRequest> writes = new ArrayList<>();
-    for (Batch.Item item : piece) {
+    for (Batch.Item item : chunk) {
       item.bornAt(batch.client.applied(item.id));
       if (item.request instanceof RecordMessage.WriteRequest write) {
         writes.add(write);
@@ -81,27 +81,27 @@ final class BatchPart {
         : new RecordMessage.OperateAll(writes);
   }
 
-  private void answered(List<Batch.Item> piece, Result<Message> result) {
+  private void answered(List<Batch.Item> chunk, Result<Message> result) {
     if (result instanceof Result.Ok<Message> ok) {
-      if (ok.value() instanceof RecordMessage.FoundAll found && found.fits(piece.size())) {
-        found(piece, found);
+      if (ok.value() instanceof RecordMessage.FoundAll found && found.fits(chunk.size())) {
+        found(chunk, found);
       } else if (ok.value() instanceof RecordMessage.DecidedAll decided
-          && decided.each().size() == piece.size()) {
-        decided(piece, decided);
+          && decided.each().size() == chunk.size()) {
+        decided(chunk, decided);
       } else if (ok.value() instanceof ClientMessage.NotLeader) {
-        missed(piece);
+        missed(chunk);
       } else {
-        giveUp(piece, false, Optional.empty());
+        giveUp(chunk, false, Optional.empty());
       }
     } else {
-      giveUp(piece, true, Optional.of(leader.id()));
+      giveUp(chunk, true, Optional.of(leader.id()));
     }
   }
 
-  private void found(List<Batch.Item> piece, RecordMessage.FoundAll reply) {
-    List<Batch.Item> others = new ArrayList<>(piece);
+  private void found(List<Batch.Item> chunk, RecordMessage.FoundAll reply) {
+    List<Batch.Item> others = new ArrayList<>(chunk);
     for (RecordMessage.FoundAll.At at : reply.found()) {
-      Batch.Item item = piece.get(at.place());
+      Batch.Item item = chunk.get(at.place());
       others.remove(item);
       batch.settle(item, Result.ok(at.found()));
     }
@@ -114,10 +114,10 @@ final class BatchPart {
     }
   }
 
-  private void decided(List<Batch.Item> piece, RecordMessage.DecidedAll reply) {
+  private void decided(List<Batch.Item> chunk, RecordMessage.DecidedAll reply) {
     List<Batch.Item> missed = new ArrayList<>();
-    for (int i = 0; i < piece.size(); i++) {
-      Batch.Item item = piece.get(i);
+    for (int i = 0; i < chunk.size(); i++) {
+      Batch.Item item = chunk.get(i);
       ClientMessage.OperateReply each = reply.each().get(i);
       if (each instanceof RecordMessage.WriteReply one) {
         batch.client.leaders.advance(item.id, one.applied());
@@ -136,8 +136,8 @@ final class BatchPart {
   }
 
   /** No good answer: these go on alone, and those behind them are not sent here. */
-  private void giveUp(List<Batch.Item> piece, boolean maybeAppended, Optional<Id> silent) {
-    for (Batch.Item item : piece) {
+  private void giveUp(List<Batch.Item> chunk, boolean maybeAppended, Optional<Id> silent) {
+    for (Batch.Item item : chunk) {
       batch.client.leaders.forget(item.id);
       batch.goOn(item, maybeAppended, silent);
     }
@@ -153,8 +153,8 @@ final class BatchPart {
   }
 
   /** Arcs are not as they were thought to be: whatever is left is to be sorted out anew. */
-  private void missed(List<Batch.Item> piece) {
-    List<Batch.Item> all = new ArrayList<>(piece);
+  private void missed(List<Batch.Item> chunk) {
+    List<Batch.Item> all = new ArrayList<>(chunk);
     all.addAll(takeRest());
     batch.lookAgain(all);
   }

@@ -292,14 +292,14 @@ final class ClientOperation extends Deadline {
           Result.failed(
               Failure.Kind.OUTCOME_UNKNOWN, "no answer from the leader of " + id.brief()));
     } else {
-      Failure why = mutation ? refusal : NO_LEADER;
-      finish(Result.failed(why.kind(), why.message() + ", for " + id.brief()));
+      Failure reason = mutation ? refusal : NO_LEADER;
+      finish(Result.failed(reason.kind(), reason.message() + ", for " + id.brief()));
     }
   }
 
   private void finish(Result<ClientMessage.Reply> result) {
     finished = true;
-    client.underWay.cancel(this);
+    client.inFlight.cancel(this);
     rest.cancel();
     if (isBeginning) {
       client.later(done, result);

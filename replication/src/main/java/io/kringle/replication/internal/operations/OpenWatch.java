@@ -26,12 +26,12 @@ import java.util.TreeMap;
  * indexes of the arcs' logs, so that any leader can answer the next one.
  *
  * <p>Invariants: the stretches cover what is watched once; each has one question under way, or
- * waits for its next, or is parked; at most {@value #MOST_BATCHES} answers wait for the listener.
+ * waits for its next, or is parked; at most {@value #MAX_BATCHES} answers wait for the listener.
  */
 final class OpenWatch implements Watch {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
   private static final Duration REST = Duration.ofMillis(200);
-  private static final int MOST_BATCHES = 4;
+  private static final int MAX_BATCHES = 4;
 
   private final ReplicationContext node;
   private final OperationClient client;
@@ -81,9 +81,8 @@ final class OpenWatch implements Watch {
   private void ask(WatchRange stretch) {
     if (!isClosed) {
       long askedAt = node.world.now();
-      WatchMessage.WatchArc question = stretch.question(what);
-      client.carryOut(
-          question.at(), question, PATIENCE, result -> answered(stretch, askedAt, result));
+      WatchMessage.WatchArc request = stretch.request(what);
+      client.carryOut(request.at(), request, TIMEOUT, result -> answered(stretch, askedAt, result));
     }
   }
 
@@ -95,7 +94,7 @@ final class OpenWatch implements Watch {
         && ok.value() instanceof WatchMessage.Told told)) {
       long rest = REST.toMillis() + node.world.random().nextLong(REST.toMillis());
       node.world.after(Duration.ofMillis(rest), () -> ask(stretch));
-    } else if (batches.size() >= MOST_BATCHES) {
+    } else if (batches.size() >= MAX_BATCHES) {
       parked.add(stretch);
     } else {
       take(stretch, askedAt, told);

@@ -37,7 +37,7 @@ public final class OperationClient {
   final LeaderCache leaders = new LeaderCache();
 
   /** An operation that ends leaves at once, so that one that waits long holds up no other. */
-  final Deadlines underWay;
+  final Deadlines inFlight;
 
   private final DeferredCalls answers;
 
@@ -47,7 +47,7 @@ public final class OperationClient {
   public OperationClient(ReplicationContext node, OperationServer server) {
     this.node = node;
     this.server = server;
-    this.underWay = new Deadlines(node.world);
+    this.inFlight = new Deadlines(node.world);
     this.answers = new DeferredCalls(node.world);
   }
 
@@ -63,7 +63,7 @@ public final class OperationClient {
   /** The same, by a {@code deadline} on the world's clock. */
   void carryOut(
       Id id, ClientMessage request, long deadline, Consumer<Result<ClientMessage.Reply>> done) {
-    if (underWay.size() >= MAX_OPERATIONS) {
+    if (inFlight.size() >= MAX_OPERATIONS) {
       later(done, Result.failed(Failure.Kind.OVERLOADED, "too many operations under way here"));
       return;
     }
@@ -127,7 +127,7 @@ public final class OperationClient {
   private ClientOperation begin(
       Id id, ClientMessage request, long deadline, Consumer<Result<ClientMessage.Reply>> done) {
     ClientOperation operation = new ClientOperation(this, id, request, deadline, done);
-    underWay.set(operation, deadline - node.world.now());
+    inFlight.set(operation, deadline - node.world.now());
     return operation;
   }
 

@@ -94,11 +94,11 @@ public final class OperationServer {
   }
 
   /** The term in which the replica here has led like that. */
-  Optional<ItemCollections.Term> term(Id id) {
+  Optional<ItemCollections.LeaderTerm> term(Id id) {
     return groups
         .at(id)
         .filter(group -> group.service().filter(RecordService::isSettled).isPresent())
-        .map(group -> new ItemCollections.Term(group.replica.arc, group.replica.epoch()));
+        .map(group -> new ItemCollections.LeaderTerm(group.replica.arc, group.replica.term()));
   }
 
   /** What serves an id, while the replica here leads like that. */
@@ -143,7 +143,7 @@ public final class OperationServer {
     } else if (request instanceof LedgerMessage.Retain retain) {
       leading(retain.ledger(), reply).ifPresent(here -> here.retain(retain, reply));
     } else if (request instanceof CollectionMessage.CollectionRequest ask) {
-      leading(ask.shelf(), reply).ifPresent(here -> here.ask(ask, reply));
+      leading(ask.collection(), reply).ifPresent(here -> here.ask(ask, reply));
     } else if (request instanceof LedgerMessage.ReadLedger read) {
       leading(read.ledger(), reply).ifPresent(here -> here.read(read, reply));
     } else if (request instanceof RecordMessage.ReadAll all) {
@@ -181,7 +181,7 @@ public final class OperationServer {
                 new ClientMessage.Vouched(
                     node.self(),
                     group.replica.arc,
-                    group.replica.epoch(),
+                    group.replica.term(),
                     group.replica.configurations.applied(),
                     group.replica.configurations.latest(),
                     group.replica.splits.all(),

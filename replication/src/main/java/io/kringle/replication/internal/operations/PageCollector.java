@@ -14,13 +14,13 @@ import java.util.function.Consumer;
 
 /**
  * One page of a scan, gathered of what one leader after another gives: it is full, by the count or
- * by {@value #MOST_BYTES} bytes, unless it is the last. Only where that takes too long, or what is
+ * by {@value #MAX_BYTES} bytes, unless it is the last. Only where that takes too long, or what is
  * next cannot be had, it ends early, and the next page goes on there; and it fails if by then it
  * has not come on.
  */
 final class PageCollector {
   /** Of keys and values, with which a page is full; one record more may be there. */
-  static final int MOST_BYTES = 4 << 20;
+  static final int MAX_BYTES = 4 << 20;
 
   /** The precision of the cursor of an empty page, in hexadecimal digits of the distance walked. */
   private static final int CURSOR_DIGITS = 2;
@@ -77,7 +77,7 @@ final class PageCollector {
   private void take(Scan.Page some) {
     some.records().forEach(this::take);
     boolean isLate = node.world.now() - begin > timeout.toNanos() / 2;
-    boolean isFull = found.size() >= scan.limit() || bytes >= MOST_BYTES;
+    boolean isFull = found.size() >= scan.limit() || bytes >= MAX_BYTES;
     if (some.next().isEmpty() || isFull || isLate) {
       end(some.next());
     } else {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The ring's shelves as one node reaches them, and changes those that it leads. */
+/** The ring's item collections as one node reaches them, and changes those that it leads. */
 public final class RingCollections implements ItemCollections {
   private final ReplicationContext node;
   private final OperationClient client;
@@ -39,26 +39,27 @@ public final class RingCollections implements ItemCollections {
   }
 
   @Override
-  public void ask(Id shelf, Message question, Duration timeout, Consumer<Result<Message>> done) {
-    ask(shelf, question, false, timeout, done);
+  public void ask(
+      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+    ask(collection, request, false, timeout, done);
   }
 
   @Override
   public void askHeld(
-      Id shelf, Message question, Duration timeout, Consumer<Result<Message>> done) {
-    ask(shelf, question, true, timeout, done);
+      Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
+    ask(collection, request, true, timeout, done);
   }
 
   private void ask(
-      Id shelf,
-      Message question,
+      Id collection,
+      Message request,
       boolean isHeld,
       Duration timeout,
       Consumer<Result<Message>> done) {
-    Bytes encoded = Bytes.of(node.codec.encode(question));
+    Bytes encoded = Bytes.of(node.codec.encode(request));
     client.carryOut(
-        shelf,
-        new CollectionMessage.CollectionRequest(shelf, encoded, isHeld),
+        collection,
+        new CollectionMessage.CollectionRequest(collection, encoded, isHeld),
         timeout,
         result -> callbacks.add(() -> done.accept(result.then(this::answer))));
   }
@@ -76,40 +77,44 @@ public final class RingCollections implements ItemCollections {
   }
 
   @Override
-  public Optional<Term> term(Id shelf) {
-    return server.term(shelf);
+  public Optional<LeaderTerm> term(Id collection) {
+    return server.term(collection);
   }
 
   @Override
-  public long time(Id shelf) {
-    return server.settled(shelf).map(RecordService::time).orElse(0L);
+  public long time(Id collection) {
+    return server.settled(collection).map(RecordService::time).orElse(0L);
   }
 
   @Override
-  public Optional<Bytes> item(Id shelf, String key) {
-    return server.settled(shelf).flatMap(here -> here.item(shelf, key));
+  public Optional<Bytes> item(Id collection, String key) {
+    return server.settled(collection).flatMap(here -> here.item(collection, key));
   }
 
   @Override
-  public List<Item> items(Id shelf, String after, int maxBytes) {
-    return server.settled(shelf).map(here -> here.items(shelf, after, maxBytes)).orElse(List.of());
+  public List<Item> items(Id collection, String after, int maxBytes) {
+    return server
+        .settled(collection)
+        .map(here -> here.items(collection, after, maxBytes))
+        .orElse(List.of());
   }
 
   @Override
-  public Optional<Failure> change(Id shelf, Change change, Consumer<Boolean> done) {
-    Optional<RecordService> here = server.settled(shelf);
+  public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
+    Optional<RecordService> here = server.settled(collection);
     return here.isPresent()
         ? here.get()
             .change(
                 new OpId(session, changes++),
-                shelf,
+                collection,
                 change,
                 isDecided -> callbacks.add(() -> done.accept(isDecided)))
-        : Optional.of(Failure.of(Failure.Kind.UNAVAILABLE, "this node does not lead the shelf"));
+        : Optional.of(
+            Failure.of(Failure.Kind.UNAVAILABLE, "this node does not lead the collection"));
   }
 
   @Override
   public void register(Kind kind, Handler handler) {
-    node.shelfHandlers.register(kind, handler);
+    node.collectionHandlers.register(kind, handler);
   }
 }

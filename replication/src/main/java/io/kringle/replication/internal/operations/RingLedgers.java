@@ -72,14 +72,14 @@ public final class RingLedgers implements Ledgers {
 
   /** Whether it is small enough; if not, {@code done} is told. */
   private boolean isItem(Bytes payload, Consumer<Result<Appended>> done) {
-    int most = ReplicationConfig.MAX_RECORD_BYTES;
-    boolean fits = payload.size() <= most;
+    int max = ReplicationConfig.MAX_RECORD_BYTES;
+    boolean fits = payload.size() <= max;
     if (!fits) {
       client.later(
           done,
           Result.failed(
               Failure.Kind.TOO_LARGE,
-              "an item has " + payload.size() + " bytes, more than " + most));
+              "an item has " + payload.size() + " bytes, more than " + max));
     }
     return fits;
   }

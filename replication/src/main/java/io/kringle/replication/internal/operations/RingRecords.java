@@ -216,14 +216,14 @@ public final class RingRecords implements Records {
 
   private Optional<Failure> ofWrite(Write write) {
     int bytes = FieldRanges.bytes(write);
-    int most = ReplicationConfig.MAX_RECORD_BYTES;
+    int max = ReplicationConfig.MAX_RECORD_BYTES;
     Optional<Failure> tooLarge =
-        bytes <= most
+        bytes <= max
             ? Optional.empty()
             : Optional.of(
                 Failure.of(
                     Failure.Kind.TOO_LARGE,
-                    "key and value have " + bytes + " bytes, more than " + most));
+                    "key and value have " + bytes + " bytes, more than " + max));
     return ofKey(write.key())
         .or(() -> tooLarge)
         .or(() -> FieldRanges.wrongLife(write.timeToLive()).map(RingRecords::invalid));

@@ -14,7 +14,7 @@ import java.util.Set;
  */
 final class Session {
   private final long number;
-  private final Set<Long> underWay = new LinkedHashSet<>();
+  private final Set<Long> inFlight = new LinkedHashSet<>();
   private long next;
 
   /** A session without writes, of a number that no other session has. */
@@ -25,15 +25,15 @@ final class Session {
   /** A write that begins now. Until {@link #end} each try of it is answered alike. */
   RecordMessage.WriteRequest begin(Write write) {
     long counter = next++;
-    underWay.add(counter);
+    inFlight.add(counter);
     return new RecordMessage.WriteRequest(
-        new OpId(number, counter), write, 0, underWay.iterator().next());
+        new OpId(number, counter), write, 0, inFlight.iterator().next());
   }
 
   /**
    * The caller gets its answer now; no try is made after this, though an earlier one may arrive.
    */
   void end(RecordMessage.WriteRequest operate) {
-    underWay.remove(operate.op().counter());
+    inFlight.remove(operate.op().counter());
   }
 }

@@ -23,14 +23,14 @@ import java.util.function.Consumer;
  * member that a node without a replica can name.
  */
 final class StaleReads {
-  private static final int MOST = 16_384;
+  private static final int MAX_SIZE = 16_384;
   private static final Duration TRY = Duration.ofMillis(500);
   private static final Duration REST = Duration.ofMillis(50);
 
   private final ReplicationContext node;
   private final OperationClient client;
   private final OperationServer server;
-  private int underWay;
+  private int inFlight;
 
   StaleReads(OperationClient client) {
     this.node = client.node;
@@ -40,12 +40,12 @@ final class StaleReads {
 
   /** Reads; {@code done} is called once, by the end of {@code timeout}. */
   void read(String key, Duration timeout, Consumer<Result<Versioned>> done) {
-    if (underWay >= MOST) {
+    if (inFlight >= MAX_SIZE) {
       client.later(
           done, Result.failed(Failure.Kind.OVERLOADED, "too many stale reads under way here"));
       return;
     }
-    underWay++;
+    inFlight++;
     new One(key, node.deadline(timeout), done).begin();
   }
 
@@ -120,7 +120,7 @@ final class StaleReads {
     }
 
     private void finish(Result<Versioned> result) {
-      underWay--;
+      inFlight--;
       done.accept(result);
     }
   }

@@ -8,12 +8,12 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 
 /**
- * The watches that are open at this node: at most {@value #MOST}, {@value #MOST_PREFIXES} of
+ * The watches that are open at this node: at most {@value #MAX_SIZE}, {@value #MAX_PREFIXES} of
  * prefixes.
  */
 public final class WatchClient {
-  public static final int MOST = 1_024;
-  public static final int MOST_PREFIXES = 64;
+  public static final int MAX_SIZE = 1_024;
+  public static final int MAX_PREFIXES = 64;
 
   private final ReplicationContext node;
   private final OperationClient client;
@@ -26,7 +26,7 @@ public final class WatchClient {
   }
 
   Result<Watch> open(WatchTarget what, WatchListener listener) {
-    if (open >= MOST || (what.isPrefix() && openPrefixes >= MOST_PREFIXES)) {
+    if (open >= MAX_SIZE || (what.isPrefix() && openPrefixes >= MAX_PREFIXES)) {
       return Result.failed(
           Failure.Kind.OVERLOADED,
           open + " watches are open here, " + openPrefixes + " of them of prefixes");

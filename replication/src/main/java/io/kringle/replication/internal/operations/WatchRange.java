@@ -39,7 +39,7 @@ final class WatchRange {
   }
 
   /** What to ask next. */
-  WatchMessage.WatchArc question(WatchTarget what) {
+  WatchMessage.WatchArc request(WatchTarget what) {
     return new WatchMessage.WatchArc(
         done, to, what.text(), !what.isPrefix(), what.withValues(), index, target, confirmed);
   }

@@ -19,8 +19,8 @@ import java.util.Optional;
  * is a fault: a bit that has rotted, or a bug.
  */
 public final class Audit {
-  private static final int PIECE_BYTES = 64 * 1024;
-  private static final Duration BETWEEN_PIECES = Duration.ofMillis(5);
+  private static final int CHUNK_BYTES = 64 * 1024;
+  private static final Duration BETWEEN_CHUNKS = Duration.ofMillis(5);
 
   private final Replica replica;
   private final RecordConsistency consistency;
@@ -73,7 +73,7 @@ public final class Audit {
                   replica.node.send(
                       leader,
                       new RepairMessage.Audited(
-                          replica.arc, replica.generation(), replica.epoch(), round, digests)));
+                          replica.arc, replica.generation(), replica.term(), round, digests)));
     }
   }
 
@@ -94,14 +94,14 @@ public final class Audit {
     }
 
     void next() {
-      List<ArcStorage.StoredRecord> piece = view.scan(arc, cursor, PIECE_BYTES);
-      piece.forEach(digests::add);
-      if (piece.isEmpty()) {
+      List<ArcStorage.StoredRecord> chunk = view.scan(arc, cursor, CHUNK_BYTES);
+      chunk.forEach(digests::add);
+      if (chunk.isEmpty()) {
         finished(round, digests.sums());
       } else {
-        ArcStorage.StoredRecord last = piece.get(piece.size() - 1);
+        ArcStorage.StoredRecord last = chunk.get(chunk.size() - 1);
         cursor = Optional.of(new ArcStorage.RecordKey(last.id(), last.key()));
-        timer = replica.node.world.after(BETWEEN_PIECES, this::next);
+        timer = replica.node.world.after(BETWEEN_CHUNKS, this::next);
       }
     }
 

@@ -40,8 +40,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class Repair {
   private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
-  private static final int PIECE_BYTES = 256 * 1024;
-  private static final Duration PATIENCE = Duration.ofMillis(300);
+  private static final int CHUNK_BYTES = 256 * 1024;
+  private static final Duration TIMEOUT = Duration.ofMillis(300);
 
   private final Replica replica;
   private final ReplicationContext node;
@@ -94,7 +94,7 @@ public final class Repair {
 
   private void told(RepairMessage.Differs differs) {
     Arc part = new Arc(differs.from(), differs.to());
-    if (differs.epoch() == replica.epoch() && !replica.isLeader() && replica.range().covers(part)) {
+    if (differs.term() == replica.term() && !replica.isLeader() && replica.range().covers(part)) {
       begin(part);
     }
   }
@@ -120,13 +120,13 @@ public final class Repair {
                 new RepairMessage.RepairRequest(
                     replica.arc,
                     replica.generation(),
-                    replica.epoch(),
+                    replica.term(),
                     part.from(),
                     part.to(),
                     repaired,
                     replica.applied()));
           }
-          timer = node.world.after(PATIENCE, this::goOn);
+          timer = node.world.after(TIMEOUT, this::goOn);
         });
   }
 
@@ -175,7 +175,7 @@ public final class Repair {
       return;
     }
     List<ArcStorage.StoredRecord> records =
-        node.storage.scan(wanted, request.after().map(StorageKeys::of), PIECE_BYTES);
+        node.storage.scan(wanted, request.after().map(StorageKeys::of), CHUNK_BYTES);
     Optional<ArcStorage.StoredRecord> bad =
         records.stream().filter(each -> !RecordChecksum.isIntact(each.record())).findFirst();
     if (bad.isPresent()) {
@@ -187,7 +187,7 @@ public final class Repair {
         new RepairMessage.RepairReply(
             replica.arc,
             replica.generation(),
-            replica.epoch(),
+            replica.term(),
             wanted.from(),
             wanted.to(),
             request.after(),
@@ -253,7 +253,7 @@ public final class Repair {
             ? Optional.empty()
             : Optional.of(reply.records().get(reply.records().size() - 1).key());
     Optional<ArcStorage.RecordKey> at = repaired.map(StorageKeys::of);
-    List<ArcStorage.StoredRecord> own = node.storage.scan(part, at, PIECE_BYTES);
+    List<ArcStorage.StoredRecord> own = node.storage.scan(part, at, CHUNK_BYTES);
     while (!own.isEmpty()) {
       for (ArcStorage.StoredRecord each : own) {
         if (last.filter(end -> isBehind(part, each, StorageKeys.of(end))).isPresent()) {
@@ -262,7 +262,7 @@ public final class Repair {
         batch.removeRecord(each.id(), each.key());
       }
       at = Optional.of(place(own));
-      own = node.storage.scan(part, at, PIECE_BYTES);
+      own = node.storage.scan(part, at, CHUNK_BYTES);
     }
   }
 

@@ -69,11 +69,11 @@ public final class SnapshotReceiver {
       return;
     }
     replica.followTime(offer.time());
-    replica.whenSaved(() -> answer(from, offer.index(), offer.indexEpoch()));
+    replica.whenSaved(() -> answer(from, offer.index(), offer.indexTerm()));
     boolean isOther =
         !replica.isInstalling()
-            ? !isKnown(offer.index(), offer.indexEpoch())
-            : !stands(offer.index(), offer.indexEpoch());
+            ? !isKnown(offer.index(), offer.indexTerm())
+            : !stands(offer.index(), offer.indexTerm());
     if (isOther && (offer.anew() || replica.cursor().isEmpty())) {
       begin(from, offer);
     }
@@ -85,27 +85,27 @@ public final class SnapshotReceiver {
     }
     boolean isNext =
         replica.isInstalling()
-            && stands(chunk.index(), chunk.indexEpoch())
+            && stands(chunk.index(), chunk.indexTerm())
             && chunk.after().equals(replica.cursor())
             && (chunk.last() || !chunk.records().isEmpty());
-    replica.whenSaved(() -> answer(from, chunk.index(), chunk.indexEpoch()));
+    replica.whenSaved(() -> answer(from, chunk.index(), chunk.indexTerm()));
     if (isNext && node.room() != SpaceLevel.NONE && isIntact(chunk)) {
       store(chunk);
     }
   }
 
-  private boolean stands(long index, long indexEpoch) {
-    return replica.log.base() == index && replica.log.baseEpoch() == indexEpoch;
+  private boolean stands(long index, long indexTerm) {
+    return replica.log.base() == index && replica.log.baseTerm() == indexTerm;
   }
 
   /**
    * A log that goes on from the snapshot's end needs none; nor does it have uncommitted entries to
    * lose.
    */
-  private boolean isKnown(long index, long indexEpoch) {
+  private boolean isKnown(long index, long indexTerm) {
     Log log = replica.log;
     return !replica.isInstalling()
-        && (index <= replica.commit() || (index <= log.last() && log.epochAt(index) == indexEpoch));
+        && (index <= replica.commit() || (index <= log.last() && log.termAt(index) == indexTerm));
   }
 
   private static boolean isIntact(SnapshotMessage.Chunk chunk) {
@@ -151,23 +151,23 @@ public final class SnapshotReceiver {
   }
 
   /** Says that everything up to an index is here, or where this replica stands. */
-  private void answer(Peer to, long index, long indexEpoch) {
-    if (isKnown(index, indexEpoch)) {
-      answer(to, index, indexEpoch, true);
+  private void answer(Peer to, long index, long indexTerm) {
+    if (isKnown(index, indexTerm)) {
+      answer(to, index, indexTerm, true);
     } else {
-      answer(to, replica.isInstalling() ? replica.log.base() : 0, replica.log.baseEpoch(), false);
+      answer(to, replica.isInstalling() ? replica.log.base() : 0, replica.log.baseTerm(), false);
     }
   }
 
-  private void answer(Peer to, long index, long indexEpoch, boolean complete) {
+  private void answer(Peer to, long index, long indexTerm, boolean complete) {
     node.send(
         to,
         new SnapshotMessage.SnapshotStatus(
             replica.arc,
             replica.generation(),
-            replica.epoch(),
+            replica.term(),
             index,
-            indexEpoch,
+            indexTerm,
             replica.range().to(),
             replica.cursor(),
             complete));

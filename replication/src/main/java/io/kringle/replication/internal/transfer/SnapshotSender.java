@@ -27,7 +27,7 @@ import java.util.Optional;
  * 9. Each piece, and each repetition, is sent when {@link Transfers} says so.
  */
 public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender {
-  private static final long LONGEST_ANSWER = Duration.ofSeconds(2).toNanos();
+  private static final long MAX_ANSWER = Duration.ofSeconds(2).toNanos();
 
   private enum Stage {
     WAITING,
@@ -45,7 +45,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   /** Whatever was applied up to here is contained; as of {@code OFFERED}. */
   private long index;
 
-  private long indexEpoch;
+  private long indexTerm;
   private Arc arc;
 
   /** All of it is as of {@code index}, so that it is sent again as it was. */
@@ -109,7 +109,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
 
   @Override
   public boolean isOverdue() {
-    return awaiting && node.world.now() - sentAt >= LONGEST_ANSWER;
+    return awaiting && node.world.now() - sentAt >= MAX_ANSWER;
   }
 
   @Override
@@ -135,7 +135,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     sentAt = node.world.now();
     progress.sending(sentAt);
     if (stage == Stage.SENDING) {
-      return sendPiece();
+      return sendChunk();
     }
     if (stage == Stage.WAITING) {
       offer(false);
@@ -154,10 +154,10 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
             new SnapshotMessage.Offer(
                 replica.arc,
                 configuration.generation(),
-                replica.epoch(),
+                replica.term(),
                 anew,
                 index,
-                indexEpoch,
+                indexTerm,
                 configuration,
                 replica.splits.all(),
                 replica.floor(),
@@ -166,7 +166,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
 
   private void fix(long at) {
     index = at;
-    indexEpoch = replica.log.epochAt(at);
+    indexTerm = replica.log.termAt(at);
     arc = replica.range();
   }
 
@@ -175,7 +175,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     if (over || stage == Stage.WAITING) {
       return false;
     }
-    boolean same = reply.index() == index && reply.indexEpoch() == indexEpoch;
+    boolean same = reply.index() == index && reply.indexTerm() == indexTerm;
     if (same && reply.complete()) {
       filled();
       return true;
@@ -237,7 +237,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     boolean isInLog =
         reply.index() >= log.base()
             && reply.index() <= log.last()
-            && log.epochAt(reply.index()) == reply.indexEpoch();
+            && log.termAt(reply.index()) == reply.indexTerm();
     if (isInLog) {
       application.commitTo(reply.index());
     }
@@ -248,33 +248,33 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
         && replica.range().to().equals(reply.to());
   }
 
-  private int sendPiece() {
-    List<ArcStorage.StoredRecord> piece =
-        node.storage.scan(arc, after.map(StorageKeys::of), node.config.transfer().pieceBytes());
+  private int sendChunk() {
+    List<ArcStorage.StoredRecord> chunk =
+        node.storage.scan(arc, after.map(StorageKeys::of), node.config.transfer().chunkBytes());
     Optional<ArcStorage.StoredRecord> bad =
-        piece.stream().filter(each -> !RecordChecksum.isIntact(each.record())).findFirst();
+        chunk.stream().filter(each -> !RecordChecksum.isIntact(each.record())).findFirst();
     if (bad.isPresent()) {
       giveUp(bad.get().id());
       return 0;
     }
     int size = 0;
-    for (ArcStorage.StoredRecord each : piece) {
+    for (ArcStorage.StoredRecord each : chunk) {
       size += each.key().length() + each.record().size();
     }
-    node.counters.sent += piece.size();
-    records += piece.size();
+    node.counters.sent += chunk.size();
+    records += chunk.size();
     bytes += size;
     node.send(
         progress.peer(),
         new SnapshotMessage.Chunk(
             replica.arc,
             replica.generation(),
-            replica.epoch(),
+            replica.term(),
             index,
-            indexEpoch,
+            indexTerm,
             after,
-            SnapshotMessage.Item.of(piece),
-            nothingFollows(piece)));
+            SnapshotMessage.Item.of(chunk),
+            nothingFollows(chunk)));
     return size;
   }
 

@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * that gets no answer for a while gives its place to the next in line.
  */
 public final class Transfers {
-  private static final long PATIENCE = Duration.ofSeconds(2).toNanos();
-  private static final Duration LOOK_EVERY = Duration.ofMillis(500);
+  private static final long TIMEOUT = Duration.ofSeconds(2).toNanos();
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final double NANOS = 1e9;
 
   private final World world;
@@ -115,7 +115,7 @@ public final class Transfers {
   }
 
   private void admit() {
-    while (!line.isEmpty() && (places.size() < limits.atOnce() || takeBack())) {
+    while (!line.isEmpty() && (places.size() < limits.concurrency() || takeBack())) {
       Sender next = line.remove(0);
       places.put(next, new Place(world.now()));
       makeReady(next);
@@ -123,7 +123,7 @@ public final class Transfers {
     if (!line.isEmpty() && !looking) {
       looking = true;
       world.after(
-          LOOK_EVERY,
+          POLL_INTERVAL,
           () -> {
             looking = false;
             admit();
@@ -135,7 +135,7 @@ public final class Transfers {
   private boolean takeBack() {
     for (Map.Entry<Sender, Place> place : places.entrySet()) {
       Sender transfer = place.getKey();
-      if (world.now() - place.getValue().usedAt >= PATIENCE && !ready.contains(transfer)) {
+      if (world.now() - place.getValue().usedAt >= TIMEOUT && !ready.contains(transfer)) {
         places.remove(transfer);
         return true;
       }

@@ -32,15 +32,14 @@ final class ElectionTest {
     election.listen(inbox);
   }
 
-  private void ask(Peer candidate, boolean pre, long epoch, long lastIndex, long lastEpoch) {
+  private void ask(Peer candidate, boolean pre, long term, long lastIndex, long lastTerm) {
     inbox.received(
-        candidate,
-        new ElectionMessage.RequestVote(ARC, 1, epoch, pre, lastIndex, lastEpoch, false));
+        candidate, new ElectionMessage.RequestVote(ARC, 1, term, pre, lastIndex, lastTerm, false));
   }
 
   private void answer(Peer voter, boolean pre, long asked) {
     inbox.received(
-        voter, new ElectionMessage.VoteReply(ARC, 1, here.replica.epoch(), pre, asked, true));
+        voter, new ElectionMessage.VoteReply(ARC, 1, here.replica.term(), pre, asked, true));
   }
 
   /** What a candidate was told, once all that has to be on disk for it is there. */
@@ -56,7 +55,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aMemberVotesOnceInAnEpoch() {
+  void aMemberVotesOnceInAnTerm() {
     ask(A, false, 1, 0, 0);
     ask(B, false, 1, 0, 0);
     ask(A, false, 1, 0, 0);
@@ -78,9 +77,9 @@ final class ElectionTest {
     here.haveLog(1, 2, 2);
     ask(A, false, 3, 2, 2);
     ask(B, false, 3, 9, 1);
-    assertThat(votesFor(A)).as("a shorter log of the same epoch").containsExactly(false);
-    assertThat(votesFor(B)).as("a longer log of an earlier epoch").containsExactly(false);
-    assertThat(here.replica.epoch()).isEqualTo(3);
+    assertThat(votesFor(A)).as("a shorter log of the same term").containsExactly(false);
+    assertThat(votesFor(B)).as("a longer log of an earlier term").containsExactly(false);
+    assertThat(here.replica.term()).isEqualTo(3);
     ask(A, false, 3, 3, 2);
     assertThat(votesFor(A)).containsExactly(true);
   }
@@ -93,7 +92,7 @@ final class ElectionTest {
     here.ring.see(List.of(SELF, B), List.of());
     ask(B, true, 2, 0, 0);
     assertThat(votesFor(B)).containsExactly(true);
-    assertThat(here.replica.epoch()).as("a pre-vote binds no voter").isEqualTo(1);
+    assertThat(here.replica.term()).as("a pre-vote binds no voter").isEqualTo(1);
     assertThat(here.replica.vote()).isEmpty();
   }
 
@@ -163,9 +162,9 @@ final class ElectionTest {
     election.leaderLost();
     here.save();
     assertThat(requestsTo(B)).extracting(each -> each.pre()).containsExactly(true);
-    assertThat(here.replica.epoch()).as("it only asks whether it would be elected").isZero();
+    assertThat(here.replica.term()).as("it only asks whether it would be elected").isZero();
     answer(A, true, 1);
-    assertThat(here.replica.epoch()).isEqualTo(1);
+    assertThat(here.replica.term()).isEqualTo(1);
     assertThat(here.replica.vote()).contains(SELF);
     assertThat(requestsTo(B)).as("its own vote is not on disk yet").isEmpty();
     here.save();
@@ -176,15 +175,15 @@ final class ElectionTest {
   }
 
   @Test
-  void aMemberThatReachesNoMajorityLeavesTheEpochAsItIs() {
+  void aMemberThatReachesNoMajorityLeavesTheTermAsItIs() {
     election.leaderLost();
     here.world.run(Duration.ofSeconds(30));
-    assertThat(requestsTo(A)).hasSizeGreaterThan(5).allMatch(each -> each.epoch() == 1);
-    assertThat(here.replica.epoch()).isZero();
+    assertThat(requestsTo(A)).hasSizeGreaterThan(5).allMatch(each -> each.term() == 1);
+    assertThat(here.replica.term()).isZero();
   }
 
   @Test
-  void aVoteForAnEarlierEpochDoesNotCount() {
+  void aVoteForAnEarlierTermDoesNotCount() {
     election.standNow();
     here.save();
     election.standNow();
@@ -205,7 +204,7 @@ final class ElectionTest {
 
   // Leases.
 
-  /** The leader asks for a lease of 100 ms, in epoch 1. */
+  /** The leader asks for a lease of 100 ms, in term 1. */
   private void lease(Peer leader) {
     here.follow(1, Optional.of(leader));
     here.replica.lease.asked(leader, 1, 100);
@@ -219,7 +218,7 @@ final class ElectionTest {
     ask(B, false, 2, 0, 0);
     here.world.run(Duration.ofMillis(99));
     assertThat(here.world.take(ElectionMessage.VoteReply.class, B)).isEmpty();
-    assertThat(here.replica.epoch()).as("the leader is not disturbed").isEqualTo(1);
+    assertThat(here.replica.term()).as("the leader is not disturbed").isEqualTo(1);
     here.world.run(Duration.ofMillis(1));
     assertThat(votesFor(B))
         .as("the later request took the place of the first")
@@ -234,7 +233,7 @@ final class ElectionTest {
     here.replica.lease.asked(A, 2, 100);
     here.world.run(Duration.ofSeconds(1));
     assertThat(votesFor(B)).isEmpty();
-    assertThat(here.replica.epoch()).isEqualTo(1);
+    assertThat(here.replica.term()).isEqualTo(1);
   }
 
   @Test
@@ -263,7 +262,7 @@ final class ElectionTest {
   void aVoterThatHasStartedAnewMayHaveForgottenALease() {
     here.replica.recover();
     ask(B, false, 1, 0, 0);
-    here.world.run(ReplicationConfig.LONGEST_LEASE.minusMillis(1));
+    here.world.run(ReplicationConfig.MAX_LEASE.minusMillis(1));
     assertThat(here.world.take(ElectionMessage.VoteReply.class, B)).isEmpty();
     here.world.run(Duration.ofMillis(1));
     assertThat(votesFor(B)).containsExactly(true);
@@ -272,7 +271,7 @@ final class ElectionTest {
   @Test
   void aLeaseThatIsTooLongIsNotGranted() {
     here.follow(1, Optional.of(A));
-    here.replica.lease.asked(A, 1, ReplicationConfig.LONGEST_LEASE.toMillis() + 1);
+    here.replica.lease.asked(A, 1, ReplicationConfig.MAX_LEASE.toMillis() + 1);
     assertThat(here.replica.lease.covers(1)).isFalse();
     ask(B, false, 2, 0, 0);
     assertThat(votesFor(B)).containsExactly(true);

@@ -40,12 +40,12 @@ final class FollowerTest {
   }
 
   private void append(
-      Peer from, long epoch, long previous, long previousEpoch, long commit, Entry... entries) {
+      Peer from, long term, long previous, long previousTerm, long commit, Entry... entries) {
     List<Bytes> encoded =
         Stream.of(entries).map(each -> Bytes.of(here.codec.encode(each))).toList();
     inbox.received(
         from,
-        new LogMessage.Append(ARC, 1, epoch, previous, previousEpoch, encoded, commit, 0, 0, 0, 0));
+        new LogMessage.Append(ARC, 1, term, previous, previousTerm, encoded, commit, 0, 0, 0, 0));
   }
 
   private LogMessage.AppendReply answerTo(Peer from) {
@@ -55,9 +55,9 @@ final class FollowerTest {
     return answers.get(0);
   }
 
-  private List<Long> epochs() {
+  private List<Long> terms() {
     Log log = here.replica.log;
-    return LongStream.rangeClosed(1, log.last()).mapToObj(log::epochAt).toList();
+    return LongStream.rangeClosed(1, log.last()).mapToObj(log::termAt).toList();
   }
 
   @Test
@@ -76,12 +76,12 @@ final class FollowerTest {
     LogMessage.AppendReply answer = answerTo(LEADER);
     assertThat(answer.accepted()).isFalse();
     assertThat(answer.index()).isEqualTo(2);
-    assertThat(epochs()).containsExactly(1L, 1L);
+    assertThat(terms()).containsExactly(1L, 1L);
   }
 
-  /** Raft, section 5.3: one answer for each epoch that differs, not for each entry. */
+  /** Raft, section 5.3: one answer for each term that differs, not for each entry. */
   @Test
-  void aPredecessorOfAnotherEpochSendsTheLeaderBackBeforeThatEpoch() {
+  void aPredecessorOfAnotherTermSendsTheLeaderBackBeforeThatTerm() {
     here.haveLog(1, 2, 2, 2);
     append(LEADER, 4, 4, 3, 0, new Entry.Noop(4));
     LogMessage.AppendReply answer = answerTo(LEADER);
@@ -93,9 +93,9 @@ final class FollowerTest {
   void onlyEntriesThatDifferAreReplaced() {
     here.haveLog(1, 1, 2, 2);
     append(LEADER, 3, 0, 0, 0, new Entry.Noop(1), new Entry.Noop(1));
-    assertThat(epochs()).as("a message that was overtaken").containsExactly(1L, 1L, 2L, 2L);
+    assertThat(terms()).as("a message that was overtaken").containsExactly(1L, 1L, 2L, 2L);
     append(LEADER, 3, 1, 1, 0, new Entry.Noop(1), new Entry.Noop(3));
-    assertThat(epochs()).containsExactly(1L, 1L, 3L);
+    assertThat(terms()).containsExactly(1L, 1L, 3L);
   }
 
   /** Seed 14 of the store: the arc was not split twice, but by another leader. */
@@ -108,7 +108,7 @@ final class FollowerTest {
     assertThat(answer.accepted()).isFalse();
     assertThat(answer.index()).isEqualTo(1);
     append(LEADER, 3, 1, 1, 0, new Entry.Noop(3), new Entry.Split(3, MIDDLE));
-    assertThat(epochs()).containsExactly(1L, 3L, 3L);
+    assertThat(terms()).containsExactly(1L, 3L, 3L);
   }
 
   /** The entries behind those that the leader has sent may be another leader's. */
@@ -121,12 +121,12 @@ final class FollowerTest {
   }
 
   @Test
-  void aLeaderOfAnEarlierEpochHearsOfTheLaterOne() {
+  void aLeaderOfAnEarlierTermHearsOfTheLaterOne() {
     here.follow(2, Optional.of(LEADER));
     append(OTHER, 1, 0, 0, 0, new Entry.Noop(1));
     LogMessage.AppendReply answer = answerTo(OTHER);
     assertThat(answer.accepted()).isFalse();
-    assertThat(answer.epoch()).isEqualTo(2);
+    assertThat(answer.term()).isEqualTo(2);
     assertThat(here.replica.leader()).contains(LEADER);
     assertThat(here.replica.log.last()).isZero();
   }

@@ -52,11 +52,11 @@ final class LeadershipTest {
     public void end() {}
   }
 
-  /** The log has two entries of the epoch before, and the first one of the present epoch. */
+  /** The log has two entries of the term before, and the first one of the present term. */
   @BeforeEach
   void lead() {
     here.haveLog(1, 1);
-    here.replica.enterEpoch(2);
+    here.replica.enterTerm(2);
     here.lead(false);
     here.leadership = Optional.of(leadership);
     leadership.begin();
@@ -81,7 +81,7 @@ final class LeadershipTest {
 
   /** Raft, section 5.4.2 and figure 8: a later leader might still replace them. */
   @Test
-  void entriesOfAnEarlierEpochAreCommittedByOneOfThisEpoch() {
+  void entriesOfAnEarlierTermAreCommittedByOneOfThisTerm() {
     here.save();
     accept(A, 2, 0);
     accept(B, 2, 0);
@@ -253,14 +253,14 @@ final class LeadershipTest {
   @Test
   void noMoreThanSoManyEntriesWait() {
     settle(A, B);
-    for (int i = 0; i < Replicator.MOST_HELD; i++) {
+    for (int i = 0; i < Replicator.MAX_HELD; i++) {
       here.replica.append(new Entry.Noop(2));
       here.world.run(Duration.ZERO);
     }
     assertThat(entriesFor(B)).isZero();
     here.replica.append(new Entry.Noop(2));
     here.world.run(Duration.ZERO);
-    assertThat(entriesFor(B)).isEqualTo(Replicator.MOST_HELD + 1);
+    assertThat(entriesFor(B)).isEqualTo(Replicator.MAX_HELD + 1);
   }
 
   @Test

@@ -62,9 +62,9 @@ final class LogTest {
     log.add(entry, Bytes.of(codec.encode(entry)));
   }
 
-  private void append(long... epochs) {
-    for (long epoch : epochs) {
-      append(new Entry.Noop(epoch));
+  private void append(long... terms) {
+    for (long term : terms) {
+      append(new Entry.Noop(term));
     }
   }
 
@@ -75,8 +75,8 @@ final class LogTest {
     return log.mark();
   }
 
-  private Log reread(long base, long baseEpoch) {
-    Log again = new Log(1, storage, codec, base, baseEpoch);
+  private Log reread(long base, long baseTerm) {
+    Log again = new Log(1, storage, codec, base, baseTerm);
     again.recover();
     return again;
   }
@@ -87,7 +87,7 @@ final class LogTest {
     save();
     Log again = reread(0, 0);
     assertThat(again.last()).isEqualTo(3);
-    assertThat(again.lastEpoch()).isEqualTo(2);
+    assertThat(again.lastTerm()).isEqualTo(2);
     assertThat(again.durable()).isEqualTo(3);
   }
 
@@ -102,17 +102,17 @@ final class LogTest {
     log.durable(save());
     assertThat(log.durable()).isEqualTo(2);
     assertThat(reread(0, 0).last()).isEqualTo(2);
-    assertThat(reread(0, 0).lastEpoch()).isEqualTo(2);
+    assertThat(reread(0, 0).lastTerm()).isEqualTo(2);
   }
 
   @Test
-  void cuttingLeavesTheTailAndItsEpochs() {
+  void cuttingLeavesTheTailAndItsTerms() {
     append(1, 2, 3, 4);
     log.durable(save());
     log.compactTo(2);
     save();
-    assertThat(log.epochAt(2)).isEqualTo(2);
-    assertThat(log.epochAt(3)).isEqualTo(3);
+    assertThat(log.termAt(2)).isEqualTo(2);
+    assertThat(log.termAt(3)).isEqualTo(3);
     assertThat(storage.log(1, 1, 9, 1_000))
         .extracting(ArcStorage.LogEntry::index)
         .containsExactly(3L, 4L);
@@ -126,7 +126,7 @@ final class LogTest {
     log.reset(9, 4);
     save();
     assertThat(storage.log(1, 0, 99, 1_000)).isEmpty();
-    assertThat(log.lastEpoch()).isEqualTo(4);
+    assertThat(log.lastTerm()).isEqualTo(4);
     log.checkInvariants(9, 9);
   }
 

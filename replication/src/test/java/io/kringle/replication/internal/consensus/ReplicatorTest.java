@@ -86,7 +86,7 @@ final class ReplicatorTest {
   @BeforeEach
   void lead() {
     here.haveLog(1, 1, 1, 2, 2, 2);
-    here.replica.enterEpoch(2);
+    here.replica.enterTerm(2);
     here.lead(false);
     member = new MemberProgress(MEMBER, 7, here.world.now());
   }
@@ -113,7 +113,7 @@ final class ReplicatorTest {
         .satisfies(
             append -> {
               assertThat(append.previous()).isEqualTo(3);
-              assertThat(append.previousEpoch()).isEqualTo(1);
+              assertThat(append.previousTerm()).isEqualTo(1);
               assertThat(append.entries()).hasSize(3);
             });
     answer(true, 6);
@@ -121,7 +121,7 @@ final class ReplicatorTest {
   }
 
   @Test
-  void untilTheLogsAgreeOneMessageIsUnderWay() {
+  void untilTheLogsAgreeOneMessageIsInFlight() {
     answer(false, 3);
     replicator.pump(member);
     here.haveLog(2);
@@ -162,7 +162,7 @@ final class ReplicatorTest {
 
   /** Seed 275 of the services: reads without end kept a voter from being filled. */
   @Test
-  void aLostPieceIsRepeatedWhateverElseTheMemberSays() {
+  void aLostChunkIsRepeatedWhateverElseTheMemberSays() {
     here.application.commitTo(6);
     here.replica.log.compactTo(4);
     answer(false, 2);

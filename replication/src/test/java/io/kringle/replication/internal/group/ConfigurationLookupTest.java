@@ -135,8 +135,8 @@ class ConfigurationLookupTest {
   }
 
   private static ClientMessage.Vouched vouched(
-      Peer by, long epoch, Configuration committed, Configuration newest) {
-    return new ClientMessage.Vouched(by, ARC, epoch, committed, newest, List.of(), false);
+      Peer by, long term, Configuration committed, Configuration newest) {
+    return new ClientMessage.Vouched(by, ARC, term, committed, newest, List.of(), false);
   }
 
   private Optional<ConfigurationReport> lookUp() {

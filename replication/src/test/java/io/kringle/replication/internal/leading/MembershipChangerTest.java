@@ -48,7 +48,7 @@ final class MembershipChangerTest {
   private void lead(Arc arc, List<Peer> voters, List<Peer> learners) {
     here = new ReplicaFixture(arc, voters, learners);
     here.ring.see(List.of(BEFORE, SELF, AFTER, NEXT, FAR), List.of(UNSEEN.id()));
-    here.replica.enterEpoch(1);
+    here.replica.enterTerm(1);
     here.lead(false);
     leadership =
         new Leadership(
@@ -96,7 +96,7 @@ final class MembershipChangerTest {
         new LogMessage.AppendReply(
             ARC,
             append.generation(),
-            append.epoch(),
+            append.term(),
             true,
             append.previous() + append.entries().size(),
             append.commit(),

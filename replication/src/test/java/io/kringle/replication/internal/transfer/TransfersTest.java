@@ -17,9 +17,9 @@ import org.junit.jupiter.api.Test;
 
 /** Turns, places and pauses of the transfers that one node sends. */
 final class TransfersTest {
-  private static final int PIECE = 1_000;
+  private static final int CHUNK = 1_000;
   private static final ReplicationConfig.Transfer LIMITS =
-      new ReplicationConfig.Transfer(100_000, PIECE, 2);
+      new ReplicationConfig.Transfer(100_000, CHUNK, 2);
 
   private final Simulation simulation = new Simulation(1, message -> message);
   private final Peer self = new Peer(Id.ofKey("self"), new Endpoint("10.0.0.1", 1), 1);
@@ -54,10 +54,10 @@ final class TransfersTest {
     private final boolean toVoter;
     private int left;
 
-    Sender(String name, boolean toVoter, int pieces) {
+    Sender(String name, boolean toVoter, int chunks) {
       this.name = name;
       this.toVoter = toVoter;
-      this.left = pieces;
+      this.left = chunks;
     }
 
     @Override
@@ -76,12 +76,12 @@ final class TransfersTest {
       } else {
         transfers.next(this);
       }
-      return PIECE;
+      return CHUNK;
     }
   }
 
-  private Sender begin(String name, boolean toVoter, int pieces) {
-    Sender sender = new Sender(name, toVoter, pieces);
+  private Sender begin(String name, boolean toVoter, int chunks) {
+    Sender sender = new Sender(name, toVoter, chunks);
     world.after(Duration.ZERO, () -> transfers.next(sender));
     return sender;
   }

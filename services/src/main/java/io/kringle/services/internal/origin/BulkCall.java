@@ -23,7 +23,7 @@ public final class BulkCall {
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
   private final ServicesContext node;
-  private final ShardClient questions;
+  private final ShardClient requests;
   private final String queue;
   private final BulkAction action;
   private final Consumer<Result<Long>> done;
@@ -43,12 +43,12 @@ public final class BulkCall {
   /** A call that has not started. */
   public BulkCall(
       ServicesContext node,
-      ShardClient questions,
+      ShardClient requests,
       String queue,
       BulkAction action,
       Consumer<Result<Long>> done) {
     this.node = node;
-    this.questions = questions;
+    this.requests = requests;
     this.queue = queue;
     this.action = action;
     this.done = done;
@@ -57,7 +57,7 @@ public final class BulkCall {
 
   /** Starts the call. */
   public void start() {
-    questions.layout(
+    requests.layout(
         queue,
         result -> {
           if (result instanceof Result.Ok<TaskItem.Layout> layout) {
@@ -71,7 +71,7 @@ public final class BulkCall {
   }
 
   private void poll() {
-    questions.one(
+    requests.one(
         queue, partition, new TaskMessage.GetJob(), TaskMessage.JobStatus.class, this::answered);
   }
 
@@ -109,7 +109,7 @@ public final class BulkCall {
     } else {
       mayHaveEffect = true;
       TaskMessage start = new TaskMessage.StartJob(job.number(), id, action);
-      questions.one(queue, partition, start, TaskMessage.JobStatus.class, this::answered);
+      requests.one(queue, partition, start, TaskMessage.JobStatus.class, this::answered);
     }
   }
 
@@ -125,7 +125,7 @@ public final class BulkCall {
     }
   }
 
-  private void fail(String why) {
+  private void fail(String reason) {
     done.accept(
         mayHaveEffect
             ? Result.failed(
@@ -133,7 +133,7 @@ public final class BulkCall {
                 "the operation on queue '"
                     + queue
                     + "' may be incomplete, and can be repeated: "
-                    + why)
-            : Result.failed(Failure.Kind.UNAVAILABLE, why));
+                    + reason)
+            : Result.failed(Failure.Kind.UNAVAILABLE, reason));
   }
 }

@@ -22,7 +22,7 @@ import java.util.List;
  */
 final class EnqueueBatcher {
   /** The maximum size of the tasks in one request, unless a single task is larger. */
-  private static final int MOST_BYTES = 256 * 1024;
+  private static final int MAX_BYTES = 256 * 1024;
 
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -30,10 +30,10 @@ final class EnqueueBatcher {
   private final QueueProducer producer;
   private final String queue;
   private final int shard;
-  private final Id shelf;
+  private final Id collection;
   private final long session;
   private final Deque<Pending> waiting = new ArrayDeque<>();
-  private long questions;
+  private long requests;
   private boolean isAsking;
   private boolean isDue;
 
@@ -43,7 +43,7 @@ final class EnqueueBatcher {
     this.producer = producer;
     this.queue = queue;
     this.shard = shard;
-    this.shelf = Shards.shelf(queue, shard);
+    this.collection = Shards.collection(queue, shard);
     this.session = node.world().random().nextLong();
   }
 
@@ -76,21 +76,21 @@ final class EnqueueBatcher {
     List<Pending> tasks = new ArrayList<>();
     long bytes = 0;
     while (!waiting.isEmpty()
-        && tasks.size() < TaskMessage.MOST_TASKS
-        && (tasks.isEmpty() || bytes + size(waiting.element().task()) <= MOST_BYTES)) {
+        && tasks.size() < TaskMessage.MAX_TASKS
+        && (tasks.isEmpty() || bytes + size(waiting.element().task()) <= MAX_BYTES)) {
       bytes += size(waiting.element().task());
       tasks.add(waiting.remove());
     }
     isAsking = true;
-    questions++;
-    TaskMessage question =
+    requests++;
+    TaskMessage request =
         new TaskMessage.Enqueue(
             queue,
             producer.generation(),
             session,
-            questions,
+            requests,
             tasks.stream().map(Pending::task).toList());
-    node.shelves().ask(shelf, question, TIMEOUT, result -> answered(tasks, result));
+    node.collections().ask(collection, request, TIMEOUT, result -> answered(tasks, result));
   }
 
   /** Counts the names too: they take space in the request and in the change that it causes. */
@@ -130,7 +130,7 @@ final class EnqueueBatcher {
     for (Pending task : waiting) {
       task.submission()
           .abort()
-          .ifPresent(why -> completions.add(() -> task.done().accept(Result.failed(why))));
+          .ifPresent(reason -> completions.add(() -> task.done().accept(Result.failed(reason))));
     }
     waiting.removeIf(task -> task.submission().abort().isPresent());
   }
@@ -141,7 +141,7 @@ final class EnqueueBatcher {
       return Result.ok(new EnqueuedTask(Shards.outer(shard, task.id()), task.isNew()));
     }
     return answer instanceof TaskMessage.NotNow notNow
-        ? Result.failed(notNow.kind(), notNow.why())
+        ? Result.failed(notNow.kind(), notNow.reason())
         : Result.failed(Failure.Kind.REFUSED, "the queue answered by " + answer);
   }
 }

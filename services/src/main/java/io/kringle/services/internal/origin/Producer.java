@@ -19,9 +19,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Adds the tasks of this node to queues; at most {@value #MOST} at a time. */
+/** Adds the tasks of this node to queues; at most {@value #MAX_SIZE} at a time. */
 public final class Producer {
-  private static final int MOST = 65_536;
+  private static final int MAX_SIZE = 65_536;
 
   /** Above this number of producers, the idle ones are dropped. */
   private static final int MAX_IDLE_PRODUCERS = 1_024;
@@ -30,14 +30,14 @@ public final class Producer {
   private static final Duration ROUNDING_UP = Duration.ofMillis(1).minusNanos(1);
 
   private final ServicesContext node;
-  private final ShardClient questions;
+  private final ShardClient requests;
   private final Map<String, QueueProducer> producers = new HashMap<>();
-  private int underWay;
+  private int inFlight;
 
   /** No tasks yet. */
-  public Producer(ServicesContext node, ShardClient questions) {
+  public Producer(ServicesContext node, ShardClient requests) {
     this.node = node;
-    this.questions = questions;
+    this.requests = requests;
   }
 
   /** Adds a task; the caller has checked the name and the size. */
@@ -96,11 +96,11 @@ public final class Producer {
 
   /** Fails the call if its tasks would exceed the maximum. */
   private <T> boolean hasCapacity(int count, Consumer<Result<T>> done) {
-    if (underWay + count <= MOST) {
+    if (inFlight + count <= MAX_SIZE) {
       return true;
     }
     Result<T> overloaded =
-        Result.failed(Failure.Kind.OVERLOADED, MOST + " tasks are being enqueued here");
+        Result.failed(Failure.Kind.OVERLOADED, MAX_SIZE + " tasks are being enqueued here");
     node.world().after(Duration.ZERO, () -> done.accept(overloaded));
     return false;
   }
@@ -111,18 +111,18 @@ public final class Producer {
       TaskOptions options,
       Submission submission,
       Consumer<Result<EnqueuedTask>> done) {
-    underWay++;
+    inFlight++;
     TaskMessage.NewTask task = task(body, options);
     Consumer<Result<EnqueuedTask>> ended =
         result -> {
-          underWay--;
+          inFlight--;
           done.accept(result);
         };
     if (producers.size() > MAX_IDLE_PRODUCERS) {
       producers.values().removeIf(QueueProducer::isIdle);
     }
     producers
-        .computeIfAbsent(queue, none -> new QueueProducer(node, questions, queue))
+        .computeIfAbsent(queue, none -> new QueueProducer(node, requests, queue))
         .add(new QueueProducer.Pending(task, submission, ended));
   }
 

@@ -25,7 +25,7 @@ final class QueueProducer {
   private static final int BATCH_SIZE = 32;
 
   private final ServicesContext node;
-  private final ShardClient questions;
+  private final ShardClient requests;
   private final String queue;
   private final List<EnqueueBatcher> partitions = new ArrayList<>();
   private final List<Pending> rejected = new ArrayList<>();
@@ -38,9 +38,9 @@ final class QueueProducer {
   record Pending(
       TaskMessage.NewTask task, Submission submission, Consumer<Result<EnqueuedTask>> done) {}
 
-  QueueProducer(ServicesContext node, ShardClient questions, String queue) {
+  QueueProducer(ServicesContext node, ShardClient requests, String queue) {
     this.node = node;
-    this.questions = questions;
+    this.requests = requests;
     this.queue = queue;
   }
 
@@ -92,7 +92,7 @@ final class QueueProducer {
         && !isRefreshing
         && partitions.stream().allMatch(EnqueueBatcher::isEmpty)) {
       isRefreshing = true;
-      questions.layout(queue, result -> refreshed(result.then(this::newer)));
+      requests.layout(queue, result -> refreshed(result.then(this::newer)));
     }
   }
 

@@ -28,11 +28,11 @@ public final class ShardClient {
    * @param type of the answer
    */
   public <R extends TaskMessage> void one(
-      String queue, int shard, TaskMessage question, Class<R> type, Consumer<Result<R>> done) {
-    node.shelves()
+      String queue, int shard, TaskMessage request, Class<R> type, Consumer<Result<R>> done) {
+    node.collections()
         .ask(
-            Shards.shelf(queue, shard),
-            question,
+            Shards.collection(queue, shard),
+            request,
             TIMEOUT,
             result -> done.accept(result.then(answer -> as(type, answer))));
   }
@@ -42,7 +42,7 @@ public final class ShardClient {
       return Result.ok(type.cast(answer));
     }
     return answer instanceof TaskMessage.NotNow notNow
-        ? Result.failed(notNow.kind(), notNow.why())
+        ? Result.failed(notNow.kind(), notNow.reason())
         : Result.failed(Failure.Kind.REFUSED, "the queue answered by " + answer);
   }
 
@@ -61,11 +61,11 @@ public final class ShardClient {
    * after the first partition has answered, so a request that creates the queue has fixed it.
    */
   public <R extends TaskMessage> void all(
-      String queue, TaskMessage question, Class<R> type, Consumer<Result<List<R>>> done) {
+      String queue, TaskMessage request, Class<R> type, Consumer<Result<List<R>>> done) {
     one(
         queue,
         0,
-        question,
+        request,
         type,
         first -> {
           if (first instanceof Result.Ok<R> answer) {
@@ -73,7 +73,7 @@ public final class ShardClient {
                 queue,
                 layout -> {
                   if (layout instanceof Result.Ok<TaskItem.Layout> ok) {
-                    others(queue, ok.value().partitions(), question, type, answer, done);
+                    others(queue, ok.value().partitions(), request, type, answer, done);
                   } else {
                     done.accept(layout.map(none -> List.of()));
                   }
@@ -87,7 +87,7 @@ public final class ShardClient {
   private <R extends TaskMessage> void others(
       String queue,
       int partitions,
-      TaskMessage question,
+      TaskMessage request,
       Class<R> type,
       Result<R> first,
       Consumer<Result<List<R>>> done) {
@@ -102,7 +102,7 @@ public final class ShardClient {
         };
     collect.accept(first);
     for (int shard = 1; shard < partitions; shard++) {
-      one(queue, shard, question, type, collect);
+      one(queue, shard, request, type, collect);
     }
   }
 }

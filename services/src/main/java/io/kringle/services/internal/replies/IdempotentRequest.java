@@ -28,7 +28,7 @@ public final class IdempotentRequest {
   private static final Duration KEEP_WITHDRAWN = Duration.ofMinutes(1);
 
   private final ServicesContext node;
-  private final Id shelf;
+  private final Id collection;
   private final IdempotencyMessage.Begin begin;
   private final Consumer<Consumer<Result<Bytes>>> handler;
   private final Consumer<Result<Bytes>> done;
@@ -45,7 +45,7 @@ public final class IdempotentRequest {
       Consumer<Consumer<Result<Bytes>>> handler,
       Consumer<Result<Bytes>> done) {
     this.node = node;
-    this.shelf = CollectionKinds.REPLIES.shelf(key);
+    this.collection = CollectionKinds.REPLIES.collection(key);
     this.begin =
         new IdempotencyMessage.Begin(
             Id.ofKey(name).toString(),
@@ -63,7 +63,7 @@ public final class IdempotentRequest {
 
   /** Asks whether the request may be handled here. */
   public void begin() {
-    node.shelves().askHeld(shelf, begin, left(), this::mayBegin);
+    node.collections().askHeld(collection, begin, left(), this::mayBegin);
   }
 
   private void mayBegin(Result<Message> result) {
@@ -78,18 +78,18 @@ public final class IdempotentRequest {
     } else if (ok.value() instanceof IdempotencyMessage.UnderWay) {
       done.accept(unknown("the request is still being handled"));
     } else if (ok.value() instanceof IdempotencyMessage.NotNow notNow) {
-      done.accept(Result.failed(notNow.kind(), notNow.why()));
+      done.accept(Result.failed(notNow.kind(), notNow.reason()));
     } else {
       done.accept(unknown("the node that handled the request was lost"));
     }
   }
 
-  private static Result<Bytes> unknown(String why) {
-    return Result.failed(Failure.Kind.OUTCOME_UNKNOWN, why);
+  private static Result<Bytes> unknown(String reason) {
+    return Result.failed(Failure.Kind.OUTCOME_UNKNOWN, reason);
   }
 
   private static Result<Bytes> given(IdempotencyMessage.Given given) {
-    return given.isOk() ? Result.ok(given.answer()) : Result.failed(given.kind(), given.why());
+    return given.isOk() ? Result.ok(given.answer()) : Result.failed(given.kind(), given.reason());
   }
 
   private void handle() {
@@ -119,9 +119,9 @@ public final class IdempotentRequest {
   }
 
   private void showLife() {
-    node.shelves()
+    node.collections()
         .ask(
-            shelf,
+            collection,
             begin,
             SIGN_OF_LIFE.multipliedBy(2),
             answer -> {
@@ -142,15 +142,15 @@ public final class IdempotentRequest {
         failure -> failed(failure.kind(), failure.message()));
   }
 
-  private static IdempotencyMessage.Given failed(Failure.Kind kind, String why) {
-    return new IdempotencyMessage.Given(false, Bytes.EMPTY, kind, why);
+  private static IdempotencyMessage.Given failed(Failure.Kind kind, String reason) {
+    return new IdempotencyMessage.Given(false, Bytes.EMPTY, kind, reason);
   }
 
   /** The caller gets the answer that is remembered; a large one as it is, from here only. */
   private void remember(IdempotencyMessage.End end, Result<Bytes> result) {
-    node.shelves()
+    node.collections()
         .ask(
-            shelf,
+            collection,
             end,
             left(),
             noted -> {

@@ -29,14 +29,14 @@ import java.util.function.Consumer;
  */
 public final class ResponseCollection implements LedCollections.Led {
   /** So many requests of one key are remembered; the oldest answers make room for others. */
-  static final int MOST = 1_000;
+  static final int MAX_SIZE = 1_000;
 
   private static final String REQUEST = "q";
   private static final String ANSWER = "a";
 
   private final ServicesContext node;
-  private final Id shelf;
-  private final ItemCollections.Term term;
+  private final Id collection;
+  private final ItemCollections.LeaderTerm term;
   private final CollectionView items;
 
   /** All requests, those that are forgotten first before the others. */
@@ -48,11 +48,11 @@ public final class ResponseCollection implements LedCollections.Led {
   private final Map<String, List<Consumer<Message>>> waiting = new HashMap<>();
 
   /** What the items say. */
-  public ResponseCollection(ServicesContext node, Id shelf, ItemCollections.Term term) {
+  public ResponseCollection(ServicesContext node, Id collection, ItemCollections.LeaderTerm term) {
     this.node = node;
-    this.shelf = shelf;
+    this.collection = collection;
     this.term = term;
-    this.items = new CollectionView(node, shelf);
+    this.items = new CollectionView(node, collection);
     items.from(IdempotencyMessage.Remembered.class, REQUEST, REQUEST, Integer.MAX_VALUE).stream()
         .sorted(
             Comparator.comparingLong(
@@ -68,12 +68,12 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   @Override
-  public Id shelf() {
-    return shelf;
+  public Id collection() {
+    return collection;
   }
 
   @Override
-  public ItemCollections.Term term() {
+  public ItemCollections.LeaderTerm term() {
     return term;
   }
 
@@ -131,18 +131,18 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   private long now() {
-    return node.shelves().time(shelf);
+    return node.collections().time(collection);
   }
 
   /** The node handles the request from now on. */
   private void take(IdempotencyMessage.Begin begin, Consumer<Message> answer) {
     CollectionView.WriteBatch draft = items.draft();
     int more = requests.containsKey(begin.request()) ? 0 : 1;
-    Set<String> forgotten = forget(draft, MOST - more);
-    if (requests.size() - forgotten.size() + more > MOST) {
+    Set<String> forgotten = forget(draft, MAX_SIZE - more);
+    if (requests.size() - forgotten.size() + more > MAX_SIZE) {
       answer.accept(
           new IdempotencyMessage.NotNow(
-              Failure.Kind.OVERLOADED, MOST + " requests with this key are being handled"));
+              Failure.Kind.OVERLOADED, MAX_SIZE + " requests with this key are being handled"));
       return;
     }
     UnknownFields unknown =
@@ -168,11 +168,11 @@ public final class ResponseCollection implements LedCollections.Led {
   /**
    * What is old goes. While more than so many stay, withdrawn requests do, then the oldest answers.
    */
-  private Set<String> forget(CollectionView.WriteBatch draft, int most) {
+  private Set<String> forget(CollectionView.WriteBatch draft, int max) {
     Set<String> forgotten = new LinkedHashSet<>();
     pick(forgotten, 0, this::isOld);
-    pick(forgotten, most, (request, known) -> known.isWithdrawn());
-    pick(forgotten, most, (request, known) -> known.isOver());
+    pick(forgotten, max, (request, known) -> known.isWithdrawn());
+    pick(forgotten, max, (request, known) -> known.isOver());
     for (String request : forgotten) {
       draft.remove(REQUEST + request);
       draft.remove(ANSWER + request);
@@ -195,7 +195,7 @@ public final class ResponseCollection implements LedCollections.Led {
   /** Removes answers that are old. Called now and again. */
   public void tidy() {
     CollectionView.WriteBatch draft = items.draft();
-    Set<String> forgotten = forget(draft, MOST);
+    Set<String> forgotten = forget(draft, MAX_SIZE);
     if (!forgotten.isEmpty() && items.change(draft).isEmpty()) {
       forget(forgotten);
     }

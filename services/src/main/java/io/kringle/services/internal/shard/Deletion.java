@@ -45,7 +45,7 @@ final class Deletion implements Jobs.Batches {
   Deletion(Shard shard) {
     this.shard = shard;
     this.layout = shard.tally().layout();
-    this.isFirst = Shards.ofShelf(shard.tally().queue(), shard.shelf) == 0;
+    this.isFirst = Shards.ofCollection(shard.tally().queue(), shard.collection) == 0;
     this.remaining = layout.partitions() - 1;
   }
 
@@ -84,7 +84,8 @@ final class Deletion implements Jobs.Batches {
     int items = 0;
     boolean isAtEnd = false;
     for (int pages = 0; pages < MAX_BATCH_PAGES && items < MAX_BATCH_ITEMS && !isAtEnd; pages++) {
-      List<ItemCollections.Item> page = shard.node.shelves().items(shard.shelf, after, PAGE_BYTES);
+      List<ItemCollections.Item> page =
+          shard.node.collections().items(shard.collection, after, PAGE_BYTES);
       isAtEnd = page.isEmpty();
       for (ItemCollections.Item item :
           page.subList(0, Math.min(page.size(), MAX_BATCH_ITEMS - items))) {
@@ -110,9 +111,9 @@ final class Deletion implements Jobs.Batches {
     Message request = new TaskMessage.DeletePartition(queue, layout.generation() + 1);
     shard
         .node
-        .shelves()
+        .collections()
         .ask(
-            Shards.shelf(queue, partition),
+            Shards.collection(queue, partition),
             request,
             TIMEOUT,
             result -> answered(partition, result));

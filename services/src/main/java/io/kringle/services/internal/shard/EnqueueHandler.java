@@ -31,7 +31,7 @@ final class EnqueueHandler {
   private final Map<String, Long> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
   /** Questions under way, by the sessions that ask them. */
-  private final Map<Long, UnderWay> underWay = new HashMap<>();
+  private final Map<Long, UnderWay> inFlight = new HashMap<>();
 
   private record UnderWay(long number, List<Consumer<Message>> asking) {}
 
@@ -48,7 +48,7 @@ final class EnqueueHandler {
 
   /** Adds tasks. */
   void add(TaskMessage.Enqueue request, Consumer<Message> answer) {
-    UnderWay current = underWay.get(request.session());
+    UnderWay current = inFlight.get(request.session());
     if (current != null && current.number() == request.number()) {
       current.asking().add(answer);
       return;
@@ -95,7 +95,7 @@ final class EnqueueHandler {
     if (refusal.isPresent()) {
       answer.accept(new TaskMessage.NotNow(refusal.get().kind(), refusal.get().message()));
     } else {
-      underWay.put(request.session(), question);
+      inFlight.put(request.session(), question);
       shard.items.whenDecided(() -> decided(request, question, told));
       old.forEach(sessions::remove);
       sessions.put(key, now);
@@ -119,7 +119,7 @@ final class EnqueueHandler {
   }
 
   /**
-   * Puts a task on the shelf, unless there is one with its unique key.
+   * Puts a task on the collection, unless there is one with its unique key.
    *
    * @param waiting takes it if it may wait in the lines
    */
@@ -150,7 +150,7 @@ final class EnqueueHandler {
 
   /** Removes expired sessions without waiting for the next task, which may never come. */
   void removeOldSessions() {
-    List<String> old = oldSessions(shard.now()).stream().limit(TaskMessage.MOST_TASKS).toList();
+    List<String> old = oldSessions(shard.now()).stream().limit(TaskMessage.MAX_TASKS).toList();
     CollectionView.WriteBatch draft = shard.items.draft();
     old.forEach(draft::remove);
     if (!old.isEmpty() && shard.change(draft, 0).isEmpty()) {
@@ -171,7 +171,7 @@ final class EnqueueHandler {
 
   private void decided(
       TaskMessage.Enqueue request, UnderWay question, List<TaskMessage.Accepted> told) {
-    underWay.remove(request.session(), question);
+    inFlight.remove(request.session(), question);
     question.asking().forEach(asking -> asking.accept(new TaskMessage.Enqueued(told)));
   }
 }

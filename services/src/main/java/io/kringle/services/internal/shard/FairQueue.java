@@ -39,12 +39,12 @@ final class FairQueue {
     }
   }
 
-  /** There are tasks on the shelf from this place on. */
+  /** There are tasks on the collection from this place on. */
   void discovered(String place) {
     enter(place, Optional.of(place));
   }
 
-  /** A task waits that is on the shelf, or on its way there. */
+  /** A task waits that is on the collection, or on its way there. */
   void add(String place, TaskItem.Waiting task) {
     enter(place, Optional.empty()).add(place, task);
   }

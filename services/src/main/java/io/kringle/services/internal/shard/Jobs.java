@@ -79,7 +79,7 @@ final class Jobs {
               request.action() == BulkAction.DELETE ? tally.more(-tally.open()) : tally);
     }
     refused.ifPresentOrElse(
-        why -> answer.accept(new TaskMessage.NotNow(why.kind(), why.message())),
+        reason -> answer.accept(new TaskMessage.NotNow(reason.kind(), reason.message())),
         () -> status(answer));
   }
 
@@ -98,7 +98,7 @@ final class Jobs {
     }
     Message response =
         problem
-            .<Message>map(why -> new TaskMessage.NotNow(Failure.Kind.UNAVAILABLE, why))
+            .<Message>map(reason -> new TaskMessage.NotNow(Failure.Kind.UNAVAILABLE, reason))
             .orElse(new TaskMessage.Managed(!shard.isDeleting()));
     shard.items.whenDecided(() -> answer.accept(response));
   }

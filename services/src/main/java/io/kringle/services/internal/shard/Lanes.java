@@ -9,8 +9,8 @@ import java.util.Optional;
 
 /**
  * Has the tasks of a lane run one after the other. Only the first of a lane waits in the lines, or
- * is run; the others stand behind it on the shelf, in the order in which they came, where no worker
- * can be given them. The change that ends the first puts the next one in its place.
+ * is run; the others stand behind it on the collection, in the order in which they came, where no
+ * worker can be given them. The change that ends the first puts the next one in its place.
  *
  * <p>A change ends at most one task of a lane, as only its first can end, or be cancelled alone.
  */

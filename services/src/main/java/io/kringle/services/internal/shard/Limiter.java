@@ -30,8 +30,8 @@ final class Limiter {
     Optional<TaskItem.Limits> limits = shard.tally().limits();
     this.shard = shard;
     this.now = shard.now();
-    this.maxRunning = limits.map(TaskItem.Limits::mostRunning).orElse(Integer.MAX_VALUE);
-    this.maxStarts = limits.map(TaskItem.Limits::mostBegun).orElse(Integer.MAX_VALUE);
+    this.maxRunning = limits.map(TaskItem.Limits::maxRunning).orElse(Integer.MAX_VALUE);
+    this.maxStarts = limits.map(TaskItem.Limits::maxBegun).orElse(Integer.MAX_VALUE);
     this.period = limits.map(TaskItem.Limits::per).orElse(0L);
     this.stored =
         hasRate()

@@ -18,11 +18,11 @@ import java.util.function.Consumer;
  * made of them anew by the next leader.
  */
 public final class QueueShard implements LedCollections.Led {
-  private static final Duration LOOK_EVERY = Duration.ofMillis(100);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
   private static final Duration LOOK_WITHOUT_WORKERS = Duration.ofSeconds(1);
 
-  /** After which a shelf that could not be changed is tried again. */
+  /** After which an item collection that could not be changed is tried again. */
   private static final Duration SOON = Duration.ofMillis(20);
 
   private static final Message DONE = new TaskMessage.Managed(true);
@@ -30,12 +30,12 @@ public final class QueueShard implements LedCollections.Led {
   private final Shard shard;
   private final EnqueueHandler intake;
 
-  private final TaskDispatcher handOut;
+  private final TaskDispatcher dispatch;
   private final TaskCompleter endings;
   private final Scheduler schedules;
   private final TaskQueries reports;
   private final Jobs jobs;
-  private final ItemCollections.Term term;
+  private final ItemCollections.LeaderTerm term;
   private boolean isLooking;
   private boolean isOver;
 
@@ -51,28 +51,28 @@ public final class QueueShard implements LedCollections.Led {
    */
   public QueueShard(
       ServicesContext node,
-      Id shelf,
-      ItemCollections.Term term,
+      Id collection,
+      ItemCollections.LeaderTerm term,
       ShardClocks clocks,
       Consumer<QueueShard> evict) {
     this.term = term;
-    this.shard = new Shard(node, shelf, clocks);
-    this.handOut = new TaskDispatcher(shard);
+    this.shard = new Shard(node, collection, clocks);
+    this.dispatch = new TaskDispatcher(shard);
     this.endings = new TaskCompleter(shard);
     this.intake = new EnqueueHandler(shard, endings);
-    this.reports = new TaskQueries(shard, handOut, endings);
+    this.reports = new TaskQueries(shard, dispatch, endings);
     this.schedules = new Scheduler(shard, reports, endings);
-    this.jobs = new Jobs(shard, endings, this::handOut, () -> evict.accept(this));
+    this.jobs = new Jobs(shard, endings, this::dispatch, () -> evict.accept(this));
     lookLater();
   }
 
   @Override
-  public Id shelf() {
-    return shard.shelf;
+  public Id collection() {
+    return shard.collection;
   }
 
   @Override
-  public ItemCollections.Term term() {
+  public ItemCollections.LeaderTerm term() {
     return term;
   }
 
@@ -127,7 +127,7 @@ public final class QueueShard implements LedCollections.Led {
             || request instanceof TaskMessage.CreateQueue);
   }
 
-  /** Cleans up after a deleted queue. Called now and then for each shelf that has items. */
+  /** Cleans up after a deleted queue. Called now and then for each collection that has items. */
   public void found() {
     if (queue().isEmpty() && !shard.isDeleting()) {
       intake.removeOldSessions();
@@ -137,16 +137,16 @@ public final class QueueShard implements LedCollections.Led {
   private void serve(TaskMessage question, Consumer<Message> answer) {
     if (question instanceof TaskMessage.Enqueue enqueue) {
       intake.add(enqueue, answer);
-      handOut();
+      dispatch();
     } else if (question instanceof TaskMessage.Take take) {
-      handOut.asked(take, answer);
-      handOut();
+      dispatch.asked(take, answer);
+      dispatch();
     } else if (question instanceof TaskMessage.Finish finish) {
       endings.finish(finish, answer);
-      handOut();
+      dispatch();
     } else if (question instanceof TaskMessage.Manage manage) {
       endings.manage(manage, answer);
-      handOut();
+      dispatch();
     } else if (question instanceof TaskMessage.RemoveDead remove) {
       endings.removeDead(remove, answer);
     } else if (question instanceof TaskMessage.Find find) {
@@ -191,7 +191,7 @@ public final class QueueShard implements LedCollections.Led {
         .ifPresentOrElse(
             refusal -> answer.accept(new TaskMessage.NotNow(refusal.kind(), refusal.message())),
             () -> shard.items.whenDecided(() -> answer.accept(response)));
-    handOut();
+    dispatch();
   }
 
   /** What waits here, and is run. */
@@ -204,21 +204,21 @@ public final class QueueShard implements LedCollections.Led {
     return shard.tally().queue();
   }
 
-  private void handOut() {
-    if (isOver || !handOut.hasWorkers()) {
+  private void dispatch() {
+    if (isOver || !dispatch.hasWorkers()) {
       return;
     }
     boolean mayBegin = !shard.isSuspended();
-    if (mayBegin && !handOut.handOut(endings::expired)) {
+    if (mayBegin && !dispatch.dispatch(endings::expired)) {
       // Requests stay unanswered until then, or workers would ask again without a pause.
       handOutIn(SOON);
       return;
     }
-    handOut.answerRemaining();
-    if (mayBegin && handOut.hasRequests()) {
+    dispatch.answerRemaining();
+    if (mayBegin && dispatch.hasRequests()) {
       Limiter limiter = new Limiter(shard);
       (limiter.available() > 0 ? shard.lines.untilDue() : limiter.untilRefill())
-          .filter(millis -> millis >= 0 && millis < LOOK_EVERY.toMillis())
+          .filter(millis -> millis >= 0 && millis < POLL_INTERVAL.toMillis())
           .ifPresent(millis -> handOutIn(Duration.ofMillis(Math.max(1, millis))));
     }
   }
@@ -235,18 +235,18 @@ public final class QueueShard implements LedCollections.Led {
 
   private void ring() {
     alarmAt = Long.MAX_VALUE;
-    handOut();
+    dispatch();
   }
 
   private boolean isInUse() {
-    return handOut.hasWorkers() || !schedules.isEmpty();
+    return dispatch.hasWorkers() || !schedules.isEmpty();
   }
 
   /** There is something to look after while nodes work here, or it may be time for a task. */
   private void lookLater() {
     if (!isLooking && !isOver && isInUse()) {
       isLooking = true;
-      Duration longest = handOut.hasWorkers() ? LOOK_EVERY : LOOK_WITHOUT_WORKERS;
+      Duration longest = dispatch.hasWorkers() ? POLL_INTERVAL : LOOK_WITHOUT_WORKERS;
       // What is due already could not be decided: that is tried again soon, and not at once.
       long untilDue =
           schedules.untilDue().map(due -> due > 0 ? due : SOON.toMillis()).orElse(Long.MAX_VALUE);
@@ -267,11 +267,11 @@ public final class QueueShard implements LedCollections.Led {
       schedules.look();
     }
 
-    List<Shard.Attempt> lost = handOut.look();
+    List<Shard.Attempt> lost = dispatch.look();
     if (!lost.isEmpty()) {
       endings.lost(lost);
     }
-    handOut();
+    dispatch();
     lookLater();
   }
 
@@ -279,6 +279,6 @@ public final class QueueShard implements LedCollections.Led {
   public void end() {
     isOver = true;
     jobs.end();
-    handOut.end();
+    dispatch.end();
   }
 }

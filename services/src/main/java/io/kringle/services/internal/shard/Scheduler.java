@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * next time, is decided together: so no time is lost, and none comes twice, whatever dies.
  */
 final class Scheduler {
-  private static final int MOST = 4_000;
+  private static final int MAX_SIZE = 4_000;
 
   /** A page of this many schedules with the longest names fits one message. */
   private static final int PAGE_SIZE = 200;
@@ -37,7 +37,7 @@ final class Scheduler {
   /**
    * So many times of day that are left out are counted one by one, and no more: that takes time.
    */
-  private static final int MOST_COUNTED = 200;
+  private static final int MAX_COUNTED = 200;
 
   private final Shard shard;
   private final TaskQueries reports;
@@ -196,7 +196,7 @@ final class Scheduler {
         leftOut += count;
         time += count * every.period();
       } else {
-        for (int count = 0; time != 0 && time <= limit && count < MOST_COUNTED; count++) {
+        for (int count = 0; time != 0 && time <= limit && count < MAX_COUNTED; count++) {
           leftOut++;
           time = times.next(time);
         }
@@ -254,11 +254,11 @@ final class Scheduler {
       return;
     }
 
-    if (before.isEmpty() && byName.size() >= MOST) {
+    if (before.isEmpty() && byName.size() >= MAX_SIZE) {
       answer.accept(
           new TaskMessage.NotNow(
               Failure.Kind.OVERLOADED,
-              "the queue already has the maximum of " + MOST + " schedules"));
+              "the queue already has the maximum of " + MAX_SIZE + " schedules"));
       return;
     }
 

@@ -29,7 +29,7 @@ final class Shard implements TenantQueue.Source {
   private static final int MAX_LINES = 16_384;
 
   final ServicesContext node;
-  final Id shelf;
+  final Id collection;
   final CollectionView items;
   final FairQueue lines = new FairQueue(this);
   final RunTimeEstimate pace = new RunTimeEstimate();
@@ -61,10 +61,10 @@ final class Shard implements TenantQueue.Source {
   }
 
   /** Reads what is being run, and finds the lines. */
-  Shard(ServicesContext node, Id shelf, ShardClocks clocks) {
+  Shard(ServicesContext node, Id collection, ShardClocks clocks) {
     this.node = node;
-    this.shelf = shelf;
-    this.items = new CollectionView(node, shelf);
+    this.collection = collection;
+    this.items = new CollectionView(node, collection);
     this.lanes = new Lanes(items);
 
     for (CollectionView.Found<TaskItem.Claim> found :
@@ -77,7 +77,7 @@ final class Shard implements TenantQueue.Source {
     this.tally = items.find(TaskItem.Tally.class, ShardKeys.TALLY).orElse(TaskItem.Tally.NONE);
     discoverLines();
     this.sequence = tally.sequence();
-    this.clock = clocks.begin(shelf, tally);
+    this.clock = clocks.begin(collection, tally);
   }
 
   private void discoverLines() {
@@ -93,18 +93,18 @@ final class Shard implements TenantQueue.Source {
     }
   }
 
-  private List<CollectionView.Found<TaskItem.Waiting>> waiting(String from, int most) {
-    return items.from(TaskItem.Waiting.class, ShardKeys.TASK, from, most);
+  private List<CollectionView.Found<TaskItem.Waiting>> waiting(String from, int max) {
+    return items.from(TaskItem.Waiting.class, ShardKeys.TASK, from, max);
   }
 
   @Override
-  public List<CollectionView.Found<TaskItem.Waiting>> read(String from, int most) {
+  public List<CollectionView.Found<TaskItem.Waiting>> read(String from, int max) {
     return items
         .from(
             TaskItem.Waiting.class,
             ShardKeys.TASK + ShardKeys.line(from),
             ShardKeys.TASK + from,
-            most)
+            max)
         .stream()
         .map(found -> new CollectionView.Found<>(found.key().substring(1), found.item()))
         .toList();
@@ -155,7 +155,7 @@ final class Shard implements TenantQueue.Source {
     return refusal;
   }
 
-  /** A node calls the queue by its name, which a shelf does not tell. */
+  /** A node calls the queue by its name, which an item collection does not tell. */
   void named(String queue) {
     tally = tally.named(queue);
   }
@@ -186,7 +186,7 @@ final class Shard implements TenantQueue.Source {
 
   /** Returns the id by which callers know a task of this shard. */
   String outerId(String id) {
-    return Shards.outer(Shards.ofShelf(tally.queue(), shelf), id);
+    return Shards.outer(Shards.ofCollection(tally.queue(), collection), id);
   }
 
   /**
@@ -251,7 +251,7 @@ final class Shard implements TenantQueue.Source {
     return sequence;
   }
 
-  /** Replaces the lines by those on the shelf, after many tasks were removed. */
+  /** Replaces the lines by those on the collection, after many tasks were removed. */
   void reloadLines() {
     lines.clear();
     discoverLines();

@@ -6,8 +6,8 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Where the things of a shard lie on its shelf. Tasks without an outcome lie in the order in which
- * they are due, those of each priority and tenant together:
+ * Where the things of a shard lie on its collection. Tasks without an outcome lie in the order in
+ * which they are due, those of each priority and tenant together:
  *
  * <pre>t priority (1 digit) tenant (8) due (12) sequence (8)</pre>
  *
@@ -43,7 +43,7 @@ final class ShardKeys {
 
   private static final int DUE = 12;
   private static final int SEQUENCE = 8;
-  private static final long MOST_DUE = (1L << (4 * DUE)) - 1;
+  private static final long MAX_DUE = (1L << (4 * DUE)) - 1;
 
   private ShardKeys() {}
 
@@ -69,7 +69,7 @@ final class ShardKeys {
   static String of(String line, long due, long sequence) {
     HexFormat hex = HexFormat.of();
     return line
-        + hex.toHexDigits(Math.max(0, Math.min(MOST_DUE, due)), DUE)
+        + hex.toHexDigits(Math.max(0, Math.min(MAX_DUE, due)), DUE)
         + hex.toHexDigits(sequence, SEQUENCE);
   }
 

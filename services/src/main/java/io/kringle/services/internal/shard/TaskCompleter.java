@@ -28,19 +28,19 @@ import java.util.function.Consumer;
  * was superseded changes nothing, so a task has one outcome. One that failed is followed by another
  * after a pause, or the task is dead.
  *
- * <p>Outcomes are kept for {@link #KEPT_FOR}, up to {@value #MOST_KEPT} of a shard, and so are
- * their unique keys. Dead tasks that are not retried are kept for as long, up to as many.
+ * <p>Outcomes are kept for {@link #KEPT_FOR}, up to {@value #MAX_KEPT} of a shard, and so are their
+ * unique keys. Dead tasks that are not retried are kept for as long, up to as many.
  */
 final class TaskCompleter {
   /** So many outcomes of a shard are kept. */
-  static final int MOST_KEPT = 10_000;
+  static final int MAX_KEPT = 10_000;
 
   /** Why a task has expired. */
   static final String LATE = "it did not begin in time";
 
   private static final Duration KEPT_FOR = Duration.ofDays(7);
   private static final long FIRST_PAUSE = Duration.ofSeconds(1).toMillis();
-  private static final long LONGEST_PAUSE = Duration.ofMinutes(10).toMillis();
+  private static final long MAX_PAUSE = Duration.ofMinutes(10).toMillis();
   private static final int DOUBLINGS = 10;
 
   private final Shard shard;
@@ -130,7 +130,7 @@ final class TaskCompleter {
         TaskState state,
         long token,
         int attempt,
-        String why,
+        String reason,
         Optional<Bytes> result) {
       open--;
       boolean staysUnique = state == TaskState.DONE;
@@ -144,7 +144,7 @@ final class TaskCompleter {
               attempt,
               task.task().attempts(),
               unique.filter(each -> staysUnique),
-              why,
+              reason,
               result.isPresent());
       draft.put(ShardKeys.ENDED + task.id(), end);
       result.ifPresent(
@@ -157,7 +157,7 @@ final class TaskCompleter {
      *
      * @param waited for how long the task has been waiting for it in vain
      */
-    void failed(Shard.Attempt attempt, String why, Duration waited) {
+    void failed(Shard.Attempt attempt, String reason, Duration waited) {
       TaskItem.Waiting task = attempt.task();
       String place = attempt.place();
       TaskItem.Claim claim = attempt.claim();
@@ -167,14 +167,14 @@ final class TaskCompleter {
         open--;
         ShardKeys.unique(task.task()).ifPresent(draft::remove);
         draft.put(ShardKeys.DEAD + task.id(), new TaskItem.Dead(now, claim.token()));
-        draft.put(ShardKeys.GIVEN_UP + task.id(), task.after(claim.attempt(), why));
+        draft.put(ShardKeys.GIVEN_UP + task.id(), task.after(claim.attempt(), reason));
         newlyDead.add(dead(task.id(), now));
       } else {
         long pause = pause(claim.attempt()) - waited.toMillis();
         if (pause > 0) {
-          wait(task, place, claim.attempt(), now + pause, why);
+          wait(task, place, claim.attempt(), now + pause, reason);
         } else {
-          TaskItem.Waiting again = task.after(claim.attempt(), why);
+          TaskItem.Waiting again = task.after(claim.attempt(), reason);
           draft.put(ShardKeys.TASK + place, again);
           restored.push(new Shard.Attempt(again, claim));
         }
@@ -182,10 +182,10 @@ final class TaskCompleter {
     }
 
     /** The task waits, anew or again, at another place than before. */
-    void wait(TaskItem.Waiting task, String place, int attempt, long due, String why) {
+    void wait(TaskItem.Waiting task, String place, int attempt, long due, String reason) {
       remove(task, place);
       String next = shard.newPlace(task.task(), due);
-      TaskItem.Waiting later = task.after(attempt, why);
+      TaskItem.Waiting later = task.after(attempt, reason);
       draft.put(ShardKeys.TASK + next, later);
       draft.put(ShardKeys.MOVED + task.id(), new TaskItem.Pointer(next));
       waiting.put(next, later);
@@ -219,7 +219,7 @@ final class TaskCompleter {
 
     /** The oldest that are kept make room for the new ones. */
     private void forget(Deque<Kept> kept, Deque<Kept> more) {
-      int tooMany = kept.size() + more.size() - MOST_KEPT;
+      int tooMany = kept.size() + more.size() - MAX_KEPT;
       for (Kept oldest : kept) {
         boolean isOld = now - oldest.at() > KEPT_FOR.toMillis();
         if (tooMany <= 0 && !(isOld && draft.hasRoom())) {
@@ -240,7 +240,7 @@ final class TaskCompleter {
   }
 
   private long pause(int attempt) {
-    long longest = Math.min(LONGEST_PAUSE, FIRST_PAUSE << Math.min(attempt - 1, DOUBLINGS));
+    long longest = Math.min(MAX_PAUSE, FIRST_PAUSE << Math.min(attempt - 1, DOUBLINGS));
     return longest / 2 + shard.node.world().random().nextLong(longest / 2 + 1);
   }
 
@@ -266,7 +266,7 @@ final class TaskCompleter {
 
   private void answer(Optional<Failure> refusal, Message told, Consumer<Message> answer) {
     refusal.ifPresentOrElse(
-        why -> answer.accept(new TaskMessage.NotNow(why.kind(), why.message())),
+        reason -> answer.accept(new TaskMessage.NotNow(reason.kind(), reason.message())),
         () -> shard.items.whenDecided(() -> answer.accept(told)));
   }
 
@@ -293,8 +293,8 @@ final class TaskCompleter {
       decision.over(finished.id());
       decision.limiter.refund(claim, decision.draft);
       decision.restored.push(attempt);
-    } else if (finished.why().isPresent()) {
-      decision.failed(attempt, finished.why().get(), Duration.ZERO);
+    } else if (finished.reason().isPresent()) {
+      decision.failed(attempt, finished.reason().get(), Duration.ZERO);
     } else {
       decision.over(finished.id());
       decision.leave(attempt.task(), claim.place());
@@ -370,7 +370,7 @@ final class TaskCompleter {
   }
 
   /** Takes a task from where it lies, and gives it its outcome; false if it has one already. */
-  private boolean drop(Decision decision, String id, TaskState state, String why) {
+  private boolean drop(Decision decision, String id, TaskState state, String reason) {
     Optional<String> place = shard.placeOf(id);
     Optional<TaskItem.Waiting> first =
         place.flatMap(at -> shard.items.find(TaskItem.Waiting.class, ShardKeys.TASK + at));
@@ -388,7 +388,8 @@ final class TaskCompleter {
         Optional.ofNullable(shard.attempts.get(id)).map(now -> now.claim().attempt()).orElse(0);
     dropped.ifPresent(
         task ->
-            decision.end(task, state, 0, Math.max(begun, task.attempt()), why, Optional.empty()));
+            decision.end(
+                task, state, 0, Math.max(begun, task.attempt()), reason, Optional.empty()));
     return dropped.isPresent();
   }
 

@@ -201,18 +201,18 @@ final class TaskDispatcher {
    * @param expired takes the ids of tasks that it is too late for; tells whether they have expired
    * @return false if it is to be tried again soon
    */
-  boolean handOut(Predicate<List<String>> expired) {
+  boolean dispatch(Predicate<List<String>> expired) {
     Map<Worker, List<Shard.Attempt>> given = new LinkedHashMap<>();
     CollectionView.WriteBatch draft = shard.items.draft();
     List<String> late = new ArrayList<>();
     List<Shard.Attempt> dispatched = new ArrayList<>();
     int together = shard.pace.together();
     Limiter limiter = new Limiter(shard);
-    int maxCount = Math.min(TaskMessage.MOST_TASKS, limiter.available());
+    int maxCount = Math.min(TaskMessage.MAX_TASKS, limiter.available());
     Optional<Worker> free = withMostRoom();
     while (free.isPresent()
         && dispatched.size() < maxCount
-        && late.size() < TaskMessage.MOST_TASKS) {
+        && late.size() < TaskMessage.MAX_TASKS) {
       Optional<CollectionView.Found<TaskItem.Waiting>> next = shard.lines.next();
       if (next.isEmpty()) {
         break;
@@ -268,13 +268,13 @@ final class TaskDispatcher {
   }
 
   private Optional<Worker> withMostRoom() {
-    Worker most = null;
+    Worker max = null;
     for (Worker worker : workers.values()) {
-      if (worker.room() > (most == null ? 0 : most.room())) {
-        most = worker;
+      if (worker.room() > (max == null ? 0 : max.room())) {
+        max = worker;
       }
     }
-    return Optional.ofNullable(most);
+    return Optional.ofNullable(max);
   }
 
   private void decided(Map<Worker, List<Shard.Attempt>> given) {

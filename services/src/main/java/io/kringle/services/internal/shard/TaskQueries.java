@@ -21,13 +21,13 @@ final class TaskQueries {
 
   private final Shard shard;
 
-  private final TaskDispatcher handOut;
+  private final TaskDispatcher dispatch;
   private final TaskCompleter endings;
 
-  TaskQueries(Shard shard, TaskDispatcher handOut, TaskCompleter endings) {
+  TaskQueries(Shard shard, TaskDispatcher dispatch, TaskCompleter endings) {
     this.shard = shard;
 
-    this.handOut = handOut;
+    this.dispatch = dispatch;
     this.endings = endings;
   }
 
@@ -37,7 +37,7 @@ final class TaskQueries {
         shard.tally().open(),
         shard.attempts.size(),
         endings.dead(),
-        handOut.nodes(),
+        dispatch.nodes(),
         Math.max(0, -shard.lines.untilDue().orElse(0L)),
         shard.tally().isPaused(),
         shard.tally().limits(),
@@ -78,7 +78,7 @@ final class TaskQueries {
           .forEach(listed::add);
     }
     page(TaskItem.Waiting.class, ShardKeys.STANDS, behind.orElse(""), request)
-        .limit(request.most() - listed.size())
+        .limit(request.max() - listed.size())
         .map(found -> behind(found.item()))
         .forEach(listed::add);
     return listed;
@@ -87,8 +87,8 @@ final class TaskQueries {
   private <T extends TaskItem> Stream<CollectionView.Found<T>> page(
       Class<T> type, String prefix, String after, TaskMessage.ListTasks request) {
     String from = after.isEmpty() ? prefix : prefix + after + NEXT;
-    int most = Math.min(request.most(), KringleQueue.MAX_PAGE_SIZE);
-    return shard.items.from(type, prefix, from, most).stream();
+    int max = Math.min(request.max(), KringleQueue.MAX_PAGE_SIZE);
+    return shard.items.from(type, prefix, from, max).stream();
   }
 
   /** What is known of a task; empty: nothing is. */
@@ -140,18 +140,18 @@ final class TaskQueries {
 
   private TaskMessage.Described behind(TaskItem.Waiting task) {
     String first = shard.outerId(shard.lanes.first(task));
-    String why = "in lane '" + task.task().lane() + "' it comes after " + first;
-    return told(task, TaskState.WAITING, task.attempt(), why);
+    String reason = "in lane '" + task.task().lane() + "' it comes after " + first;
+    return told(task, TaskState.WAITING, task.attempt(), reason);
   }
 
   private static TaskMessage.Described told(
-      TaskItem.Waiting task, TaskState state, int attempt, String why) {
+      TaskItem.Waiting task, TaskState state, int attempt, String reason) {
     return new TaskMessage.Described(
         task.id(),
         state,
         attempt,
         task.task().attempts(),
-        why,
+        reason,
         Optional.empty(),
         Optional.of(task.task().body()));
   }
@@ -163,7 +163,7 @@ final class TaskQueries {
             ? "it is due in " + brief(Duration.ofMillis(untilDue))
             : shard.tally().isPaused()
                 ? "the queue is paused"
-                : handOut.hasWorkers() ? whyNotRun() : "no node works on this queue";
+                : dispatch.hasWorkers() ? whyNotRun() : "no node works on this queue";
     return task.why().isEmpty() ? waits : waits + "; the last attempt failed: " + task.why();
   }
 
@@ -183,7 +183,7 @@ final class TaskQueries {
                     .formatted(
                         untilNext <= 0 ? "the next time waits" : "times are left out",
                         shard.outerId(last),
-                        task.why()))
+                        task.reason()))
         .orElseGet(() -> "it is due in " + brief(Duration.ofMillis(Math.max(0, untilNext))));
   }
 

@@ -9,15 +9,15 @@ import java.util.TreeMap;
 
 /**
  * Waiting tasks of one priority and tenant, in the order in which they are due. Only the next ones
- * are in memory: all lines of a shard share {@value #MOST} tasks and {@value #MOST_BYTES} bytes of
- * bodies, but each has one task at least.
+ * are in memory: all lines of a shard share {@value #MAX_SIZE} tasks and {@value #MAX_BYTES} bytes
+ * of bodies, but each has one task at least.
  *
  * <p>Invariant: each waiting task before {@link #beyond} is here; those from there on are on the
- * shelf.
+ * collection.
  */
 final class TenantQueue {
-  static final int MOST = 4_096;
-  static final int MOST_BYTES = 4 << 20;
+  static final int MAX_SIZE = 4_096;
+  static final int MAX_BYTES = 4 << 20;
 
   /** With fewer than this part of its share in memory, a line reads more. */
   private static final int PART = 8;
@@ -38,7 +38,7 @@ final class TenantQueue {
   /** Where the tasks are that are not in memory. */
   interface Source {
     /** Tasks of the line that has this place, from there on; so many if there are. */
-    List<CollectionView.Found<TaskItem.Waiting>> read(String from, int most);
+    List<CollectionView.Found<TaskItem.Waiting>> read(String from, int max);
 
     /** Whether the task at a place is being run: then it lies there, and does not wait. */
     boolean isClaimed(String place);
@@ -62,12 +62,12 @@ final class TenantQueue {
     this.source = source;
   }
 
-  /** A task waits that is on the shelf, or on its way there. */
+  /** A task waits that is on the collection, or on its way there. */
   void add(String place, TaskItem.Waiting task) {
     if (beyond.filter(first -> first.compareTo(place) <= 0).isEmpty()) {
       put(place, task);
       int lines = source.lines();
-      while (next.size() > 1 && (next.size() > MOST / lines || bytes > MOST_BYTES / lines)) {
+      while (next.size() > 1 && (next.size() > MAX_SIZE / lines || bytes > MAX_BYTES / lines)) {
         Map.Entry<String, TaskItem.Waiting> last = next.pollLastEntry();
         bytes -= size(last.getValue());
         beyond = Optional.of(last.getKey());
@@ -97,8 +97,8 @@ final class TenantQueue {
 
   /** The place of the first task; empty if there is none. */
   Optional<String> first() {
-    int few = Math.max(1, MOST / source.lines() / PART);
-    long maxBytes = Math.max(1, MOST_BYTES / source.lines());
+    int few = Math.max(1, MAX_SIZE / source.lines() / PART);
+    long maxBytes = Math.max(1, MAX_BYTES / source.lines());
     while (next.size() < few && bytes < maxBytes && beyond.isPresent()) {
       read(beyond.get(), Math.min(few, READ_BATCH));
     }

@@ -32,7 +32,7 @@ public final class QueueWorker implements TaskQueues.Work {
   private final AttemptCounts counts;
 
   /** By partition. Those from {@link #partitions} on belong to a deleted queue, and only drain. */
-  private final List<ShardPoller> takers = new ArrayList<>();
+  private final List<ShardPoller> acceptors = new ArrayList<>();
 
   private final Deque<Attempt> waiting = new ArrayDeque<>();
   private Timer waitTimeout = () -> {};
@@ -69,8 +69,8 @@ public final class QueueWorker implements TaskQueues.Work {
   /** Sets the number of partitions, which the first partition reports with each response. */
   void partitions(int count) {
     partitions = count;
-    while (takers.size() < count) {
-      takers.add(new ShardPoller(node, this, takers.size(), session));
+    while (acceptors.size() < count) {
+      acceptors.add(new ShardPoller(node, this, acceptors.size(), session));
     }
   }
 
@@ -86,19 +86,19 @@ public final class QueueWorker implements TaskQueues.Work {
     }
     int free = isReserving ? 0 : concurrency - running - waiting.size();
     List<ShardPoller> candidates = new ArrayList<>();
-    for (ShardPoller taker : takers) {
-      free -= taker.offeredSlots();
-      if (uses(taker.shard) && taker.isReady()) {
-        if (partitions == 1 || taker.hasBacklog()) {
-          candidates.add(taker);
+    for (ShardPoller acceptor : acceptors) {
+      free -= acceptor.offeredSlots();
+      if (uses(acceptor.shard) && acceptor.isReady()) {
+        if (partitions == 1 || acceptor.hasBacklog()) {
+          candidates.add(acceptor);
         } else {
-          taker.watch();
+          acceptor.watch();
         }
       }
     }
     candidates.sort(Comparator.comparingLong(ShardPoller::lastServed));
     for (int i = 0; i < candidates.size() && free > 0; i++) {
-      int share = Math.min(TaskMessage.MOST_TASKS, 1 + (free - 1) / (candidates.size() - i));
+      int share = Math.min(TaskMessage.MAX_TASKS, 1 + (free - 1) / (candidates.size() - i));
       free -= share;
       candidates.get(i).request(share, partitions == 1, ++requests);
     }
@@ -162,12 +162,12 @@ public final class QueueWorker implements TaskQueues.Work {
     if (!isStopped) {
       isStopped = true;
       returnWaiting();
-      takers.forEach(ShardPoller::stop);
+      acceptors.forEach(ShardPoller::stop);
     }
   }
 
   /** Whether it was stopped, and the queue knows what came of all tasks that it has handed out. */
   public boolean isOver() {
-    return isStopped && takers.stream().allMatch(ShardPoller::isIdle);
+    return isStopped && acceptors.stream().allMatch(ShardPoller::isIdle);
   }
 }

@@ -41,7 +41,7 @@ final class ShardPoller {
   private final ServicesContext node;
   private final QueueWorker work;
   final int shard;
-  private final Id shelf;
+  private final Id collection;
   private final long session;
   private final Map<Long, Attempt> held = new LinkedHashMap<>();
   private List<TaskMessage.Finished> finished = new ArrayList<>();
@@ -74,7 +74,7 @@ final class ShardPoller {
     this.node = node;
     this.work = work;
     this.shard = shard;
-    this.shelf = Shards.shelf(work.queue, shard);
+    this.collection = Shards.collection(work.queue, shard);
     this.session = session;
   }
 
@@ -129,7 +129,7 @@ final class ShardPoller {
     TaskMessage question =
         new TaskMessage.Take(
             work.queue, node.ring().self().id(), session, slots, waits, List.copyOf(held.keySet()));
-    node.shelves().askHeld(shelf, question, TIMEOUT, result -> taken(slots, result));
+    node.collections().askHeld(collection, question, TIMEOUT, result -> taken(slots, result));
   }
 
   private void taken(int slots, Result<Message> result) {
@@ -232,14 +232,14 @@ final class ShardPoller {
 
   private static TaskMessage.Finished finished(
       TaskMessage.Handed task, TaskQueues.Outcome outcome, long micros) {
-    Optional<String> why =
+    Optional<String> reason =
         outcome instanceof TaskQueues.Outcome.Failed failed
-            ? Optional.of(failed.why())
+            ? Optional.of(failed.reason())
             : Optional.empty();
     return new TaskMessage.Finished(
         task.id(),
         task.token(),
-        why,
+        reason,
         outcome instanceof TaskQueues.Outcome.Done done ? done.result() : Optional.empty(),
         outcome instanceof TaskQueues.Outcome.Returned,
         micros);
@@ -251,15 +251,15 @@ final class ShardPoller {
     }
     int count = 0;
     int bytes = 0;
-    while (count < Math.min(TaskMessage.MOST_TASKS, finished.size()) && bytes <= ENOUGH_BYTES) {
+    while (count < Math.min(TaskMessage.MAX_TASKS, finished.size()) && bytes <= ENOUGH_BYTES) {
       bytes += finished.get(count++).bytes();
     }
     List<TaskMessage.Finished> told = List.copyOf(finished.subList(0, count));
     finished = new ArrayList<>(finished.subList(count, finished.size()));
     isFinishing = true;
-    node.shelves()
+    node.collections()
         .ask(
-            shelf,
+            collection,
             new TaskMessage.Finish(work.queue, told),
             TIMEOUT,
             result -> noted(told, result));

@@ -21,7 +21,7 @@ final class FairQueueTest {
   private static final int TENANTS = 2_000;
   private static final int EACH = 20;
 
-  private final Shelf shelf = new Shelf();
+  private final Shelf collection = new Shelf();
 
   /** Tasks that were all due long ago. */
   private static final class Shelf implements TenantQueue.Source {
@@ -31,12 +31,12 @@ final class FairQueueTest {
     int tasksRead;
 
     @Override
-    public List<CollectionView.Found<TaskItem.Waiting>> read(String from, int most) {
+    public List<CollectionView.Found<TaskItem.Waiting>> read(String from, int max) {
       reads++;
       List<CollectionView.Found<TaskItem.Waiting>> found = new ArrayList<>();
       // A stream of a part of a TreeMap counts all of it first.
       for (Map.Entry<String, TaskItem.Waiting> each : tasks.tailMap(from).entrySet()) {
-        if (found.size() == most || !ShardKeys.line(each.getKey()).equals(ShardKeys.line(from))) {
+        if (found.size() == max || !ShardKeys.line(each.getKey()).equals(ShardKeys.line(from))) {
           return found;
         }
         tasksRead++;
@@ -82,8 +82,8 @@ final class FairQueueTest {
     for (int i = 0; i < TENANTS * EACH; i++) {
       TaskItem.Waiting task = task(i % TENANTS);
       String place = ShardKeys.of(ShardKeys.line(task.task(), false, false), i, i);
-      shelf.tasks.put(place, task);
-      shelf.lines.add(place, task);
+      collection.tasks.put(place, task);
+      collection.lines.add(place, task);
     }
   }
 
@@ -93,24 +93,27 @@ final class FairQueueTest {
 
     Set<String> begun = new HashSet<>();
     for (int i = 0; i < TENANTS * EACH; i++) {
-      String place = shelf.lines.next().orElseThrow().key();
-      shelf.tasks.remove(place);
+      String place = collection.lines.next().orElseThrow().key();
+      collection.tasks.remove(place);
       assertThat(begun.add(place)).isTrue();
     }
-    assertThat(shelf.lines.next()).isEmpty();
+    assertThat(collection.lines.next()).isEmpty();
     // Whatever did not fit the memory had to be read.
-    assertThat(shelf.tasksRead).isGreaterThanOrEqualTo(TENANTS * EACH - TenantQueue.MOST);
+    assertThat(collection.tasksRead).isGreaterThanOrEqualTo(TENANTS * EACH - TenantQueue.MAX_SIZE);
   }
 
   @Test
   void aNewLeaderReadsOnlyWhatItHandsOut() {
     fill();
-    shelf.lines = new FairQueue(shelf);
-    shelf.tasks.keySet().stream().map(ShardKeys::line).distinct().forEach(shelf.lines::discovered);
-    assertThat(shelf.lines.untilDue()).isPresent();
+    collection.lines = new FairQueue(collection);
+    collection.tasks.keySet().stream()
+        .map(ShardKeys::line)
+        .distinct()
+        .forEach(collection.lines::discovered);
+    assertThat(collection.lines.untilDue()).isPresent();
     for (int i = 0; i < 10; i++) {
-      assertThat(shelf.lines.next()).isPresent();
+      assertThat(collection.lines.next()).isPresent();
     }
-    assertThat(shelf.reads).isEqualTo(10);
+    assertThat(collection.reads).isEqualTo(10);
   }
 }
