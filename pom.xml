@@ -21,23 +21,23 @@
   </licenses>
 
   <modules>
-    <module>lint.xml</module>
+    <module>tools/lint</module>
     <module>api</module>
     <module>ring</module>
-    <module>testkit</module>
+    <module>simulation/kernel</module>
     <module>routing</module>
     <module>replication</module>
     <module>occ-store</module>
     <module>pubsub</module>
-    <module>services</module>
-    <module>http</module>
-    <module>node</module>
-    <module>testing</module>
-    <module>sim</module>
+    <module>services/tasks</module>
+    <module>gateways/http</module>
+    <module>node/runtime</module>
+    <module>simulation/testing</module>
+    <module>simulation/explorer</module>
     <module>cli</module>
-    <module>bench</module>
+    <module>tools/bench</module>
     <module>samples</module>
-    <module>checks</module>
+    <module>tools/checks</module>
   </modules>
 
   <properties>
@@ -77,10 +77,10 @@
     <google.java.format.version>1.28.0</google.java.format.version>
     <nullaway.version>0.14.3</nullaway.version>
 
-    <!-- The modules that hold protocols turn this off: see config/forbidden-apis/protocols.txt. -->
+    <!-- The modules that hold protocols turn this off: see tools/lint/forbidden-apis/protocols.txt. -->
     <protocol.rules.skip>true</protocol.rules.skip>
 
-    <!-- Whether lint.xml checks nothing: the profile quick. -->
+    <!-- Whether tools/lint/pom.xml checks nothing: the profile quick. -->
     <lint.skip>false</lint.skip>
 
     <!-- What differs from one JDK to the next: the profiles below fill these in. -->
@@ -319,15 +319,18 @@
   <build>
     <pluginManagement>
       <plugins>
-        <!-- The format is google-java-format's: mvn spotless:apply. lint.xml checks it. -->
+        <!-- The format is google-java-format's: mvn spotless:apply. tools/lint/pom.xml checks it. -->
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
           <configuration>
-            <!-- lint.xml formats all modules. Two that write a file at the same time can leave it empty. -->
-            <skip>true</skip>
+            <!-- tools/lint/pom.xml formats all modules. Two that write a file at the same time can leave it empty. -->
             <java>
+              <includes>
+                <include>src/*/java/**/*.java</include>
+                <include>beside/src/main/java/**/*.java</include>
+              </includes>
               <googleJavaFormat>
                 <version>${google.java.format.version}</version>
                 <reflowLongStrings>true</reflowLongStrings>
@@ -423,7 +426,7 @@
         processing    reports annotations that no processor claims, which is all of ours;
         serial        nothing here is sent by Java serialization; exceptions would all need an id;
         this-escape   exists from JDK 21 on only, so half of us would not see it (profile jdk-21).
-        What takes longer is in lint.xml.
+        What takes longer is in tools/lint/pom.xml.
       -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -473,6 +476,23 @@
         </configuration>
       </plugin>
 
+      <plugin>
+        <groupId>com.diffplug.spotless</groupId>
+        <artifactId>spotless-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>format</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>check</goal>
+            </goals>
+            <configuration>
+              <skip>${lint.skip}</skip>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+
       <!-- Forbidden calls: everywhere, in tests, and in protocols. -->
       <plugin>
         <groupId>de.thetaphi</groupId>
@@ -487,7 +507,7 @@
             </goals>
             <configuration>
               <signaturesFiles>
-                <signaturesFile>${root.dir}/config/forbidden-apis/everywhere.txt</signaturesFile>
+                <signaturesFile>${root.dir}/tools/lint/forbidden-apis/everywhere.txt</signaturesFile>
               </signaturesFiles>
             </configuration>
           </execution>
@@ -499,8 +519,8 @@
             </goals>
             <configuration>
               <signaturesFiles>
-                <signaturesFile>${root.dir}/config/forbidden-apis/everywhere.txt</signaturesFile>
-                <signaturesFile>${root.dir}/config/forbidden-apis/tests.txt</signaturesFile>
+                <signaturesFile>${root.dir}/tools/lint/forbidden-apis/everywhere.txt</signaturesFile>
+                <signaturesFile>${root.dir}/tools/lint/forbidden-apis/tests.txt</signaturesFile>
               </signaturesFiles>
             </configuration>
           </execution>
@@ -513,7 +533,7 @@
             <configuration>
               <skip>${protocol.rules.skip}</skip>
               <signaturesFiles>
-                <signaturesFile>${root.dir}/config/forbidden-apis/protocols.txt</signaturesFile>
+                <signaturesFile>${root.dir}/tools/lint/forbidden-apis/protocols.txt</signaturesFile>
               </signaturesFiles>
               <!-- The edges, where protocols meet sockets, disks and keys; and Network, which looks up no name. -->
               <excludes>

@@ -70,7 +70,7 @@ class ScriptTest {
   /** A home that looks as if it had just been built. */
   private static Path home(Path home) throws IOException {
     Path target = Files.createDirectories(home.resolve("cli/target/lib")).getParent();
-    for (String module : List.of("cli", "services")) {
+    for (String module : List.of("cli", "services/tasks")) {
       Files.createDirectories(home.resolve(module).resolve("src/main"));
       Files.createFile(home.resolve(module).resolve("pom.xml"));
     }

@@ -428,7 +428,7 @@ final class SenderVerificationTest {
   }
 
   @Test
-  void anTermThatAnOlderBuildHasTakenOverFromAStrangerEndsWithItsLineage() {
+  void aTermThatAnOlderBuildHasTakenOverFromAStrangerEndsWithItsLineage() {
     cluster.grow(1);
     cluster.run(Duration.ofSeconds(1));
     RaftGroup group = cluster.node(0).groups().get(0);

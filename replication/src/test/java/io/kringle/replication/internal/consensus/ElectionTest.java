@@ -55,7 +55,7 @@ final class ElectionTest {
   }
 
   @Test
-  void aMemberVotesOnceInAnTerm() {
+  void aMemberVotesOnceInATerm() {
     ask(A, false, 1, 0, 0);
     ask(B, false, 1, 0, 0);
     ask(A, false, 1, 0, 0);
