@@ -43,7 +43,7 @@ public record AnycastOptions(Order order, Duration timeout, boolean idempotent) 
   }
 
   /** Returns these options with another order. */
-  public AnycastOptions inOrder(Order other) {
+  public AnycastOptions withOrder(Order other) {
     return new AnycastOptions(other, timeout, idempotent);
   }
 
@@ -53,7 +53,7 @@ public record AnycastOptions(Order order, Duration timeout, boolean idempotent) 
   }
 
   /** Returns these options for an idempotent message. */
-  public AnycastOptions declaredIdempotent() {
+  public AnycastOptions asIdempotent() {
     return new AnycastOptions(order, timeout, true);
   }
 }

@@ -16,8 +16,8 @@ public record CallOptions(Duration timeout, Optional<String> idempotencyKey, int
   /** The largest {@link #timeout}. */
   public static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
-  private static final int MAX_NAME = 256;
-  private static final int MIN_URGENT = 3;
+  private static final int MAX_KEY_LENGTH = 256;
+  private static final int LOWEST_PRIORITY = 3;
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
   /** Checks the range. */
@@ -26,11 +26,13 @@ public record CallOptions(Duration timeout, Optional<String> idempotencyKey, int
       throw new IllegalArgumentException(
           "timeout must be 1 ms to 1 h, was " + DurationText.of(timeout));
     }
-    if (priority < 0 || priority > MIN_URGENT) {
+    if (priority < 0 || priority > LOWEST_PRIORITY) {
       throw new IllegalArgumentException("priority is 0 to 3, was " + priority);
     }
-    if (idempotencyKey.filter(name -> name.isEmpty() || name.length() > MAX_NAME).isPresent()) {
-      throw new IllegalArgumentException("once has 1 to " + MAX_NAME + " characters");
+    if (idempotencyKey
+        .filter(name -> name.isEmpty() || name.length() > MAX_KEY_LENGTH)
+        .isPresent()) {
+      throw new IllegalArgumentException("once has 1 to " + MAX_KEY_LENGTH + " characters");
     }
   }
 

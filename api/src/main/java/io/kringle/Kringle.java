@@ -160,7 +160,7 @@ public interface Kringle extends AutoCloseable {
    *
    * @return completes when the node has stopped. Fails with {@code REFUSED}, and nothing is
    *     changed, if arcs would have too few copies; with {@code TIMEOUT} if the node stays because
-   *     time is over; with {@code CLOSED} if {@link #stay} was called
+   *     time is over; with {@code CLOSED} if {@link #cancelLeave} was called
    */
   default CompletionStage<Void> leave() {
     return leave(false, Duration.ofMinutes(10));
@@ -176,14 +176,14 @@ public interface Kringle extends AutoCloseable {
 
   /**
    * Begins to {@link #leave(boolean, Duration) leave}, and does not wait for the end. {@link
-   * #leaving} tells the progress.
+   * #leaveProgress} tells the progress.
    *
    * @return the progress at the beginning; fails with {@code REFUSED}
    */
-  CompletionStage<LeaveProgress> beginLeaving(boolean forced, Duration timeout);
+  CompletionStage<LeaveProgress> startLeave(boolean forced, Duration timeout);
 
   /** Returns the progress of {@link #leave}. */
-  CompletionStage<LeaveProgress> leaving();
+  CompletionStage<LeaveProgress> leaveProgress();
 
   /**
    * Cancels {@link #leave}, unless the node has left already. The node gets back what it has handed
@@ -191,7 +191,7 @@ public interface Kringle extends AutoCloseable {
    *
    * @return the progress when it was cancelled
    */
-  CompletionStage<LeaveProgress> stay();
+  CompletionStage<LeaveProgress> cancelLeave();
 
   /**
    * Stops the node as {@link #stop} does, and waits until it has stopped.

@@ -20,7 +20,7 @@ public interface KringleBroadcasts {
   int MAX_HOPS = 64;
 
   /** The largest number of listeners at a node. */
-  int MAX_HANDLERS = 1_000;
+  int MAX_LISTENERS = 1_000;
 
   /**
    * Returns these broadcasts with listeners that run on the node's event loop. They must not block.
@@ -34,7 +34,7 @@ public interface KringleBroadcasts {
    * logged.
    *
    * @return removes the listener when closed
-   * @throws IllegalStateException if this node has {@link #MAX_HANDLERS} listeners
+   * @throws IllegalStateException if this node has {@link #MAX_LISTENERS} listeners
    */
   Registration listen(Consumer<BroadcastMessage> handler);
 

@@ -35,7 +35,7 @@ public interface KringleSchedules<T> {
   CompletionStage<Optional<ScheduleStatus>> find(String name);
 
   /** Returns all schedules of the queue by their names. */
-  CompletionStage<List<ScheduleStatus>> all();
+  CompletionStage<List<ScheduleStatus>> list();
 
   /** Has a schedule add no tasks until it is resumed. Returns false if there is none. */
   CompletionStage<Boolean> pause(String name);

@@ -62,9 +62,9 @@ public interface KringleService<Q, A> {
    *
    * <p>Of one key the last 1 000 answers are kept. Of one above 256 KiB only that there was one.
    *
-   * @param keep how long from when the request came; a second to 30 days
+   * @param window how long from when the request came; a second to 30 days
    */
-  KringleService<Q, A> deduplicated(Duration keep);
+  KringleService<Q, A> deduplicated(Duration window);
 
   /**
    * The same service for requests that may be handled again: if a node is lost while it handles one
@@ -96,5 +96,5 @@ public interface KringleService<Q, A> {
    * @return the answer of the service
    * @throws IllegalArgumentException if Jackson cannot write the request
    */
-  CompletionStage<A> call(String key, Q request, CallOptions how);
+  CompletionStage<A> call(String key, Q request, CallOptions options);
 }

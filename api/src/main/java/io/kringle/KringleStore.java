@@ -65,10 +65,10 @@ public interface KringleStore {
    * failure.
    *
    * @param prefix of the keys; empty for all keys
-   * @param each takes one entry after the other; it may block
+   * @param action takes one entry after the other; it may block
    * @return the number of entries
    */
-  CompletionStage<Long> forEach(String prefix, Consumer<StoreEntry> each);
+  CompletionStage<Long> forEach(String prefix, Consumer<StoreEntry> action);
 
   /**
    * Reads many keys, each as {@link #get} does. Each leader is asked once for all its keys, which
@@ -231,12 +231,14 @@ public interface KringleStore {
    * the listener is busy with a list, no queue builds up: the next list has the latest state of
    * each key that has changed.
    *
-   * @param what a key, or a prefix if {@code isPrefix}
+   * @param keyOrPrefix a key, or a prefix if {@code isPrefix}
    * @param listener takes a list of changes; it gets the next list when the stage that it returns
    *     has completed
    */
   CompletionStage<StoreWatch> watch(
-      String what, boolean isPrefix, Function<List<StoreChange>, CompletionStage<?>> listener);
+      String keyOrPrefix,
+      boolean isPrefix,
+      Function<List<StoreChange>, CompletionStage<?>> listener);
 
   /**
    * Returns this store with a near cache: {@link #get}, and typed reads, are answered from the

@@ -110,8 +110,8 @@ public interface KringleTopics {
 
   /**
    * Returns the name of the topic that has the dead letters of a group: the messages that no member
-   * could handle. It is an ordinary topic. Unless {@link #retain} says otherwise, it keeps 10 000
-   * messages, 64 MiB and thirty days.
+   * could handle. It is an ordinary topic. Unless {@link #setRetention} says otherwise, it keeps 10
+   * 000 messages, 64 MiB and thirty days.
    */
   String deadLetterTopic(String topic, String group);
 
@@ -189,7 +189,7 @@ public interface KringleTopics {
    * Sets how many messages a topic keeps for subscribers that begin in the past or come back.
    * Unless set, that is {@link Retention#DEFAULT}.
    */
-  CompletionStage<Retention> retain(String topic, Retention retention);
+  CompletionStage<Retention> setRetention(String topic, Retention retention);
 
   /**
    * Deletes a durable subscription and its place. Its present subscriber is told by {@link
@@ -197,5 +197,5 @@ public interface KringleTopics {
    *
    * @return whether there was such a subscription
    */
-  CompletionStage<Boolean> forget(String topic, String name);
+  CompletionStage<Boolean> deleteSubscription(String topic, String name);
 }

@@ -5,16 +5,16 @@ import java.util.List;
 /**
  * The outcome of a manycast.
  *
- * @param wanted how many subscribers were to accept
+ * @param requested how many subscribers were to accept
  * @param replies the replies of those that accepted, at most {@code wanted}; do not change the
  *     arrays
  * @param refused how many subscribers refused
  * @param unknown how many subscribers were asked and then failed, fell silent or did not decide in
  *     time: each may have handled the message
- * @param askedAll whether all subscribers that could be found were asked
+ * @param exhausted whether all subscribers that could be found were asked
  */
 public record ManycastReplies(
-    int wanted, List<byte[]> replies, int refused, int unknown, boolean askedAll) {
+    int requested, List<byte[]> replies, int refused, int unknown, boolean exhausted) {
   /** Copies the list. */
   public ManycastReplies {
     replies = List.copyOf(replies);
@@ -22,6 +22,6 @@ public record ManycastReplies(
 
   /** Returns whether as many subscribers accepted as were wanted. */
   public boolean isComplete() {
-    return replies.size() == wanted;
+    return replies.size() == requested;
   }
 }

@@ -14,7 +14,7 @@ public final class Names {
   /** No name begins with U+10FFFF, which is no character: Kringle's own entries do. */
   public static final String RESERVED = "\uDBFF\uDFFF";
 
-  private static final int SHOWN = 40;
+  private static final int ABBREVIATED_LENGTH = 40;
 
   private Names() {}
 
@@ -68,14 +68,16 @@ public final class Names {
    * @throws IllegalArgumentException if it cannot be one
    */
   public static void check(String name) {
-    Optional<String> wrong = validate(name);
-    if (wrong.isPresent()) {
-      throw new IllegalArgumentException("the name " + abbreviate(name) + " " + wrong.get());
+    Optional<String> violation = validate(name);
+    if (violation.isPresent()) {
+      throw new IllegalArgumentException("the name " + abbreviate(name) + " " + violation.get());
     }
   }
 
   /** Returns a name for a message: quoted, and shortened if it is long. */
   public static String abbreviate(String name) {
-    return name.length() <= SHOWN ? "'" + name + "'" : "'" + name.substring(0, SHOWN) + "…'";
+    return name.length() <= ABBREVIATED_LENGTH
+        ? "'" + name + "'"
+        : "'" + name.substring(0, ABBREVIATED_LENGTH) + "…'";
   }
 }

@@ -42,8 +42,8 @@ public record NearCacheOptions(
   }
 
   /** Returns these options for the keys with a prefix. */
-  public NearCacheOptions withPrefix(String begin) {
-    return new NearCacheOptions(begin, maxEntries, maxBytes, maxAge, maxStaleness);
+  public NearCacheOptions withPrefix(String newPrefix) {
+    return new NearCacheOptions(newPrefix, maxEntries, maxBytes, maxAge, maxStaleness);
   }
 
   /** Returns these options with another size. */
@@ -52,7 +52,7 @@ public record NearCacheOptions(
   }
 
   /** Returns these options with another age and staleness. */
-  public NearCacheOptions withTimes(Duration age, Duration staleness) {
+  public NearCacheOptions withExpiry(Duration age, Duration staleness) {
     return new NearCacheOptions(prefix, maxEntries, maxBytes, age, staleness);
   }
 }

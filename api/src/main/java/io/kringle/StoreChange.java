@@ -23,7 +23,7 @@ public sealed interface StoreChange {
    */
   non-sealed interface Reset extends StoreChange {
     /** Returns whether the reset is about this key. */
-    boolean concerns(String key);
+    boolean affects(String key);
   }
 
   /**

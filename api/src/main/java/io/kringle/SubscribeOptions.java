@@ -40,10 +40,10 @@ public record SubscribeOptions(
   }
 
   private static void checkName(String name) {
-    Optional<String> wrong = Names.validate(name);
-    if (wrong.isPresent()) {
+    Optional<String> violation = Names.validate(name);
+    if (violation.isPresent()) {
       throw new IllegalArgumentException(
-          "the name " + Names.abbreviate(name) + " of a durable subscription " + wrong.get());
+          "the name " + Names.abbreviate(name) + " of a durable subscription " + violation.get());
     }
   }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 /**
  * How a task of a {@link KringleQueue} is to be run.
  *
- * @param delay how long it waits before it may begin; up to {@link #MAX_TIME}
+ * @param delay how long it waits before it may begin; up to {@link #MAX_DURATION}
  * @param at the time of day before which it does not begin, by the clock of the node that leads its
  *     part of the queue; not together with a delay
  * @param unique a key by which the queue has one task at the most: the task that was enqueued
@@ -18,7 +18,7 @@ import java.util.Optional;
  * @param priority 0 to 3; tasks of 0 are begun eight times as often as those of 3 while both wait,
  *     1 four times and 2 twice
  * @param maxAttempts after so many that failed the task is dead; 1 to {@link #MAX_ATTEMPTS}
- * @param timeout how long one attempt may take before it has failed; up to {@link #MAX_TIME}
+ * @param timeout how long one attempt may take before it has failed; up to {@link #MAX_DURATION}
  * @param expireAfter after which the task has expired, unless an attempt has begun; it counts from
  *     when the task is due, which is after its delay. Empty: never
  * @param lane whose tasks run one after the other, in the order in which they were added; the next
@@ -36,7 +36,7 @@ public record TaskOptions(
     Optional<Duration> expireAfter,
     Optional<String> lane) {
   /** The longest of all times. */
-  public static final Duration MAX_TIME = Duration.ofDays(3_650);
+  public static final Duration MAX_DURATION = Duration.ofDays(3_650);
 
   /** The most {@link #maxAttempts}. */
   public static final int MAX_ATTEMPTS = 1_000;
@@ -85,18 +85,18 @@ public record TaskOptions(
 
   private static void check(String name, Duration time, Duration min) {
     require(
-        time.compareTo(min) >= 0 && time.compareTo(MAX_TIME) <= 0,
+        time.compareTo(min) >= 0 && time.compareTo(MAX_DURATION) <= 0,
         name
             + " is "
             + DurationText.of(min)
             + " to "
-            + DurationText.of(MAX_TIME)
+            + DurationText.of(MAX_DURATION)
             + ", was "
             + DurationText.of(time));
   }
 
-  private static void require(boolean isGood, String message) {
-    if (!isGood) {
+  private static void require(boolean condition, String message) {
+    if (!condition) {
       throw new IllegalArgumentException(message);
     }
   }

@@ -9,9 +9,9 @@ public final class UnfinishedException extends RuntimeException {
 
   private final boolean hasStarted;
 
-  private UnfinishedException(String reason, boolean hasBegun) {
+  private UnfinishedException(String reason, boolean started) {
     super(reason);
-    this.hasStarted = hasBegun;
+    this.hasStarted = started;
   }
 
   /**

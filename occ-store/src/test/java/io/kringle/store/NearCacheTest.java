@@ -305,7 +305,7 @@ final class NearCacheTest {
   @Test
   void itIsBoundedByTime() {
     confirm();
-    cache = open(NearCacheOptions.DEFAULT.withTimes(Duration.ofMinutes(1), Duration.ofSeconds(5)));
+    cache = open(NearCacheOptions.DEFAULT.withExpiry(Duration.ofMinutes(1), Duration.ofSeconds(5)));
     get("k");
     fixture.simulation.run(Duration.ofSeconds(50));
     confirm();
@@ -402,10 +402,10 @@ final class NearCacheTest {
     assertThatThrownBy(() -> NearCacheOptions.DEFAULT.withSize(10, 9))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(
-            () -> NearCacheOptions.DEFAULT.withTimes(Duration.ZERO, Duration.ofSeconds(9)))
+            () -> NearCacheOptions.DEFAULT.withExpiry(Duration.ZERO, Duration.ofSeconds(9)))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(
-            () -> NearCacheOptions.DEFAULT.withTimes(Duration.ofDays(1), Duration.ofSeconds(4)))
+            () -> NearCacheOptions.DEFAULT.withExpiry(Duration.ofDays(1), Duration.ofSeconds(4)))
         .isInstanceOf(IllegalArgumentException.class);
   }
 }

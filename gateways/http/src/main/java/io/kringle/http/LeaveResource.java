@@ -25,11 +25,11 @@ final class LeaveResource {
   }
 
   CompletionStage<Response> progress(Request request) {
-    return node.leaving().thenApply(now -> Json.response(200, json(now)));
+    return node.leaveProgress().thenApply(now -> Json.response(200, json(now)));
   }
 
   CompletionStage<Response> cancel(Request request) {
-    return node.stay().thenApply(now -> Json.response(200, json(now)));
+    return node.cancelLeave().thenApply(now -> Json.response(200, json(now)));
   }
 
   CompletionStage<Response> begin(Request request) {
@@ -47,7 +47,7 @@ final class LeaveResource {
             "the body may have force, true or false, and within, a time; not " + field.getKey());
       }
     }
-    return Problem.conflicting(node.beginLeaving(json.path("force").asBoolean(), within(json)))
+    return Problem.conflicting(node.startLeave(json.path("force").asBoolean(), within(json)))
         .thenApply(begun -> Json.response(202, json(begun)));
   }
 

@@ -52,14 +52,14 @@ final class QueueResource {
     }
     try {
       return new TaskOptions(
-          query.time("in", Duration.ZERO, TaskOptions.MAX_TIME).orElse(usual.delay()),
+          query.time("in", Duration.ZERO, TaskOptions.MAX_DURATION).orElse(usual.delay()),
           query.instant("at"),
           query.text("unique"),
           query.text("tenant").orElse(usual.tenant()),
           query.count("priority").orElse(usual.priority()),
           query.count("max-attempts").orElse(usual.maxAttempts()),
-          query.time("timeout", SHORTEST, TaskOptions.MAX_TIME).orElse(usual.timeout()),
-          query.time("expire-after", SHORTEST, TaskOptions.MAX_TIME),
+          query.time("timeout", SHORTEST, TaskOptions.MAX_DURATION).orElse(usual.timeout()),
+          query.time("expire-after", SHORTEST, TaskOptions.MAX_DURATION),
           query.text("lane"));
     } catch (IllegalArgumentException outOfRange) {
       throw new Problem.Refusal(400, String.valueOf(outOfRange.getMessage()));

@@ -84,7 +84,7 @@ final class ScheduleResource {
     for (String queue : queues) {
       asked =
           asked
-              .thenCompose(before -> of(queue).all())
+              .thenCompose(before -> of(queue).list())
               .thenAccept(all -> all.forEach(each -> listed.add(json(each).put("queue", queue))));
     }
     return asked.thenApply(all -> Json.response(200, Json.object().set("schedules", listed)));

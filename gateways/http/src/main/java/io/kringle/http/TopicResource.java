@@ -82,20 +82,20 @@ final class TopicResource {
   }
 
   private static Response replies(ManycastReplies replies) {
-    ObjectNode json = Json.object().put("wanted", replies.wanted());
+    ObjectNode json = Json.object().put("wanted", replies.requested());
     ArrayNode each = json.putArray("replies");
     replies.replies().forEach(reply -> each.add(Json.putValue(Json.object(), reply)));
     return Json.response(
         200,
         json.put("refused", replies.refused())
             .put("unknown", replies.unknown())
-            .put("askedAll", replies.askedAll()));
+            .put("askedAll", replies.exhausted()));
   }
 
   /** Sets how much of a topic is kept. */
   CompletionStage<Response> retain(Request request, String topic) {
     return topics
-        .retain(topic, retention(request.query()))
+        .setRetention(topic, retention(request.query()))
         .thenApply(
             kept ->
                 Json.response(
@@ -121,7 +121,7 @@ final class TopicResource {
   /** Forgets a durable subscription. */
   CompletionStage<Response> forget(Request request, String topic, String name) {
     return topics
-        .forget(topic, name)
+        .deleteSubscription(topic, name)
         .thenApply(
             existed ->
                 existed

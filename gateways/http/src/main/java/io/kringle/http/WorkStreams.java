@@ -113,8 +113,8 @@ final class WorkStreams {
     ClientWork.Answer answer =
         work.ask(
             number -> EventText.task(number, body, run),
-            TaskOptions.MAX_TIME,
-            TaskOptions.MAX_TIME);
+            TaskOptions.MAX_DURATION,
+            TaskOptions.MAX_DURATION);
     CompletableFuture<Optional<?>> outcome =
         new CompletableFuture<>() {
           @Override

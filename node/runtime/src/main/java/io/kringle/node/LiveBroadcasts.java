@@ -57,9 +57,9 @@ final class LiveBroadcasts implements KringleBroadcasts {
   @Override
   public Registration listen(Consumer<BroadcastMessage> handler) {
     Handler added = new Handler(Objects.requireNonNull(handler, "the handler is null"), where);
-    if (listeners.count.incrementAndGet() > MAX_HANDLERS) {
+    if (listeners.count.incrementAndGet() > MAX_LISTENERS) {
       listeners.count.decrementAndGet();
-      throw new IllegalStateException(MAX_HANDLERS + " handlers of broadcasts are enough");
+      throw new IllegalStateException(MAX_LISTENERS + " handlers of broadcasts are enough");
     }
     listeners.all.add(added);
     return () -> {

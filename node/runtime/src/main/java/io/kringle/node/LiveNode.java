@@ -355,17 +355,17 @@ public final class LiveNode implements Kringle {
   }
 
   @Override
-  public CompletionStage<LeaveProgress> beginLeaving(boolean forced, Duration within) {
+  public CompletionStage<LeaveProgress> startLeave(boolean forced, Duration within) {
     return leaving.begin(forced, Checks.timeout(within), new CompletableFuture<>());
   }
 
   @Override
-  public CompletionStage<LeaveProgress> leaving() {
+  public CompletionStage<LeaveProgress> leaveProgress() {
     return leaving.progress();
   }
 
   @Override
-  public CompletionStage<LeaveProgress> stay() {
+  public CompletionStage<LeaveProgress> cancelLeave() {
     return leaving.cancel();
   }
 

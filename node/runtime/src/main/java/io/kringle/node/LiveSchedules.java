@@ -40,7 +40,7 @@ final class LiveSchedules<T> implements KringleSchedules<T> {
   }
 
   @Override
-  public CompletionStage<List<ScheduleStatus>> all() {
+  public CompletionStage<List<ScheduleStatus>> list() {
     return calls.ask((stack, done) -> stack.tasks().schedules().all(queue, done));
   }
 

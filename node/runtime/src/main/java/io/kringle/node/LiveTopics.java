@@ -182,14 +182,14 @@ final class LiveTopics implements KringleTopics {
   }
 
   @Override
-  public CompletionStage<Retention> retain(String topic, Retention retention) {
+  public CompletionStage<Retention> setRetention(String topic, Retention retention) {
     Checks.topic(topic);
     Objects.requireNonNull(retention, "the retention is null");
     return calls.ask((stack, done) -> stack.topics().retain(topic, retention, done));
   }
 
   @Override
-  public CompletionStage<Boolean> forget(String topic, String name) {
+  public CompletionStage<Boolean> deleteSubscription(String topic, String name) {
     Checks.topic(topic);
     Objects.requireNonNull(name, "the name is null");
     return calls.ask((stack, done) -> stack.topics().forget(topic, name, done));

@@ -159,7 +159,7 @@ final class LiveWatch implements StoreWatch {
   /** A reset of all keys in an arc. */
   private record ArcReset(Arc arc) implements StoreChange.Reset {
     @Override
-    public boolean concerns(String key) {
+    public boolean affects(String key) {
       return arc.contains(Id.ofKey(key));
     }
   }

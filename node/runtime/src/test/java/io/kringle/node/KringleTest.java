@@ -283,7 +283,7 @@ class KringleTest {
     Breakdown.of(leaver);
 
     assertThat(failureOf(left)).isEqualTo(KringleException.Kind.CLOSED);
-    assertThat(join(leaver.leaving()).state()).isEqualTo(LeaveProgress.State.STAYS);
+    assertThat(join(leaver.leaveProgress()).state()).isEqualTo(LeaveProgress.State.STAYS);
   }
 
   @Test

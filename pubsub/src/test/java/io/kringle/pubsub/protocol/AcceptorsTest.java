@@ -88,8 +88,7 @@ class AcceptorsTest {
   void ifItIsIdempotentItIsOfferedOnWhenAnAcceptorDies() {
     Cluster cluster = Cluster.fixed(3, 6);
     List<Listener> listeners = twoSilent(cluster);
-    Outcome<Bytes> outcome =
-        cluster.nodes.get(5).anycast(TOPIC, "work", OPTIONS.declaredIdempotent());
+    Outcome<Bytes> outcome = cluster.nodes.get(5).anycast(TOPIC, "work", OPTIONS.asIdempotent());
     Listener first = asked(cluster, listeners);
     cluster.simulation.kill(first.node.peer.id());
     cluster.simulation.runUntil(() -> undecided.size() == 2, Duration.ofSeconds(5));
@@ -104,8 +103,7 @@ class AcceptorsTest {
     List<Listener> listeners =
         List.of(silentAt(cluster.nodes.get(1)), silentAt(cluster.nodes.get(1)));
     cluster.awaitConfirmed(listeners);
-    Outcome<Bytes> outcome =
-        cluster.nodes.get(5).anycast(TOPIC, "work", OPTIONS.declaredIdempotent());
+    Outcome<Bytes> outcome = cluster.nodes.get(5).anycast(TOPIC, "work", OPTIONS.asIdempotent());
     cluster.run(3);
     assertThat(listeners).allMatch(listener -> listener.offers.size() == 1);
     undecided.get(1).accept(DONE);
@@ -268,7 +266,7 @@ class AcceptorsTest {
           List<Node> live = cluster.live();
           cluster.simulation.kill(live.get(4 + random.nextInt(live.size() - 4)).peer.id());
         }
-        AnycastOptions options = OPTIONS.inOrder(orders[i % orders.length]);
+        AnycastOptions options = OPTIONS.withOrder(orders[i % orders.length]);
         outcomes.add(cluster.nodes.get(i % 4).anycast(TOPIC, "work " + i, options));
         cluster.run(0.05);
       }

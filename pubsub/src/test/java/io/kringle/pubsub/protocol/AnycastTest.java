@@ -96,7 +96,7 @@ class AnycastTest {
     Cluster cluster = Cluster.fixed(4, 6);
     List<Listener> listeners = cluster.subscribeAll();
     listeners.forEach(listener -> listener.decision = REFUSE);
-    AnycastOptions options = AnycastOptions.DEFAULT.inOrder(order);
+    AnycastOptions options = AnycastOptions.DEFAULT.withOrder(order);
     Outcome<Bytes> outcome = cluster.nodes.get(0).anycast(TOPIC, "work", options);
     cluster.run(5);
     assertThat(failure(outcome))
@@ -122,7 +122,7 @@ class AnycastTest {
     List<Node> others = cluster.nodes.stream().filter(node -> node != atTheKey).toList();
     cluster.ledgers.staysWith(others.get(0).peer);
     cluster.awaitConfirmed(List.of(atTheKey.subscribe(TOPIC)));
-    AnycastOptions options = AnycastOptions.DEFAULT.inOrder(order);
+    AnycastOptions options = AnycastOptions.DEFAULT.withOrder(order);
     Outcome<Bytes> outcome = others.get(1).anycast(TOPIC, "work", options);
     cluster.run(2);
     assertThat(outcome.value().toUtf8()).isEqualTo("done");
@@ -159,7 +159,7 @@ class AnycastTest {
             .nodes
             .get(0)
             .anycast(
-                TOPIC, "work", AnycastOptions.DEFAULT.inOrder(AnycastOptions.Order.ROUND_ROBIN));
+                TOPIC, "work", AnycastOptions.DEFAULT.withOrder(AnycastOptions.Order.ROUND_ROBIN));
     cluster.run(2);
     assertThat(outcome.result).isNull();
     cluster.ledgers.unsettled(false);
@@ -174,7 +174,7 @@ class AnycastTest {
     cluster.awaitConfirmed(listeners);
     cluster.run(15);
     for (int i = 0; i < 60; i++) {
-      cluster.nodes.get(i % 12).anycast(TOPIC, "w" + i, AnycastOptions.DEFAULT.inOrder(order));
+      cluster.nodes.get(i % 12).anycast(TOPIC, "w" + i, AnycastOptions.DEFAULT.withOrder(order));
       cluster.run(0.5);
     }
     assertThat(offers(listeners)).as(cluster.toString()).isEqualTo(60);

@@ -81,7 +81,9 @@ class ChangingRingTest {
       List<Outcome<Bytes>> outcomes = new ArrayList<>();
       for (int i = 0; i < 12; i++) {
         outcomes.add(
-            cluster.addReal().anycast(TOPIC, "work " + i, AnycastOptions.DEFAULT.inOrder(RANDOM)));
+            cluster
+                .addReal()
+                .anycast(TOPIC, "work " + i, AnycastOptions.DEFAULT.withOrder(RANDOM)));
       }
       cluster.run(20);
       assertThat(outcomes)

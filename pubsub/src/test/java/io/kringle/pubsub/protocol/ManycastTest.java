@@ -53,7 +53,7 @@ class ManycastTest {
       for (int acceptors : new int[] {1, 2, 5, 13}) {
         int before = offers(listeners);
         Outcome<ManycastResult> outcome =
-            cluster.nodes.get(11).manycast(TOPIC, "x", acceptors, OPTIONS.inOrder(order));
+            cluster.nodes.get(11).manycast(TOPIC, "x", acceptors, OPTIONS.withOrder(order));
         cluster.run(5);
         ManycastResult took = outcome.value();
         assertThat(took.replies()).as(cluster + " " + took).hasSize(acceptors);
@@ -68,7 +68,7 @@ class ManycastTest {
     Cluster cluster = Cluster.fixed(1, 12);
     List<Listener> listeners = many(cluster);
     Outcome<ManycastResult> outcome =
-        cluster.nodes.get(11).manycast(TOPIC, "x", 17, OPTIONS.inOrder(order));
+        cluster.nodes.get(11).manycast(TOPIC, "x", 17, OPTIONS.withOrder(order));
     cluster.run(5);
     ManycastResult took = outcome.value();
     assertThat(took.replies()).hasSize(13);

@@ -117,7 +117,7 @@ final class ArcClockRestartTest {
       case DELAYED_TASK -> get(queue().enqueue("task", TaskOptions.DEFAULT.after(DELAY)));
       case PERIOD -> get(queue().schedules().put("s", Schedule.every("60s"), "task"));
       case TOPIC_AGE -> {
-        get(node.topics().retain("t", new Retention(10, 1_000, DELAY)));
+        get(node.topics().setRetention("t", new Retention(10, 1_000, DELAY)));
         get(node.topics().publish("t", "message"));
       }
       case REMEMBERED_REPLY -> call();

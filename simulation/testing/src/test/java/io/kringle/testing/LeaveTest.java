@@ -66,7 +66,7 @@ final class LeaveTest {
       assertThatThrownBy(() -> ring.get(ring.leave(1), SOON))
           .isInstanceOf(KringleException.class)
           .hasMessageContaining("2 other nodes are there, and each arc is to have 3 copies");
-      assertThat(ring.get(ring.node(1).leaving(), SOON).state())
+      assertThat(ring.get(ring.node(1).leaveProgress(), SOON).state())
           .isEqualTo(LeaveProgress.State.NOT_LEAVING);
 
       ring.get(ring.node(1).leave(true, Duration.ofMinutes(1)), LATER);
@@ -104,11 +104,11 @@ final class LeaveTest {
       Kringle leaver = ring.node(3);
       CompletableFuture<Void> left =
           leaver.leave(false, Duration.ofMinutes(1)).toCompletableFuture();
-      LeaveProgress begun = ring.get(leaver.leaving(), SOON);
+      LeaveProgress begun = ring.get(leaver.leaveProgress(), SOON);
       assertThat(begun.state()).isEqualTo(LeaveProgress.State.DRAINING);
       assertThat(begun.arcs()).isPositive().isEqualTo(begun.initialArcs());
 
-      LeaveProgress stays = ring.get(leaver.stay(), SOON);
+      LeaveProgress stays = ring.get(leaver.cancelLeave(), SOON);
       assertThat(stays.state()).isEqualTo(LeaveProgress.State.STAYS);
       assertThat(stays.detail()).contains("taken back");
       assertThat(left).isCompletedExceptionally();
@@ -127,7 +127,8 @@ final class LeaveTest {
           .isInstanceOfSatisfying(
               KringleException.class,
               late -> assertThat(late.kind()).isEqualTo(KringleException.Kind.TIMEOUT));
-      assertThat(ring.get(leaver.leaving(), SOON).state()).isEqualTo(LeaveProgress.State.STAYS);
+      assertThat(ring.get(leaver.leaveProgress(), SOON).state())
+          .isEqualTo(LeaveProgress.State.STAYS);
       ring.run(Duration.ofMinutes(1));
       assertThat(ring.isUp(3)).isTrue();
     }

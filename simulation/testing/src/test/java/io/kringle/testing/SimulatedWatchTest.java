@@ -35,7 +35,7 @@ final class SimulatedWatchTest {
     if (change instanceof StoreChange.Entry entry) {
       told.put(entry.key(), entry.value().map(String::new).orElse("none"));
     } else if (change instanceof StoreChange.Reset reset) {
-      told.keySet().removeIf(reset::concerns);
+      told.keySet().removeIf(reset::affects);
     }
   }
 

@@ -186,7 +186,7 @@ final class ShardPoller {
             task.attempts(),
             task.at(),
             Duration.ofMillis(
-                Math.min(Math.max(1, task.timeout()), TaskOptions.MAX_TIME.toMillis())));
+                Math.min(Math.max(1, task.timeout()), TaskOptions.MAX_DURATION.toMillis())));
     Attempt attempt =
         new Attempt(node.world(), work, run, (outcome, micros) -> ended(task, outcome, micros));
     held.put(task.token(), attempt);
