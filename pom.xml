@@ -319,13 +319,12 @@
   <build>
     <pluginManagement>
       <plugins>
-        <!-- The format is google-java-format's: mvn spotless:apply. tools/lint/pom.xml checks it. -->
+        <!-- The format is google-java-format's: mvn spotless:apply. -->
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
           <version>3.11.0</version>
           <configuration>
-            <!-- tools/lint/pom.xml formats all modules. Two that write a file at the same time can leave it empty. -->
             <java>
               <includes>
                 <include>src/*/java/**/*.java</include>

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * What has come to a node, and how long it took; the node answers with that when it is asked. All
+ * Records the messages that arrive at a node with their latencies, and reports them on request. All
  * of it begins with the time at which it was sent, by {@link System#nanoTime}: on Linux that is the
  * same clock for all processes.
  */

@@ -1,5 +1,7 @@
 package io.kringle.bench;
 
+import static io.kringle.bench.Percentiles.median;
+
 import io.kringle.Kringle;
 import io.kringle.ring.tcp.TcpTransport;
 import io.netty.channel.Channel;
@@ -13,11 +15,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 
 /**
- * How fast one node asks another: a request of 100 bytes to a service of a node in another process,
- * and the answer, against a bare Netty echo between the same two processes. Prints rounds in turn,
- * their medians, and whether the marks hold: at 64 in flight a third of Netty's rate, at 1 in
- * flight 2.5 times its median latency. The service that has to hold them runs on the node's loop;
- * the same one on a thread of its own is measured beside it, without a mark.
+ * Measures service calls between two nodes: a request of 100 bytes to a service of a node in
+ * another process, and the answer, against a bare Netty echo between the same two processes. Prints
+ * rounds in turn, their medians, and whether the marks hold: at 64 in flight a third of Netty's
+ * rate, at 1 in flight 2.5 times its median latency. The service that has to hold them runs on the
+ * node's loop; the same one on a thread of its own is measured beside it, without a mark.
  */
 public final class AskBenchmark {
   private static final int ROUNDS = 5;
@@ -132,10 +134,6 @@ public final class AskBenchmark {
 
   private static void print(String answerer, int inFlight, Load.Measured measured) {
     System.out.printf(Locale.ROOT, "%s %2d in flight: %s%n", answerer, inFlight, measured);
-  }
-
-  private static double median(List<Load.Measured> rounds, ToDoubleFunction<Load.Measured> value) {
-    return rounds.stream().mapToDouble(value).sorted().toArray()[rounds.size() / 2];
   }
 
   private Load.Measured netty(Load load) throws InterruptedException {

@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * The attempts at tasks that one process has made. It writes them into a file that is mapped into
+ * Logs the task attempts of one process to a file. It writes them into a file that is mapped into
  * its memory: what a process has written there outlives it, however it ends. Times are those of
  * {@link System#nanoTime}, on Linux the same clock for all processes.
  */

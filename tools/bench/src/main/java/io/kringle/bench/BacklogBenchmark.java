@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A queue with many tasks that wait: what they cost in memory, and how long it stands still when
- * the node dies that leads most of them. Ends with exit code 1 if a mark is missed.
+ * Measures a queue with a large backlog: its memory use, and how long it pauses when the node dies
+ * that leads most of them. Ends with exit code 1 if a mark is missed.
  */
 public final class BacklogBenchmark {
   private static final Duration SETTLE = Duration.ofMinutes(2);

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** What a measurement is to be, as {@code --name value}; what is not said is as by default. */
+/** The options of a benchmark, given as {@code --name value}, with their defaults. */
 final class BenchOptions {
   private static final int BAD_USAGE = 2;
 

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A key that is written and read in turn, one operation soon after the answer to the one before.
- * Each read checks that the last acknowledged write is still there. What fails is tried again, so
- * that no write is replaced before it was read.
+ * Writes and reads one key in turn, one operation at a time, and checks each result. Each read
+ * checks that the last acknowledged write is still there. What fails is tried again, so that no
+ * write is replaced before it was read.
  */
 final class CheckedKey {
   private static final Executor SOON =

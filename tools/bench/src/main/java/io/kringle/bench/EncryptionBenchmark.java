@@ -1,5 +1,7 @@
 package io.kringle.bench;
 
+import static io.kringle.bench.Percentiles.median;
+
 import io.kringle.Durability;
 import java.io.IOException;
 import java.time.Duration;
@@ -10,12 +12,11 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import java.util.function.ToDoubleFunction;
 
 /**
- * What encryption between nodes costs: two rings of three processes with the records in memory, one
- * of them encrypted, answer the same requests in turn. Prints rounds, their medians, and whether
- * the marks hold: at 64 in flight 0.8 of the rate, at 1 in flight 15 µs more.
+ * Measures the cost of encryption between nodes: two rings of three processes with the records in
+ * memory, one of them encrypted, answer the same requests in turn. Prints rounds, their medians,
+ * and whether the marks hold: at 64 in flight 0.8 of the rate, at 1 in flight 15 µs more.
  */
 public final class EncryptionBenchmark {
   private static final int KEYS = 10_000;
@@ -116,10 +117,6 @@ public final class EncryptionBenchmark {
         median(with, Load.Measured::processorMicros),
         Machine.load());
     return holds;
-  }
-
-  private static double median(List<Load.Measured> rounds, ToDoubleFunction<Load.Measured> value) {
-    return rounds.stream().mapToDouble(value).sorted().toArray()[rounds.size() / 2];
   }
 
   private Load.Measured one(String what, BenchRing ring, int inFlight) throws InterruptedException {

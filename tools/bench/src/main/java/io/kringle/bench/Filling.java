@@ -4,7 +4,7 @@ import io.kringle.KringleStore;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 
-/** Records that are there before something is measured. */
+/** Preloads records before a measurement. */
 final class Filling {
   private static final int IN_FLIGHT = 64;
 

@@ -14,8 +14,8 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What it costs that there are more records: three nodes in three processes are filled further and
- * further, and at each size random keys are written, 64 at a time, the heap in use is measured
+ * Measures how the store slows down as it grows: three nodes in three processes are filled further
+ * and further, and at each size random keys are written, 64 at a time, the heap in use is measured
  * after a collection, and a node is killed and started again. Ends with exit code 1 if writes at
  * any size have less than 0.8 of the rate that they have at the first one, or if a node takes
  * longer than 10 seconds from its start until it is a member of the ring again.

@@ -1,5 +1,7 @@
 package io.kringle.bench;
 
+import static io.kringle.bench.Percentiles.median;
+
 import io.kringle.Durability;
 import io.kringle.NodeInfo;
 import io.kringle.testkit.Pause;
@@ -10,10 +12,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.function.ToDoubleFunction;
 
 /**
- * What clients feel while a node joins that has many records to receive: three nodes under a steady
+ * Measures client latency while a joining node receives many records: three nodes under a steady
  * load, first alone, then with a fourth that gets three quarters of what there is; then it leaves,
  * and the next round begins. In the first round the three have not filled a new node before. Ends
  * with exit code 1 if the 99th percentile was then above five times what it was before, in the
@@ -149,10 +150,5 @@ public final class JoinBenchmark {
         ratio <= MARK,
         Machine.load());
     return ratio <= MARK;
-  }
-
-  private static double median(List<Round> rounds, ToDoubleFunction<Round> of) {
-    double[] sorted = rounds.stream().mapToDouble(of).sorted().toArray();
-    return sorted[sorted.length / 2];
   }
 }

@@ -9,8 +9,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 
 /**
- * One closed loop: so many requests in flight until the time is over. Answers are counted on one
- * thread.
+ * Generates closed-loop load: a fixed number of requests in flight until the time is over. Answers
+ * are counted on one thread.
  */
 final class Load {
   private static final int SAMPLES = 1 << 20;
@@ -81,7 +81,7 @@ final class Load {
   /** Counts an answer; whether the next request is to be sent. */
   boolean answered(long nanos) {
     latencies[answered++ % SAMPLES] = nanos;
-    last = begin + (System.nanoTime() - begin);
+    last = System.nanoTime();
     if (last < end) {
       return true;
     }
@@ -129,9 +129,9 @@ final class Load {
     static Measured of(long count, long nanos, long[] sorted, long processorNanos) {
       return new Measured(
           count * 1e9 / nanos,
-          sorted[sorted.length / 2] / 1e3,
-          sorted[(int) (sorted.length * 99L / 100)] / 1e3,
-          sorted[(int) (sorted.length * 999L / 1_000)] / 1e3,
+          Percentiles.millis(sorted, 50) * 1e3,
+          Percentiles.millis(sorted, 99) * 1e3,
+          Percentiles.millis(sorted, 99.9) * 1e3,
           processorNanos / 1e3 / count);
     }
 

@@ -3,7 +3,9 @@ package io.kringle.bench;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 
-/** What a measurement ran on: figures of different machines say nothing about each other. */
+/**
+ * Describes the machine of a measurement, since figures from different machines are not comparable.
+ */
 final class Machine {
   private Machine() {}
 

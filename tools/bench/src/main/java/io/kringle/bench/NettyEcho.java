@@ -20,8 +20,8 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 
 /**
- * The yardstick: frames of a length and 100 bytes, echoed by Netty alone, flushed once for all that
- * arrived together.
+ * The baseline: a plain Netty server that echoes length-prefixed frames of 100 bytes, with one
+ * flush per read.
  */
 final class NettyEcho {
   private static final int MAX_FRAME = 1 << 20;

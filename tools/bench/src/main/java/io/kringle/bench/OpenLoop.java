@@ -11,8 +11,8 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Requests by a fixed schedule, whether those before are answered or not. Latencies count from when
- * a request was due.
+ * Generates open-loop load: requests on a fixed schedule, whether or not earlier ones were
+ * answered. Latencies count from when a request was due.
  */
 final class OpenLoop {
   private static final Duration BEAT = Duration.ofMillis(1);
@@ -97,11 +97,7 @@ final class OpenLoop {
             .mapToLong(number -> nanos[number])
             .sorted()
             .toArray();
-    return new Some(sorted.length, at(sorted, 50), at(sorted, 99));
-  }
-
-  private static double at(long[] sorted, int percent) {
-    return sorted.length == 0 ? 0 : sorted[(int) (sorted.length * (long) percent / 100)] / 1e6;
+    return new Some(sorted.length, Percentiles.millis(sorted, 50), Percentiles.millis(sorted, 99));
   }
 
   /** Some of the requests. */

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A Java process of its own, with the options and the class path of this one. It says one line once
- * it serves, and ends when its input does.
+ * A child JVM with the options and the class path of this one. It says one line once it serves, and
+ * ends when its input does.
  */
 final class OtherProcess implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 10;

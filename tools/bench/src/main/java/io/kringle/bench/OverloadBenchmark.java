@@ -19,11 +19,11 @@ import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
- * What becomes of a service that is offered too much. Each request needs one processor for 5 ms;
- * that is a timer here, so that five nodes of as many processors fit on one machine. First one node
- * is offered several times what it can take, by a fixed schedule. Then all of five are offered half
- * of that, where one takes ten times as long and any may handle what another has no room for. Ends
- * with exit code 1 if a mark is missed.
+ * Measures a service that receives more requests than it can handle. Each request needs one
+ * processor for 5 ms; that is a timer here, so that five nodes of as many processors fit on one
+ * machine. First one node is offered several times what it can take, by a fixed schedule. Then all
+ * of five are offered half of that, where one takes ten times as long and any may handle what
+ * another has no room for. Ends with exit code 1 if a mark is missed.
  */
 public final class OverloadBenchmark {
   private static final int NODES = 5;

@@ -4,8 +4,8 @@ import com.sun.management.OperatingSystemMXBean;
 import java.lang.management.ManagementFactory;
 
 /**
- * What this process and the processes that it started have used of the processors, compilers and
- * garbage collectors included. Systems count it in steps of about 10 ms.
+ * Reads the CPU time of this process and its children, including compilers and garbage collectors.
+ * Systems count it in steps of about 10 ms.
  */
 final class ProcessorTime {
   private ProcessorTime() {}

@@ -17,9 +17,9 @@ import java.util.Locale;
 import java.util.SplittableRandom;
 
 /**
- * How fast the simulator is without what it simulates: nodes that send each message on to another
- * peer, and wait for the next with a timeout that is called off in time. Prints rounds, their
- * median, and whether the mark of 500 000 messages per second holds.
+ * Measures the overhead of the simulator itself: nodes that send each message on to another peer,
+ * and wait for the next with a timeout that is called off in time. Prints rounds, their median, and
+ * whether the mark of 500 000 messages per second holds.
  */
 public final class SimulatorBenchmark {
   private static final int ROUNDS = 7;

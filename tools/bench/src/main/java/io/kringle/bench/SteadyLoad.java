@@ -12,8 +12,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
- * So many operations a second, whether those before are answered or not: reads and writes in equal
- * parts, of keys drawn at random. Latencies count from when an operation was due.
+ * Generates a fixed rate of operations, whether or not earlier ones were answered: reads and writes
+ * in equal parts, of keys drawn at random. Latencies count from when an operation was due.
  */
 final class SteadyLoad implements AutoCloseable {
   private static final long BEAT_MICROS = 2_000;
@@ -76,16 +76,16 @@ final class SteadyLoad implements AutoCloseable {
   synchronized Window take() {
     long[] all = Arrays.copyOf(latencies, count);
     Arrays.sort(all);
-    Window window = new Window(count, failed, at(all, 50), at(all, 99), at(all, 100));
+    Window window =
+        new Window(
+            count,
+            failed,
+            Percentiles.millis(all, 50),
+            Percentiles.millis(all, 99),
+            Percentiles.millis(all, 100));
     count = 0;
     failed = 0;
     return window;
-  }
-
-  private static double at(long[] sorted, int percent) {
-    return sorted.length == 0
-        ? 0
-        : sorted[Math.min(sorted.length - 1, sorted.length * percent / 100)] / 1e6;
   }
 
   /** Some time of it. */

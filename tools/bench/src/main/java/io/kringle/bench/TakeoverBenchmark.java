@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 
 /**
- * For how long a key stands still when its leader is killed, and whether a write is lost. Each key
- * is written and read in turn, so that its leader has a lease; a round kills the node that leads
- * most of the keys, and the longest time between two acknowledged writes of a key counts. Ends with
- * exit code 1 if that is over 300 ms in the median round or over 700 ms in the worst, or if an
- * acknowledged write is missing.
+ * Measures how long a key is unavailable when its leader is killed, and checks that no write is
+ * lost. Each key is written and read in turn, so that its leader has a lease; a round kills the
+ * node that leads most of the keys, and the longest time between two acknowledged writes of a key
+ * counts. Ends with exit code 1 if that is over 300 ms in the median round or over 700 ms in the
+ * worst, or if an acknowledged write is missing.
  */
 public final class TakeoverBenchmark {
   private static final int KEYS = 48;

@@ -18,8 +18,8 @@ import java.util.function.LongPredicate;
 import java.util.stream.LongStream;
 
 /**
- * What became of tasks while nodes were killed, by the {@link AttemptFile}s of all processes, the
- * killed ones among them.
+ * Checks the outcomes of tasks while nodes were killed, from the {@link AttemptFile}s of all
+ * processes, the killed ones among them.
  *
  * <p>An attempt that has succeeded is the outcome of its task if its process lived on to tell it.
  * Of those that ended just before their process was killed, the queue is asked at once which ones

@@ -21,11 +21,11 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * How fast a queue is: tasks of 100 bytes that do nothing, enqueued by one of three nodes in three
- * processes and run by all of them, until the last outcome is recorded. The yardsticks are writes
- * of records, and messages of a topic with a subscriber at each node, by the same node; they can be
- * left out. Prints rounds in turn, and medians. With {@code --waiting}, the last rounds are
- * repeated behind so many tasks that are due.
+ * Measures the throughput of a queue: tasks of 100 bytes that do nothing, enqueued by one of three
+ * nodes in three processes and run by all of them, until the last outcome is recorded. The
+ * yardsticks are writes of records, and messages of a topic with a subscriber at each node, by the
+ * same node; they can be left out. Prints rounds in turn, and medians. With {@code --waiting}, the
+ * last rounds are repeated behind so many tasks that are due.
  */
 public final class TaskBenchmark {
   private static final int WARM_UP_IN_FLIGHT = 64;
@@ -271,11 +271,8 @@ public final class TaskBenchmark {
       line(inFlight, "done", round.done());
     }
     Round median = rounds.get(rounds.size() / 2);
-    double[] ofPublishing =
-        rounds.stream()
-            .mapToDouble(round -> round.done().rate() / round.published().rate())
-            .sorted()
-            .toArray();
+    double ofPublishing =
+        Percentiles.median(rounds, round -> round.done().rate() / round.published().rate());
     System.out.printf(
         Locale.ROOT,
         "result what=tasks durability=%s in-flight=%d done=%.0f published=%.0f put=%.0f"
@@ -286,7 +283,7 @@ public final class TaskBenchmark {
         median.done().rate(),
         median.published().rate(),
         median.put().rate(),
-        ofPublishing[ofPublishing.length / 2],
+        ofPublishing,
         median.enqueued().medianMicros(),
         median.enqueued().p99Micros(),
         median.put().medianMicros(),

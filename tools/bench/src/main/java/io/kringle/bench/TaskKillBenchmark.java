@@ -21,9 +21,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * What becomes of tasks when nodes are killed: in turn the one that leads the queue, and the one
- * that leads fewest, while all of them work and one adds tasks steadily. Others with a time are
- * spread over all of it. Ends with exit code 1 if a mark is missed, see the lines it prints.
+ * Measures a queue while nodes are killed: in turn the one that leads the queue, and the one that
+ * leads fewest, while all of them work and one adds tasks steadily. Others with a time are spread
+ * over all of it. Ends with exit code 1 if a mark is missed, see the lines it prints.
  */
 public final class TaskKillBenchmark {
   /** Of three nodes, the second one leads the queue with this name. */
@@ -212,7 +212,7 @@ public final class TaskKillBenchmark {
         pause,
         PAUSE_MARK,
         repeated.length,
-        percentile(repeated, 50),
+        Percentiles.millis(repeated, 50),
         p99(repeated),
         REPEATED_MARK,
         holds,
@@ -243,7 +243,7 @@ public final class TaskKillBenchmark {
         early,
         outcomes.lost(),
         outcomes.twice(),
-        percentile(late, 50),
+        Percentiles.millis(late, 50),
         quiet,
         QUIET_MARK,
         killed,
@@ -259,10 +259,6 @@ public final class TaskKillBenchmark {
   }
 
   private static double p99(long[] sorted) {
-    return percentile(sorted, 99);
-  }
-
-  private static double percentile(long[] sorted, int percent) {
-    return sorted.length == 0 ? 0 : sorted[(int) (sorted.length * (long) percent / 100)] / 1e6;
+    return Percentiles.millis(sorted, 99);
   }
 }

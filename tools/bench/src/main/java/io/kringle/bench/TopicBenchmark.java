@@ -18,10 +18,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.LongStream;
 
 /**
- * How fast one topic is: messages of 100 bytes, published by one of three nodes in three processes,
- * with a subscriber at each; the topic's root is one of the other two. The yardstick are writes of
- * records of 100 bytes to the same replicas by the same node: a publish is such a write, and three
- * deliveries besides. Prints rounds in turn, and medians.
+ * Measures the throughput of one topic: messages of 100 bytes, published by one of three nodes in
+ * three processes, with a subscriber at each; the topic's root is one of the other two. The
+ * yardstick are writes of records of 100 bytes to the same replicas by the same node: a publish is
+ * such a write, and three deliveries besides. Prints rounds in turn, and medians.
  */
 public final class TopicBenchmark {
   private static final int WARM_UP_IN_FLIGHT = 64;
@@ -192,7 +192,6 @@ public final class TopicBenchmark {
           round.delivered());
     }
     Round median = rounds.get(rounds.size() / 2);
-    double[] ratios = rounds.stream().mapToDouble(Round::ratio).sorted().toArray();
     System.out.printf(
         Locale.ROOT,
         "result what=topic durability=%s in-flight=%d published=%.0f delivered=%.0f ack-us=%.1f"
@@ -209,7 +208,7 @@ public final class TopicBenchmark {
         median.delivered().p99Micros(),
         median.delivered().p999Micros(),
         median.put().rate(),
-        ratios[ratios.length / 2],
+        Percentiles.median(rounds, Round::ratio),
         median.published().processorMicros(),
         median.put().processorMicros(),
         Machine.load());

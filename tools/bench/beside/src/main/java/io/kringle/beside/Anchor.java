@@ -1,6 +1,6 @@
 package io.kringle.beside;
 
-/** A queue that Kringle's is measured beside, as one of the processes that work on it sees it. */
+/** A third-party queue to compare with Kringle's, as seen by one worker process. */
 interface Anchor extends AutoCloseable {
   /** Adds a task, and returns once the queue has accepted it. */
   void enqueue(byte[] body) throws Exception;

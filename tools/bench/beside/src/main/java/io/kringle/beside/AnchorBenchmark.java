@@ -17,8 +17,8 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * How fast a queue is: tasks of 100 bytes that do nothing, enqueued by one of three processes and
- * run by all of them, until the last outcome is recorded.
+ * Measures the throughput of a queue: tasks of 100 bytes that do nothing, enqueued by one of three
+ * processes and run by all of them, until the last outcome is recorded.
  */
 public final class AnchorBenchmark {
   private static final int OTHERS = 2;
@@ -29,10 +29,10 @@ public final class AnchorBenchmark {
 
   private final Anchor anchor;
   private final Runs runs;
-  private final List<Member> others;
+  private final List<WorkerProcess> others;
   private final long roundNanos;
 
-  private AnchorBenchmark(Anchor anchor, Runs runs, List<Member> others, long roundNanos) {
+  private AnchorBenchmark(Anchor anchor, Runs runs, List<WorkerProcess> others, long roundNanos) {
     this.anchor = anchor;
     this.runs = runs;
     this.others = others;
@@ -48,11 +48,11 @@ public final class AnchorBenchmark {
   public static void main(String[] given) throws Exception {
     AnchorKind kind = AnchorKind.valueOf(given[0].toUpperCase(Locale.ROOT).replace('-', '_'));
     Runs runs = new Runs();
-    List<Member> others = new ArrayList<>();
+    List<WorkerProcess> others = new ArrayList<>();
     try (Anchor anchor = kind.found(runs)) {
       try {
         for (int i = 0; i < OTHERS; i++) {
-          others.add(Member.start(kind, anchor.address()));
+          others.add(WorkerProcess.start(kind, anchor.address()));
         }
         AnchorBenchmark benchmark =
             new AnchorBenchmark(anchor, runs, others, Long.parseLong(given[2]) * 1_000_000);
@@ -63,7 +63,7 @@ public final class AnchorBenchmark {
           System.out.println(benchmark.round(Integer.parseInt(inFlight)).describe(given[0]));
         }
       } finally {
-        for (Member other : others) {
+        for (WorkerProcess other : others) {
           other.close();
         }
       }
@@ -112,7 +112,7 @@ public final class AnchorBenchmark {
       LockSupport.parkNanos(LOOK_EVERY_NANOS);
     }
     List<Runs.Taken> all = new ArrayList<>(List.of(runs.take()));
-    for (Member other : others) {
+    for (WorkerProcess other : others) {
       all.add(other.take());
     }
     long last = all.stream().mapToLong(Runs.Taken::last).max().orElseThrow();
@@ -133,7 +133,7 @@ public final class AnchorBenchmark {
 
   private int done() throws IOException {
     int done = runs.count();
-    for (Member other : others) {
+    for (WorkerProcess other : others) {
       done += other.count();
     }
     return done;

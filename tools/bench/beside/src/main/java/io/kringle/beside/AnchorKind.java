@@ -2,7 +2,7 @@ package io.kringle.beside;
 
 import java.io.IOException;
 
-/** Which queue. */
+/** The third-party queues that can be measured. */
 enum AnchorKind {
   DB_SCHEDULER {
     @Override

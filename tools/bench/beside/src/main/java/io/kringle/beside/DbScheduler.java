@@ -14,9 +14,9 @@ import java.time.Instant;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A db-scheduler. It locks and fetches tasks in batches, as many as in the figures that its author
- * published with that strategy (pull request 175 of the library). A process that enqueues a task
- * looks for tasks at once, and the others when they poll.
+ * A task queue on db-scheduler. It locks and fetches tasks in batches, as many as in the figures
+ * that its author published with that strategy (pull request 175 of the library). A process that
+ * enqueues a task looks for tasks at once, and the others when they poll.
  */
 final class DbScheduler implements Anchor {
   private static final int THREADS = 20;

@@ -11,7 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The executor of one member of Hazelcast. With a bound, it rejects what its queue has no room for.
+ * Measures overload against the executor of one Hazelcast member. With a bound, it rejects what its
+ * queue has no room for.
  */
 final class HazelcastExecutor implements BusyService {
   private static final String NAME = "busy";

@@ -3,7 +3,7 @@ package io.kringle.beside;
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
 
-/** Members of Hazelcast that talk to nothing beyond this machine. */
+/** Configures Hazelcast members that use the loopback interface only. */
 final class HazelcastLoopback {
   private HazelcastLoopback() {}
 

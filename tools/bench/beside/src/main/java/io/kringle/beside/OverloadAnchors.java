@@ -13,9 +13,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * What becomes of Hazelcast's executor and of Akka's mailboxes when they are offered twice what
- * they can take: as they come, and with a bound. Requests come by a fixed schedule from the same
- * process, and times count from when a request was due.
+ * Measures Hazelcast's executor and Akka's mailboxes when they are offered twice what they can
+ * take: as they come, and with a bound. Requests come by a fixed schedule from the same process,
+ * and times count from when a request was due.
  */
 public final class OverloadAnchors {
   private static final Duration LENGTH = Duration.ofSeconds(10);

@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * Another process that works on the queue, with the options and the class path of this one. It ends
  * when its input does.
  */
-final class Member implements AutoCloseable {
+final class WorkerProcess implements AutoCloseable {
   private static final int COUNT = 'c';
   private static final int TAKE = 't';
   private static final long PATIENCE_SECONDS = 10;
@@ -23,20 +23,21 @@ final class Member implements AutoCloseable {
   private final Process process;
   private final DataInputStream answers;
 
-  private Member(Process process) {
+  private WorkerProcess(Process process) {
     this.process = process;
     this.answers = new DataInputStream(new BufferedInputStream(process.getInputStream()));
   }
 
   /** Starts one, and waits until it works. */
-  static Member start(AnchorKind kind, String address) throws IOException {
+  static WorkerProcess start(AnchorKind kind, String address) throws IOException {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(ManagementFactory.getRuntimeMXBean().getInputArguments());
-    command.addAll(List.of("-cp", System.getProperty("java.class.path"), Member.class.getName()));
+    command.addAll(
+        List.of("-cp", System.getProperty("java.class.path"), WorkerProcess.class.getName()));
     command.addAll(List.of(kind.name(), address));
-    Member member =
-        new Member(
+    WorkerProcess member =
+        new WorkerProcess(
             new ProcessBuilder(command).redirectError(ProcessBuilder.Redirect.INHERIT).start());
     member.count();
     return member;

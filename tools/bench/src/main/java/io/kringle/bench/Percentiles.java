@@ -1,0 +1,19 @@
+package io.kringle.bench;
+
+import java.util.List;
+import java.util.function.ToDoubleFunction;
+
+/** Computes exact percentiles. The benchmarks keep all samples, so they need no histogram. */
+final class Percentiles {
+  private Percentiles() {}
+
+  /** Returns a percentile of ascending nanoseconds in milliseconds, or 0 without samples. */
+  static double millis(long[] sorted, double percent) {
+    int rank = Math.min(sorted.length - 1, (int) (sorted.length * percent / 100));
+    return sorted.length == 0 ? 0 : sorted[rank] / 1e6;
+  }
+
+  static <T> double median(List<T> rounds, ToDoubleFunction<T> figure) {
+    return rounds.stream().mapToDouble(figure).sorted().toArray()[rounds.size() / 2];
+  }
+}
