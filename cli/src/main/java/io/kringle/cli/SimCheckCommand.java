@@ -34,8 +34,8 @@ import picocli.CommandLine.TypeConversionException;
     description = {
       "Read histories, as 'sim store --history' writes them, and say whether each key's answers can"
           + " all have come from one register.",
-      "docs/history-format.md tells the format. Exits 1 if one cannot, or if it was not found out"
-          + " within the steps."
+      "docs/internals/history-format.md tells the format. Exits 1 if one cannot, or if it was not"
+          + " found out within the steps."
     },
     mixinStandardHelpOptions = true)
 final class SimCheckCommand implements Callable<Integer> {

@@ -46,8 +46,8 @@ final class SimStoreCommand extends SeedsCommand<StoreReport> {
       names = "--history",
       paramLabel = "FILE",
       description =
-          "Write what the clients asked and were told to this file, as docs/history-format.md says;"
-              + " for at most 1000 seeds.")
+          "Write what the clients asked and were told to this file, as"
+              + " docs/internals/history-format.md says; for at most 1000 seeds.")
   private @Nullable String history;
 
   @Override

@@ -21,17 +21,15 @@ import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
-/** What README.md tells people to type works as it says, and its links lead somewhere. */
+/** Checks that the commands in README.md and in the guides work as documented. */
 class ReadmeTest {
   private static final Path ROOT = root();
-  private static final Pattern LINK = Pattern.compile("\\]\\(([^)#:]+)(#[^)]*)?\\)");
 
   /** A word as a shell reads it: quoted, or without blanks. */
   private static final Pattern WORD = Pattern.compile("'([^']*)'|(\\S+)");
@@ -221,30 +219,5 @@ class ReadmeTest {
       }
     }
     assertThat(listed).isEqualTo(has);
-  }
-
-  @Test
-  void everyLinkLeadsSomewhere() throws IOException {
-    List<String> dead = new ArrayList<>();
-    int links = 0;
-    for (Path file : documents()) {
-      for (MatchResult link : LINK.matcher(Files.readString(file)).results().toList()) {
-        links++;
-        if (!Files.exists(file.resolveSibling(link.group(1)))) {
-          dead.add(file + ": " + link.group(1));
-        }
-      }
-    }
-    assertThat(dead).isEmpty();
-    assertThat(links).isGreaterThan(8);
-  }
-
-  private static List<Path> documents() throws IOException {
-    List<Path> documents =
-        new ArrayList<>(List.of(ROOT.resolve("README.md"), ROOT.resolve("CONTRIBUTING.md")));
-    try (Stream<Path> files = Files.walk(ROOT.resolve("docs"))) {
-      files.filter(file -> file.toString().endsWith(".md")).forEach(documents::add);
-    }
-    return documents;
   }
 }

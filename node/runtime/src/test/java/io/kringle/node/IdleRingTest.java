@@ -206,7 +206,7 @@ final class IdleRingTest {
     assertThat(sum(used) - sum(ofTrees)).as(used.toString()).isLessThan(sum(overlay) * 1.2);
   }
 
-  /** Prints the figures of docs/overlay.md. */
+  /** Prints the figures of docs/internals/overlay.md. */
   public static void main(String[] arguments) {
     Duration minutes = Duration.ofMinutes(10);
     print("ring and routing", overlay(minutes, minutes));

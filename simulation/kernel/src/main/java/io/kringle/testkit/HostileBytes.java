@@ -224,7 +224,7 @@ public final class HostileBytes {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  // The layout of the wire, as docs/architecture.md has it.
+  // The layout of the wire, as docs/internals/architecture.md has it.
 
   static void bytes(ByteArrayOutputStream out, byte[] bytes) {
     number(out, bytes.length);

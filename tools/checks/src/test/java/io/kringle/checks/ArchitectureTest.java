@@ -34,7 +34,10 @@ final class ArchitectureTest {
           .withImportOption(new ImportOption.DoNotIncludeTests())
           .importPackages("io.kringle");
 
-  /** The layers from the bottom up, as in docs/architecture.md, and those that each may know. */
+  /**
+   * The layers from the bottom up, as in docs/internals/architecture.md, and those that each may
+   * know.
+   */
   private static final Map<String, List<String>> LAYERS = layers();
 
   /** More classes of one package than this, each of which needs each other, are a knot. */

@@ -36,7 +36,8 @@ final class InvariantDocsTest {
   private static final Pattern CODE = Pattern.compile("`([A-Z][a-z][A-Za-z]*)(?:\\.([a-zA-Z]+))?`");
 
   @ParameterizedTest
-  @ValueSource(strings = {"docs/store.md", "docs/topics.md"})
+  @ValueSource(
+      strings = {"docs/internals/store.md", "docs/internals/topics.md", "docs/internals/tasks.md"})
   void everyInvariantNamesTestsThatThereAre(String document) throws IOException {
     Map<String, String> sources = sources();
     List<String> numbers = new ArrayList<>();
@@ -55,7 +56,7 @@ final class InvariantDocsTest {
   void everyDocumentNamesWhatThereIs() throws IOException {
     Map<String, String> sources = sources();
     List<String> missing = new ArrayList<>();
-    List<Path> documents = documents();
+    List<Path> documents = DocLinksTest.documents();
     for (Path document : documents) {
       for (String name : missing(Files.readString(document), sources)) {
         missing.add(document.getFileName() + ": " + name);
@@ -63,16 +64,6 @@ final class InvariantDocsTest {
     }
     assertThat(missing).isEmpty();
     assertThat(documents).hasSizeGreaterThan(10);
-  }
-
-  private static List<Path> documents() throws IOException {
-    Path root = Checkout.root();
-    List<Path> documents =
-        new ArrayList<>(List.of(root.resolve("README.md"), root.resolve("CONTRIBUTING.md")));
-    try (Stream<Path> files = Files.walk(root.resolve("docs"))) {
-      files.filter(file -> file.toString().endsWith(".md")).forEach(documents::add);
-    }
-    return documents;
   }
 
   @Test

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Finds out, once a node has started anew, whether its disk still has all that it has promised: it
  * asks its fellow members how far they know its storage to have been. What they answer decides what
- * it is from then on; docs/adr/0014 has the cases.
+ * it is from then on; docs/internals/adr/0014 has the cases.
  *
  * <p>Invariants: in an arc that was there at the start, nothing is promised before a majority of
  * its voters, this node included, has answered, by its log or by a later configuration ({@link

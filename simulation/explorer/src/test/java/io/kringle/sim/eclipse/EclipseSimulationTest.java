@@ -6,7 +6,7 @@ import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** A quarter of a small ring is hostile: what docs/security.md says of large ones. */
+/** A quarter of a small ring is hostile: what docs/internals/security.md says of large ones. */
 class EclipseSimulationTest {
   private static final int LOOKUPS = 300;
 

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /**
- * The marks of docs/overlay.md in a size that fits a build. What depends on the size is asserted as
- * it is at this size, a little above what was measured.
+ * The marks of docs/internals/overlay.md in a size that fits a build. What depends on the size is
+ * asserted as it is at this size, a little above what was measured.
  */
 @Tag("long")
 @Isolated("its rings fill the heap")

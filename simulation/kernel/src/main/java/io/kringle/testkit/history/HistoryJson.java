@@ -26,7 +26,10 @@ import io.kringle.testkit.history.Operation.Written;
 import java.util.Locale;
 import java.util.Optional;
 
-/** An operation as a line of JSON, as {@code docs/history-format.md} tells it to other checkers. */
+/**
+ * An operation as a line of JSON, as {@code docs/internals/history-format.md} tells it to other
+ * checkers.
+ */
 final class HistoryJson {
   private static final JsonMapper JSON =
       JsonMapper.builder()

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads history files: JSON Lines in UTF-8, as {@code docs/history-format.md} says. Empty lines are
- * ignored.
+ * Reads history files: JSON Lines in UTF-8, as {@code docs/internals/history-format.md} says. Empty
+ * lines are ignored.
  */
 public final class HistoryReader {
   /** The most operations of one file; more would not fit in memory. */

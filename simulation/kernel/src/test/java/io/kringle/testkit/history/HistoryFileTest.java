@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.testkit.Checkout;
 import io.kringle.testkit.history.Operation.Always;
 import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Condition;
@@ -45,7 +46,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The lines of history files, there and back, and files that are none. */
 class HistoryFileTest {
-  private static final Path DOCUMENT = Path.of("..", "docs", "history-format.md");
+  private static final Path DOCUMENT = Checkout.root().resolve("docs/internals/history-format.md");
 
   private static final String GET =
       "{\"client\":0,\"operation\":\"get\",\"key\":\"k\",\"arguments\":{},"

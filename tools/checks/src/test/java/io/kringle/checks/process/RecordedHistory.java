@@ -15,7 +15,10 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** Histories of real processes, as files: {@code docs/history-format.md} tells their format. */
+/**
+ * Histories of real processes, as files: {@code docs/internals/history-format.md} tells their
+ * format.
+ */
 final class RecordedHistory {
   private static final int MAX_STEPS = 1_000_000;
 
