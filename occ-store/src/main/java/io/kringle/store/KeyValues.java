@@ -112,7 +112,7 @@ public interface KeyValues {
    * @param after the cursor of the page before; empty: from the beginning. Any other text fails
    *     with {@code INVALID}
    * @param prefix of the keys that are wanted; empty: all
-   * @param limit how many at the most, 1 to {@value io.kringle.replication.Scan#MAX_SIZE}
+   * @param limit how many at the most, 1 to {@value io.kringle.replication.Scan#MAX_LIMIT}
    */
   void scan(Optional<String> after, String prefix, int limit, Consumer<Result<Page>> done);
 

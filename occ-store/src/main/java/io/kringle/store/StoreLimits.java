@@ -53,9 +53,9 @@ final class StoreLimits {
     if (from.isEmpty()) {
       return invalid("the cursor is none that a page has told");
     }
-    if (limit < 1 || limit > Scan.MAX_SIZE) {
+    if (limit < 1 || limit > Scan.MAX_LIMIT) {
       return invalid(
-          "the limit of a page must be between 1 and " + Scan.MAX_SIZE + ", was " + limit);
+          "the limit of a page must be between 1 and " + Scan.MAX_LIMIT + ", was " + limit);
     }
     return Optional.empty();
   }

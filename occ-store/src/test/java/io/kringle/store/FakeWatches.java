@@ -82,7 +82,7 @@ final class FakeWatches {
 
   private static void tell(FakeWatch watch, WatchEvent event) {
     boolean[] taken = new boolean[1];
-    watch.listener.told(List.of(event), () -> taken[0] = true);
+    watch.listener.onEvents(List.of(event), () -> taken[0] = true);
     if (!taken[0]) {
       throw new IllegalStateException("not taken within the call: " + event);
     }

@@ -16,15 +16,15 @@ import java.util.function.Consumer;
  * and replicated by the arc of that id. All items of an item collection that are changed together
  * are changed by one entry of the log; one that is removed leaves nothing behind.
  *
- * <p>Only the leader changes an item collection. Other nodes {@link #ask} it, and a {@link Handler}
- * there decides what that comes to. What a handler remembers besides the items is good for one
- * {@link LeaderTerm}: a later one begins with what the items say.
+ * <p>Only the leader changes an item collection. Other nodes {@link #request} it, and a {@link
+ * Handler} there decides what that comes to. What a handler remembers besides the items is good for
+ * one {@link LeaderTerm}: a later one begins with what the items say.
  *
  * <p>Called within steps of the node; callbacks come in a later step, exactly once.
  */
 public interface ItemCollections {
-  /** For so long a handler may hold the answer to a question that {@link #askHeld} has asked. */
-  Duration HOLD = Duration.ofSeconds(2);
+  /** For so long a handler may hold the answer to a question that {@link #longPoll} has asked. */
+  Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(2);
 
   /** The most that a crash sets {@link #time} back while a handler has a deadline. */
   Duration MAX_CLOCK_LOSS = Duration.ofSeconds(5);
@@ -40,13 +40,13 @@ public interface ItemCollections {
    * @param done the handler's answer; {@code UNAVAILABLE} if the question certainly had and will
    *     have no effect, {@code OUTCOME_UNKNOWN} if it may have
    */
-  void ask(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
+  void request(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
 
   /**
    * The same, for a question that the handler may hold until there is an answer, up to {@link
-   * #HOLD}. Any other counts as lost after a second, and is asked again.
+   * #LONG_POLL_TIMEOUT}. Any other counts as lost after a second, and is asked again.
    */
-  void askHeld(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
+  void longPoll(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
 
   /**
    * The time of an item collection that this node leads, in milliseconds since its arc was made. It
@@ -138,13 +138,13 @@ public interface ItemCollections {
      *
      * @param answer to be called once, in this step or a later one
      */
-    void asked(Id collection, Message request, Consumer<Message> answer);
+    void onRequest(Id collection, Message request, Consumer<Message> answer);
 
     /** Some item collections are led by this node from now on, or no more. */
-    void changed();
+    void onLeadershipChanged();
 
     /** There are items on this collection, which is led here. Told now and again. */
-    void found(Id collection);
+    void onItemsFound(Id collection);
 
     /**
      * Whether an item collection in this range is waiting for its {@link ItemCollections#time}.
@@ -158,9 +158,9 @@ public interface ItemCollections {
    * The time in which one node leads an item collection.
    *
    * @param arc the number of its arc
-   * @param epoch of that arc
+   * @param term of that arc
    */
-  record LeaderTerm(long arc, long epoch) {}
+  record LeaderTerm(long arc, long term) {}
 
   /**
    * An item.

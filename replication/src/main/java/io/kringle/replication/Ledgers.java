@@ -91,7 +91,7 @@ public interface Ledgers {
    *
    * @return empty if there is no replica here, or it is damaged: that is not an empty ledger
    */
-  Optional<Page> readHere(Id ledger, long after);
+  Optional<Page> readLocal(Id ledger, long after);
 
   /** Has the ledgers that this node leads told of, from now on; one listener. */
   void listen(Desk desk);

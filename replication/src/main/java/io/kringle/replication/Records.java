@@ -20,10 +20,10 @@ public interface Records {
   long MAX_BATCH_BYTES = 64L * 1024 * 1024;
 
   /** The shortest time to live. */
-  Duration MIN_LIFE = Retention.MIN_AGE;
+  Duration MIN_TTL = Retention.MIN_AGE;
 
   /** The longest time to live. */
-  Duration MAX_LIFE = Retention.MAX_AGE;
+  Duration MAX_TTL = Retention.MAX_AGE;
 
   /**
    * Reads a record as of some moment between the call and the answer.

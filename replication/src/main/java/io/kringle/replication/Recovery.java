@@ -10,7 +10,7 @@ import java.util.List;
  * @param arc as this node's replica knew it
  * @param lastIndex of the last entry in its log; what others have beyond it would be lost
  * @param lastTerm of that entry
- * @param filled whether it has all records up to there
+ * @param complete whether it has all records up to there
  * @param members what they say, this node included
  * @param obstacles why it must not be recovered here; empty if nothing is in the way
  * @param recovered whether it was
@@ -19,7 +19,7 @@ public record Recovery(
     ArcStatus arc,
     long lastIndex,
     long lastTerm,
-    boolean filled,
+    boolean complete,
     List<Member> members,
     List<String> obstacles,
     boolean recovered) {
@@ -29,8 +29,8 @@ public record Recovery(
     obstacles = List.copyOf(obstacles);
   }
 
-  public Recovery carriedOut() {
-    return new Recovery(arc, lastIndex, lastTerm, filled, members, obstacles, true);
+  public Recovery asRecovered() {
+    return new Recovery(arc, lastIndex, lastTerm, complete, members, obstacles, true);
   }
 
   /**

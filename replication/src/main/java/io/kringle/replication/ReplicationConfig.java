@@ -72,7 +72,7 @@ public record ReplicationConfig(
         "must be between 0s and 500ms",
         readLease);
     require(
-        !tombstoneAge.isNegative() && tombstoneAge.compareTo(Records.MAX_LIFE) <= 0,
+        !tombstoneAge.isNegative() && tombstoneAge.compareTo(Records.MAX_TTL) <= 0,
         "tombstone-age",
         "must be between 0s and 100 years",
         tombstoneAge);
@@ -129,9 +129,9 @@ public record ReplicationConfig(
    */
   public record Stop(Duration within, Duration keepPlace) {
     /** The longest time for which a place is kept. */
-    public static final Duration LONGEST = Duration.ofDays(1);
+    public static final Duration MAX_KEEP_PLACE = Duration.ofDays(1);
 
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
+    private static final Duration MIN_KEEP_PLACE = Duration.ofSeconds(1);
 
     /** Ten seconds to hand over, and as long to come back as in {@code reference.conf}. */
     public static final Stop DEFAULT = new Stop(Duration.ofSeconds(10), Duration.ofMinutes(5));
@@ -140,7 +140,7 @@ public record ReplicationConfig(
     public Stop {
       require(!within.isNegative(), "within", "must not be negative", within);
       require(
-          keepPlace.compareTo(SHORTEST) >= 0 && keepPlace.compareTo(LONGEST) <= 0,
+          keepPlace.compareTo(MIN_KEEP_PLACE) >= 0 && keepPlace.compareTo(MAX_KEEP_PLACE) <= 0,
           "keep-place",
           "must be between 1s and 24h",
           keepPlace);

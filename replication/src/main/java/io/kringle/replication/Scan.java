@@ -16,20 +16,20 @@ import java.util.Optional;
  *
  * @param from where to begin
  * @param prefix of the keys that are wanted; empty: all
- * @param limit how many records at the most, 1 to {@value #MAX_SIZE}
+ * @param limit how many records at the most, 1 to {@value #MAX_LIMIT}
  */
 public record Scan(Position from, String prefix, int limit) {
   /** Before the first record. */
   public static final Position START = new Position(Id.ZERO, "");
 
   /** The most records of a page. */
-  public static final int MAX_SIZE = 1_000;
+  public static final int MAX_LIMIT = 1_000;
 
   /** Checks the limit. */
   public Scan {
-    if (limit < 1 || limit > MAX_SIZE) {
+    if (limit < 1 || limit > MAX_LIMIT) {
       throw new IllegalArgumentException(
-          "the limit of a page must be between 1 and " + MAX_SIZE + ", was " + limit);
+          "the limit of a page must be between 1 and " + MAX_LIMIT + ", was " + limit);
     }
   }
 

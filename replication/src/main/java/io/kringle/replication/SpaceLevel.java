@@ -3,14 +3,14 @@ package io.kringle.replication;
 /** Which writes a storage accepts, given its {@link StorageSpace}. */
 public enum SpaceLevel {
   /** All writes. */
-  PLENTY,
+  OK,
 
   /**
    * No new data from clients. Data that a leader has already accepted is still replicated, because
    * the deletes that free space follow it in the log.
    */
-  LITTLE,
+  LOW,
 
   /** No data at all: only deletes, elections and membership changes. */
-  NONE
+  FULL
 }

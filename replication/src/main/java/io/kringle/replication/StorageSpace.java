@@ -3,11 +3,11 @@ package io.kringle.replication;
 /** The space that a storage has left, measured against the limit that applies to it. Immutable. */
 public sealed interface StorageSpace {
   /** Returns which writes the storage accepts. */
-  SpaceLevel room();
+  SpaceLevel level();
 
   /** Returns whether the node should release what it keeps only as an optimization. */
   default boolean isLow() {
-    return room() != SpaceLevel.PLENTY;
+    return level() != SpaceLevel.OK;
   }
 
   /** Returns the limit as a predicate, such as "less than 128 MiB free (store.reserve)". */
@@ -32,19 +32,19 @@ public sealed interface StorageSpace {
     public static Disk of(SpaceLevel room) {
       long free =
           switch (room) {
-            case PLENTY -> Long.MAX_VALUE;
-            case LITTLE -> NOMINAL_RESERVE / 2;
-            case NONE -> 0;
+            case OK -> Long.MAX_VALUE;
+            case LOW -> NOMINAL_RESERVE / 2;
+            case FULL -> 0;
           };
       return new Disk(free, NOMINAL_RESERVE);
     }
 
     @Override
-    public SpaceLevel room() {
+    public SpaceLevel level() {
       if (freeBytes == 0 || freeBytes < reserveBytes / 2) {
-        return SpaceLevel.NONE;
+        return SpaceLevel.FULL;
       }
-      return freeBytes < reserveBytes ? SpaceLevel.LITTLE : SpaceLevel.PLENTY;
+      return freeBytes < reserveBytes ? SpaceLevel.LOW : SpaceLevel.OK;
     }
 
     @Override
@@ -64,11 +64,11 @@ public sealed interface StorageSpace {
     private static final double LOW_THRESHOLD = 0.8;
 
     @Override
-    public SpaceLevel room() {
+    public SpaceLevel level() {
       if (usedBytes >= hardLimitBytes) {
-        return SpaceLevel.NONE;
+        return SpaceLevel.FULL;
       }
-      return usedBytes >= limitBytes ? SpaceLevel.LITTLE : SpaceLevel.PLENTY;
+      return usedBytes >= limitBytes ? SpaceLevel.LOW : SpaceLevel.OK;
     }
 
     /** Returns whether 80 % of the limit is in use. */

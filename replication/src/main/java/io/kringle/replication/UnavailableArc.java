@@ -11,16 +11,16 @@ import java.util.List;
  *
  * @param number the arc's name
  * @param arc the range
- * @param lasts for how long that has been so; not negative
+ * @param duration for how long that has been so; not negative
  * @param members the voters, and whether each is there
  */
-public record UnavailableArc(long number, Arc arc, Duration lasts, List<Member> members) {
+public record UnavailableArc(long number, Arc arc, Duration duration, List<Member> members) {
   /**
    * How long a change of leaders takes at the most, as a rule: 2.4 s until the ring has found the
    * old one dead, up to 0.4 s until a member stands, and the votes. Only what lasts longer is worth
    * a person's time.
    */
-  public static final Duration ELECTION = Duration.ofSeconds(5);
+  public static final Duration MAX_ELECTION_TIME = Duration.ofSeconds(5);
 
   /** The state of a {@linkplain Member#isBarred barred} member, for health reports. */
   public static final String BARRED = "may not vote, as its disk is an old copy or has lost writes";
@@ -32,7 +32,7 @@ public record UnavailableArc(long number, Arc arc, Duration lasts, List<Member> 
 
   /** Whether it has lasted longer than an election takes. */
   public boolean isOverdue() {
-    return lasts.compareTo(ELECTION) > 0;
+    return duration.compareTo(MAX_ELECTION_TIME) > 0;
   }
 
   /**
@@ -40,7 +40,7 @@ public record UnavailableArc(long number, Arc arc, Duration lasts, List<Member> 
    * that member and the missing ones may have had the latest writes.
    */
   public boolean isBlocked() {
-    long voting = members.stream().filter(each -> each.isThere() && !each.isBarred()).count();
+    long voting = members.stream().filter(each -> each.isReachable() && !each.isBarred()).count();
     return voting <= members.size() / 2 && members.stream().anyMatch(Member::isBarred);
   }
 
@@ -54,8 +54,8 @@ public record UnavailableArc(long number, Arc arc, Duration lasts, List<Member> 
    * A member that votes.
    *
    * @param peer the node
-   * @param isThere whether it lives and is reached, as far as this node can tell
+   * @param isReachable whether it lives and is reached, as far as this node can tell
    * @param isBarred whether it may not vote, because its disk has lost something
    */
-  public record Member(Peer peer, boolean isThere, boolean isBarred) {}
+  public record Member(Peer peer, boolean isReachable, boolean isBarred) {}
 }

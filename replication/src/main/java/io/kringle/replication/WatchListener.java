@@ -13,5 +13,5 @@ public interface WatchListener {
    * @param taken to be run, in a step of the node, when more may come; until then there is nothing
    *     but a few such lists in memory, and the rest is asked for again
    */
-  void told(List<WatchEvent> events, Runnable taken);
+  void onEvents(List<WatchEvent> events, Runnable taken);
 }

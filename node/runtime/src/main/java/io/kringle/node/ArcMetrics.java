@@ -14,9 +14,12 @@ final class ArcMetrics {
   private ArcMetrics() {}
 
   static void add(Replication replication, MetricsSnapshot metrics) {
-    List<UnavailableArc> unserved = replication.unserved();
+    List<UnavailableArc> unserved = replication.unavailableArcs();
     Duration longest =
-        unserved.stream().map(UnavailableArc::lasts).max(Duration::compareTo).orElse(Duration.ZERO);
+        unserved.stream()
+            .map(UnavailableArc::duration)
+            .max(Duration::compareTo)
+            .orElse(Duration.ZERO);
     long degraded = 0;
     long lag = 0;
     for (ArcStatus arc : replication.records().arcs()) {

@@ -116,10 +116,10 @@ final class HealthCheck implements RingListener {
 
   private void lookAtArcs(List<String> problems) {
     replication.diskProblem().ifPresent(problems::add);
-    if (!replication.holdsAnything()) {
+    if (!replication.hasReplicas()) {
       problems.add("the node keeps no arc: no group has taken it in yet");
     }
-    replication.unserved().stream()
+    replication.unavailableArcs().stream()
         .filter(arc -> arc.isOverdue() || !hasSettled)
         .forEach(arc -> problems.add(line(arc)));
     int broken = replication.stats().broken();
@@ -134,7 +134,7 @@ final class HealthCheck implements RingListener {
             arc.number(),
             arc.arc().from().brief(),
             arc.arc().to().brief(),
-            arc.lasts().toSeconds(),
+            arc.duration().toSeconds(),
             arc.members().stream().map(this::line).collect(Collectors.joining(", ")),
             arc.isBlocked() ? "; " + UnavailableArc.remedy(arc.number()) : "");
   }
@@ -144,7 +144,7 @@ final class HealthCheck implements RingListener {
     String state =
         peer.equals(ring.self())
             ? "is this node"
-            : member.isThere() ? "is reached" : "is not reached";
+            : member.isReachable() ? "is reached" : "is not reached";
     return "%s at %s %s%s"
         .formatted(
             peer.id().brief(),

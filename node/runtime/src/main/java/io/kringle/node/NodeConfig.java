@@ -100,7 +100,7 @@ public record NodeConfig(
     requireTime("restart-window", restartWindow);
     require(
         keepPlace.compareTo(MIN_ABSENCE) >= 0
-            && keepPlace.compareTo(ReplicationConfig.Stop.LONGEST) <= 0,
+            && keepPlace.compareTo(ReplicationConfig.Stop.MAX_KEEP_PLACE) <= 0,
         "keep-place",
         "must be between 1s and 24h",
         keepPlace);

@@ -50,7 +50,7 @@ final class NodeInfos {
         of(found.arc()),
         found.lastIndex(),
         found.lastTerm(),
-        found.filled(),
+        found.complete(),
         found.members().stream()
             .map(each -> new ArcRecovery.Member(member(each.peer()), each.state()))
             .toList(),

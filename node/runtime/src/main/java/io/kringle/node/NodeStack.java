@@ -138,7 +138,7 @@ public final class NodeStack implements ProtocolStack {
    * the id of its ring.
    */
   private void bootstrap() {
-    if (!replication.holdsAnything()) {
+    if (!replication.hasReplicas()) {
       replication.bootstrap();
     }
   }
@@ -185,12 +185,12 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void stop(Runnable done) {
-    tasks.stop(() -> replication.standAside(() -> ring.leave(done)));
+    tasks.stop(() -> replication.prepareRestart(() -> ring.leave(done)));
   }
 
   /** Returns whether this node has neither records nor ledgers, and has voted for none. */
   boolean keepsNothing() {
-    return replication.keepsNothing();
+    return replication.isEmpty();
   }
 
   /**
@@ -203,7 +203,7 @@ public final class NodeStack implements ProtocolStack {
   void giveWay(Runnable done, Runnable kept) {
     replication.handOver(
         () -> {
-          if (replication.keepsNothing()) {
+          if (replication.isEmpty()) {
             ring.leave(() -> {});
             done.run();
           } else {
@@ -228,7 +228,7 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void stay() {
-    replication.stay();
+    replication.cancelLeave();
   }
 
   @Override
@@ -382,14 +382,14 @@ public final class NodeStack implements ProtocolStack {
     replication.onOutdated(listener);
   }
 
-  /** As {@link Replication#unserved}. */
+  /** As {@link Replication#unavailableArcs}. */
   public List<UnavailableArc> unserved() {
-    return replication.unserved();
+    return replication.unavailableArcs();
   }
 
-  /** As {@link Replication#durablyHeardOf}. */
+  /** As {@link Replication#durableSequenceOf}. */
   public long durablyHeardOf(Peer other) {
-    return replication.durablyHeardOf(other);
+    return replication.durableSequenceOf(other);
   }
 
   /** Adds a source of metrics, which {@link #metrics} includes. */
@@ -439,7 +439,7 @@ public final class NodeStack implements ProtocolStack {
         .counter("replication.sent", stats.sent())
         .counter("replication.damaged", stats.damaged())
         .counter("replication.recovered", stats.recovered())
-        .gauge("replication.room", stats.space().room() == SpaceLevel.PLENTY ? 1 : 0);
+        .gauge("replication.room", stats.space().level() == SpaceLevel.OK ? 1 : 0);
     double used = 0;
     double limit = 0;
     if (stats.space() instanceof StorageSpace.Memory memory) {

@@ -10,7 +10,7 @@ final class SpaceHealth {
 
   /** Returns a problem if writes are rejected. */
   static Optional<String> problem(StorageSpace space) {
-    if (space.room() == SpaceLevel.PLENTY) {
+    if (space.level() == SpaceLevel.OK) {
       return Optional.empty();
     }
     String subject =

@@ -18,9 +18,7 @@ import java.util.function.Consumer;
 public final class MemoryStorage extends TableStorage {
   private static final AtomicLong USED_BY_JVM = new AtomicLong();
 
-  /**
-   * The share of the heap above the limit that replication may use: see {@link SpaceLevel#LITTLE}.
-   */
+  /** The share of the heap above the limit that replication may use: see {@link SpaceLevel#LOW}. */
   private static final double REPLICATION_SHARE = 0.1;
 
   private final Executor step;

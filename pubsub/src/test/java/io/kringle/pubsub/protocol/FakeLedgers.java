@@ -233,7 +233,7 @@ public final class FakeLedgers implements Ledgers {
   }
 
   @Override
-  public Optional<Page> readHere(Id ledger, long after) {
+  public Optional<Page> readLocal(Id ledger, long after) {
     return shared.isDamaged ? Optional.empty() : Optional.of(page(ledger, after));
   }
 

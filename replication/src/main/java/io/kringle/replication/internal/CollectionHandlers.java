@@ -33,6 +33,6 @@ public final class CollectionHandlers {
   }
 
   void leadershipChanged() {
-    byKind.values().forEach(ItemCollections.Handler::changed);
+    byKind.values().forEach(ItemCollections.Handler::onLeadershipChanged);
   }
 }

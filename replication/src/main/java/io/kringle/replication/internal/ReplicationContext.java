@@ -61,7 +61,7 @@ public final class ReplicationContext {
   public final Map<Id, Long> deadSince = new TreeMap<>();
 
   /** Of this node's disk, as of the last tick. */
-  private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.PLENTY);
+  private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);
 
   private Promises promises = this::transmit;
 
@@ -161,7 +161,7 @@ public final class ReplicationContext {
 
   /** Returns which writes this node's storage accepts. */
   public SpaceLevel room() {
-    return space.room();
+    return space.level();
   }
 
   public Peer self() {

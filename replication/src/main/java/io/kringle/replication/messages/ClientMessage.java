@@ -32,7 +32,7 @@ public interface ClientMessage extends Message {
    *
    * @param arc to which the owner can send callers from then on
    */
-  record LookAround(Arc arc, Peer leader) implements ClientMessage {}
+  record NeighboursRequest(Arc arc, Peer leader) implements ClientMessage {}
 
   /**
    * By which configuration do you keep this arc? Asked before the word of a node counts that is not
@@ -40,7 +40,7 @@ public interface ClientMessage extends Message {
    *
    * @param at where the arc begins
    */
-  record Vouch(long arc, Id at) implements ClientMessage {}
+  record ConfigurationRequest(long arc, Id at) implements ClientMessage {}
 
   /** What changes something: one that is not answered may have taken effect, or yet take it. */
   interface Mutation extends ClientMessage {
@@ -52,7 +52,7 @@ public interface ClientMessage extends Message {
   interface Reply extends ClientMessage {}
 
   /** What becomes of a write, or of an item that is appended. */
-  sealed interface OperateReply extends Reply
+  sealed interface MutationReply extends Reply
       permits RecordMessage.WriteReply,
           RecordMessage.Forgotten,
           LedgerMessage.Added,
@@ -60,7 +60,7 @@ public interface ClientMessage extends Message {
           NotLeader,
           Dropped,
           Busy,
-          NoRoom,
+          OutOfSpace,
           NoMajority {}
 
   /** The leader's own account of the arc. */
@@ -77,7 +77,7 @@ public interface ClientMessage extends Message {
    * @param splits which the arc has been through
    * @param leaderless whether the replica knows of no leader
    */
-  record Vouched(
+  record ConfigurationReply(
       Peer by,
       long arc,
       long term,
@@ -86,7 +86,7 @@ public interface ClientMessage extends Message {
       List<PastSplit> splits,
       @Added boolean leaderless)
       implements Reply {
-    public Vouched {
+    public ConfigurationReply {
       FieldRanges.place(committed.generation(), term);
       FieldRanges.place(newest.generation(), term);
       splits = List.copyOf(splits);
@@ -99,8 +99,8 @@ public interface ClientMessage extends Message {
    * @param nodes in clockwise order
    * @param closed whether they are the whole ring
    */
-  record Around(List<Peer> nodes, boolean closed) implements Reply {
-    public Around {
+  record NeighboursReply(List<Peer> nodes, boolean closed) implements Reply {
+    public NeighboursReply {
       nodes = List.copyOf(nodes);
       if (nodes.isEmpty()) {
         throw new IllegalArgumentException(
@@ -108,14 +108,14 @@ public interface ClientMessage extends Message {
       }
     }
 
-    public static Around of(LeafSet leaves) {
+    public static NeighboursReply of(LeafSet leaves) {
       boolean closed = leaves.isWholeRing();
       List<Peer> left = leaves.counterClockwise();
       Id first = closed ? Id.ZERO : left.get(left.size() - 1).id();
       List<Peer> nodes = new ArrayList<>(leaves.peers());
       nodes.add(leaves.self());
       nodes.sort(Comparator.comparing(each -> each.id().minus(first)));
-      return new Around(nodes, closed);
+      return new NeighboursReply(nodes, closed);
     }
 
     /** Where they are all the nodes that there are. */
@@ -132,7 +132,7 @@ public interface ClientMessage extends Message {
    * @param leader of the arc, if that is known
    * @param others nodes that may know more
    */
-  record NotLeader(Optional<Peer> leader, List<Peer> others) implements OperateReply {
+  record NotLeader(Optional<Peer> leader, List<Peer> others) implements MutationReply {
     public static final NotLeader UNKNOWN = new NotLeader(Optional.empty(), List.of());
 
     public NotLeader {
@@ -141,18 +141,18 @@ public interface ClientMessage extends Message {
   }
 
   /** It was appended, then leadership was lost: it may take effect or not. */
-  record Dropped() implements OperateReply {}
+  record Dropped() implements MutationReply {}
 
   /** Too much waits already; nothing was done. */
-  record Busy() implements OperateReply {}
+  record Busy() implements MutationReply {}
 
   /**
    * The leader or a majority is out of space; nothing was done.
    *
    * @param message for the caller; names the limit
    */
-  record NoRoom(String message) implements OperateReply {}
+  record OutOfSpace(String message) implements MutationReply {}
 
   /** A majority is dead; nothing was done. */
-  record NoMajority() implements OperateReply {}
+  record NoMajority() implements MutationReply {}
 }

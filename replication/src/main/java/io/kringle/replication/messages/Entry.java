@@ -104,7 +104,7 @@ public sealed interface Entry extends Message {
    * Tombstones go. No entry between the last one that touched such a record and this one touches
    * it, so all replicas agree about what goes.
    */
-  record Collect(long term, List<Gone> tombstones) implements Entry {
+  record Collect(long term, List<Tombstone> tombstones) implements Entry {
     public Collect {
       tombstones = List.copyOf(tombstones);
     }
@@ -116,7 +116,7 @@ public sealed interface Entry extends Message {
    * @param version that it had
    * @param index of the last entry that touched it
    */
-  record Gone(String key, long version, long index) {}
+  record Tombstone(String key, long version, long index) {}
 
   /**
    * Every replica tells the leader by what digests its records are known, as of this entry.

@@ -105,8 +105,7 @@ public final class FieldRanges {
   /** What is wrong with the life of a record. */
   public static Optional<String> wrongLife(Optional<Duration> timeToLive) {
     return timeToLive
-        .filter(
-            life -> life.compareTo(Records.MIN_LIFE) < 0 || life.compareTo(Records.MAX_LIFE) > 0)
+        .filter(life -> life.compareTo(Records.MIN_TTL) < 0 || life.compareTo(Records.MAX_TTL) > 0)
         .map(life -> "a time to live must be between 1 ms and 100 years, was " + life);
   }
 

@@ -12,8 +12,8 @@ import java.util.List;
 public sealed interface LedgerMessage extends ClientMessage {
   /**
    * Appends items to a ledger, in this order and without any other between them. The answer is
-   * {@link RecordMessage.DecidedAll}, or one that says why not all of them were appended: then the
-   * origin asks for all of them again.
+   * {@link RecordMessage.WriteAllReply}, or one that says why not all of them were appended: then
+   * the origin asks for all of them again.
    *
    * @param ops one for each payload
    * @param at the number that the first item is to have, or {@link #ANYWHERE}
@@ -43,7 +43,7 @@ public sealed interface LedgerMessage extends ClientMessage {
    * @param audience how many will hear of it
    * @param applied where the log is now
    */
-  record Added(long sequence, int audience, long applied) implements LedgerMessage, OperateReply {
+  record Added(long sequence, int audience, long applied) implements LedgerMessage, MutationReply {
     public Added {
       FieldRanges.item("a number of an item", sequence);
       FieldRanges.notNegative("an audience", audience);
@@ -101,5 +101,5 @@ public sealed interface LedgerMessage extends ClientMessage {
   }
 
   /** The item was to have another number than the one that comes next; nothing was done. */
-  record NotNext() implements LedgerMessage, OperateReply {}
+  record NotNext() implements LedgerMessage, MutationReply {}
 }

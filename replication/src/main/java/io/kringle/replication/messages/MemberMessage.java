@@ -46,8 +46,8 @@ public sealed interface MemberMessage extends ReplicationMessage {
    * A member goes away for a while and comes back with all that it has: its place is to be kept.
    *
    * @param member the sender; or another one, of which the sender tells a new leader
-   * @param millis for how long from now, up to {@link ReplicationConfig.Stop#LONGEST}; 0: it is
-   *     back
+   * @param millis for how long from now, up to {@link ReplicationConfig.Stop#MAX_KEEP_PLACE}; 0: it
+   *     is back
    */
   record Away(long arc, long generation, long term, Peer member, long millis)
       implements MemberMessage {
@@ -55,7 +55,7 @@ public sealed interface MemberMessage extends ReplicationMessage {
     public Away {
       FieldRanges.place(generation, term);
       FieldRanges.notNegative("millis", millis);
-      FieldRanges.atMost(ReplicationConfig.Stop.LONGEST.toMillis(), "millis", millis);
+      FieldRanges.atMost(ReplicationConfig.Stop.MAX_KEEP_PLACE.toMillis(), "millis", millis);
     }
   }
 
@@ -64,9 +64,9 @@ public sealed interface MemberMessage extends ReplicationMessage {
    *
    * @param spared whether most of the voters are there and up to date without it
    */
-  record AwayNoted(long arc, long generation, long term, boolean spared) implements MemberMessage {
+  record AwayReply(long arc, long generation, long term, boolean spared) implements MemberMessage {
     /** Checks the ranges. */
-    public AwayNoted {
+    public AwayReply {
       FieldRanges.place(generation, term);
     }
   }

@@ -105,23 +105,23 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /** Writes keys of whatever arcs the receiver leads; each write is decided for itself. */
-  record OperateAll(List<WriteRequest> writes) implements RecordMessage, SentOnce {
-    public OperateAll {
+  record WriteAll(List<WriteRequest> writes) implements RecordMessage, SentOnce {
+    public WriteAll {
       FieldRanges.atMost(Records.MAX_BATCH, "the number of writes", writes.size());
       writes = List.copyOf(writes);
     }
   }
 
   /** The record. */
-  public record Found(long version, Optional<Bytes> value, @Added Optional<String> contentType)
+  public record ReadReply(long version, Optional<Bytes> value, @Added Optional<String> contentType)
       implements RecordMessage, Reply {
-    public Found {
+    public ReadReply {
       FieldRanges.notNegative("a version", version);
       MediaType.check(contentType);
     }
 
-    public static Found of(Versioned record) {
-      return new Found(record.version(), record.value(), record.contentType());
+    public static ReadReply of(Versioned record) {
+      return new ReadReply(record.version(), record.value(), record.contentType());
     }
 
     public Versioned versioned() {
@@ -139,13 +139,13 @@ public sealed interface RecordMessage extends ClientMessage {
    * @param found in the order of the question
    * @param full whether there may be more that had no room; if not, the others are not here
    */
-  record FoundAll(List<At> found, boolean full) implements RecordMessage, Reply {
-    public FoundAll {
+  record ReadAllReply(List<At> found, boolean full) implements RecordMessage, Reply {
+    public ReadAllReply {
       found = List.copyOf(found);
     }
 
     /** The record of one of the keys, counted from 0. */
-    public record At(int place, Found found) implements Message {
+    public record At(int place, ReadReply found) implements Message {
       public At {
         FieldRanges.notNegative("a place", place);
       }
@@ -170,9 +170,9 @@ public sealed interface RecordMessage extends ClientMessage {
    * @param next the id at which to go on; empty: there is no more
    * @param nextKey the key after which to go on
    */
-  record Browsed(List<Scan.Listed> records, Optional<Id> next, String nextKey)
+  record ScanReply(List<Scan.Listed> records, Optional<Id> next, String nextKey)
       implements RecordMessage, Reply {
-    public Browsed {
+    public ScanReply {
       records = List.copyOf(records);
     }
 
@@ -186,15 +186,15 @@ public sealed interface RecordMessage extends ClientMessage {
    *
    * @param applied where the log is now
    */
-  record WriteReply(WriteOutcome outcome, long applied) implements RecordMessage, OperateReply {
+  record WriteReply(WriteOutcome outcome, long applied) implements RecordMessage, MutationReply {
     public WriteReply {
       FieldRanges.notNegative("an index", applied);
     }
   }
 
   /** What becomes of each of several writes, in the order of the question. */
-  record DecidedAll(List<OperateReply> each) implements RecordMessage, Reply {
-    public DecidedAll {
+  record WriteAllReply(List<MutationReply> each) implements RecordMessage, Reply {
+    public WriteAllReply {
       each = List.copyOf(each);
     }
   }
@@ -205,7 +205,7 @@ public sealed interface RecordMessage extends ClientMessage {
    *
    * @param applied where the log is now
    */
-  record Forgotten(long applied) implements RecordMessage, OperateReply {
+  record Forgotten(long applied) implements RecordMessage, MutationReply {
     public Forgotten {
       FieldRanges.notNegative("an index", applied);
     }

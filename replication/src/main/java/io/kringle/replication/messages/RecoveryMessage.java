@@ -19,17 +19,17 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
   }
 
   /** All that overlaps it. */
-  record Surveyed(long arc, long generation, long term, long number, List<Holding> replicas)
+  record SurveyReply(long arc, long generation, long term, long number, List<ReplicaInfo> replicas)
       implements RecoveryMessage {
     /** Checks the ranges, and copies the list. */
-    public Surveyed {
+    public SurveyReply {
       FieldRanges.place(generation, term);
       replicas = List.copyOf(replicas);
     }
   }
 
   /**
-   * A replica, in a {@link Surveyed}.
+   * A replica, in a {@link SurveyReply}.
    *
    * @param generation of its newest configuration
    * @param lastIndex of the last entry in its log
@@ -37,7 +37,7 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
    * @param filled whether it has all records up to there
    * @param broken whether its disk has failed
    */
-  record Holding(
+  record ReplicaInfo(
       long arc,
       long generation,
       long term,
@@ -46,7 +46,7 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       boolean filled,
       boolean broken) {
     /** Checks the ranges. */
-    public Holding {
+    public ReplicaInfo {
       FieldRanges.notNegative("a generation", generation);
       FieldRanges.notNegative("a term", term);
       FieldRanges.notNegative("the last index", lastIndex);

@@ -11,10 +11,10 @@ public sealed interface RepairMessage extends ReplicationMessage {
    *
    * @param digests one for each of the equal parts that the arc is divided into, in their order
    */
-  record Audited(long arc, long generation, long term, long round, List<Long> digests)
+  record AuditReport(long arc, long generation, long term, long round, List<Long> digests)
       implements RepairMessage {
     /** Checks the ranges, and copies the list. */
-    public Audited {
+    public AuditReport {
       FieldRanges.place(generation, term);
       digests = List.copyOf(digests);
     }
@@ -24,9 +24,10 @@ public sealed interface RepairMessage extends ReplicationMessage {
    * The receiver's records of a part of the arc differ from those of most members: it has to repair
    * them.
    */
-  record Differs(long arc, long generation, long term, Id from, Id to) implements RepairMessage {
+  record DigestMismatch(long arc, long generation, long term, Id from, Id to)
+      implements RepairMessage {
     /** Checks the ranges. */
-    public Differs {
+    public DigestMismatch {
       FieldRanges.place(generation, term);
     }
   }

@@ -19,7 +19,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
    * @param floor what is left of tombstones
    * @param time of the arc's clock
    */
-  record Offer(
+  record InstallSnapshot(
       long arc,
       long generation,
       long term,
@@ -32,7 +32,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       long time)
       implements SnapshotMessage {
     /** Checks the ranges, and copies the list. */
-    public Offer {
+    public InstallSnapshot {
       FieldRanges.place(generation, term);
       FieldRanges.place(configuration.generation(), term);
       FieldRanges.notNegative("an index", index);

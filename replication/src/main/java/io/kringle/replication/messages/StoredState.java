@@ -44,7 +44,7 @@ public record StoredState(
     Optional<Bytes> value,
     long time,
     long expires,
-    List<Done> done,
+    List<CompletedOp> done,
     long forgotten,
     @Added Optional<String> contentType)
     implements Stored {
@@ -70,7 +70,7 @@ public record StoredState(
    *
    * @param endedBefore of its session, the operations with a lower counter have ended
    */
-  record Done(OpId op, long index, WriteOutcome outcome, @Added long endedBefore) {
+  record CompletedOp(OpId op, long index, WriteOutcome outcome, @Added long endedBefore) {
     boolean isOf(OpId another) {
       return op.session() == another.session();
     }
@@ -153,14 +153,14 @@ public record StoredState(
    */
   public StoredState after(long entryIndex, Entry.Put put, WriteOutcome outcome) {
     long ended = Math.max(put.endedBefore(), endedBefore(put.op()));
-    List<Done> remembered = new ArrayList<>(done.size() + 1);
+    List<CompletedOp> remembered = new ArrayList<>(done.size() + 1);
     for (int i = 0; i < done.size(); i++) {
-      Done each = done.get(i);
+      CompletedOp each = done.get(i);
       if (!each.isOf(put.op()) || each.op().counter() >= ended) {
         remembered.add(each);
       }
     }
-    remembered.add(new Done(put.op(), entryIndex, outcome, ended));
+    remembered.add(new CompletedOp(put.op(), entryIndex, outcome, ended));
     long lost = remembered.size() > REMEMBERED ? remembered.remove(0).index() : forgotten;
     if (!(outcome instanceof WriteOutcome.Written written)) {
       return new StoredState(

@@ -13,7 +13,7 @@ public record TombstoneWatermark(long index, long version) implements Message {
   /** Nothing was collected yet. */
   public static final TombstoneWatermark NONE = new TombstoneWatermark(0, 0);
 
-  public TombstoneWatermark raisedBy(Entry.Gone tombstone) {
+  public TombstoneWatermark raisedBy(Entry.Tombstone tombstone) {
     return new TombstoneWatermark(
         Math.max(index, tombstone.index()), Math.max(version, tombstone.version()));
   }

@@ -23,7 +23,7 @@ public sealed interface WatchMessage extends ClientMessage {
    * @param target and by none after this one; 0: by all that are applied
    * @param hold whether to wait for a change if there is none
    */
-  record WatchArc(
+  record WatchRequest(
       Id at,
       Id to,
       String text,
@@ -33,7 +33,7 @@ public sealed interface WatchMessage extends ClientMessage {
       long target,
       boolean hold)
       implements WatchMessage {
-    public WatchArc {
+    public WatchRequest {
       FieldRanges.refuse(FieldRanges.wrongPrefix(text));
       FieldRanges.atLeast(FROM_NOW, "an index", after);
       FieldRanges.notNegative("an index", target);
@@ -65,9 +65,9 @@ public sealed interface WatchMessage extends ClientMessage {
    * @param all whether nothing more was decided about this part before the question came
    * @param reset deletions may be missing: nothing is told, and the question is to be asked anew
    */
-  record Told(Id end, Id arcEnd, long upTo, boolean all, boolean reset, List<Change> changes)
+  record WatchReply(Id end, Id arcEnd, long upTo, boolean all, boolean reset, List<Change> changes)
       implements WatchMessage, Reply {
-    public Told {
+    public WatchReply {
       FieldRanges.notNegative("an index", upTo);
       changes = List.copyOf(changes);
     }

@@ -169,7 +169,7 @@ public final class Replication {
   }
 
   /** Whether there is a replica of anything here. */
-  public boolean holdsAnything() {
+  public boolean hasReplicas() {
     return !groups.all().isEmpty();
   }
 
@@ -179,7 +179,7 @@ public final class Replication {
    * @throws IllegalStateException if there is a replica here already
    */
   public void bootstrap() {
-    if (holdsAnything()) {
+    if (hasReplicas()) {
       throw new IllegalStateException("a node that keeps arcs does not begin a new ring");
     }
     Configuration alone = Configuration.first(Arc.CIRCLE, node.self());
@@ -222,9 +222,9 @@ public final class Replication {
       claims.received(from, recovered);
     } else if (message instanceof RecoveryMessage.Survey survey) {
       recoveries.asked(from, survey);
-    } else if (message instanceof RecoveryMessage.Surveyed surveyed) {
+    } else if (message instanceof RecoveryMessage.SurveyReply surveyed) {
       recoveries.answered(from, surveyed);
-    } else if (message instanceof MemberMessage.AwayNoted noted) {
+    } else if (message instanceof MemberMessage.AwayReply noted) {
       plannedAbsence.noted(from, noted);
     } else if (group == null) {
       creation.received(from, message);
@@ -262,7 +262,7 @@ public final class Replication {
   /**
    * How far this node knows the storage of another to have been, also if it ends now; 0: unknown.
    */
-  public long durablyHeardOf(Peer other) {
+  public long durableSequenceOf(Peer other) {
     return node.memberDisks.durablyOf(other);
   }
 
@@ -283,7 +283,7 @@ public final class Replication {
    *
    * @param done called once, when the others are ready or the time for it is over
    */
-  public void standAside(Runnable done) {
+  public void prepareRestart(Runnable done) {
     departure.cancel();
     Runnable thenSaveClocks = () -> FinalCheckpoint.write(node, groups.all(), done);
     if (plannedAbsence.isTooFew()) {
@@ -310,7 +310,7 @@ public final class Replication {
    * @param within after which it is given up, and the node stays; positive
    * @param done how many replicas are left, if no other node can take them; {@code TIMEOUT} when
    *     the time is over, {@code REFUSED} if too few others are there, {@code CLOSED} after {@link
-   *     #stay}, {@code OVERLOADED} if the node is leaving already
+   *     #cancelLeave}, {@code OVERLOADED} if the node is leaving already
    */
   public void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
     if (departure.isInFlight()) {
@@ -321,7 +321,7 @@ public final class Replication {
   }
 
   /** Whether no replica here has a record or a ledger, or has agreed to what may become one. */
-  public boolean keepsNothing() {
+  public boolean isEmpty() {
     return groups.all().stream()
         .allMatch(
             group ->
@@ -330,7 +330,7 @@ public final class Replication {
   }
 
   /** Takes {@link #leave} back, if that is under way; what was given away comes back in time. */
-  public void stay() {
+  public void cancelLeave() {
     departure.cancel();
   }
 
@@ -405,7 +405,7 @@ public final class Replication {
   }
 
   /** The arcs kept here that no leader serves at the moment, in the order of their numbers. */
-  public List<UnavailableArc> unserved() {
+  public List<UnavailableArc> unavailableArcs() {
     return groups.all().stream().flatMap(group -> group.availability.report().stream()).toList();
   }
 

@@ -150,7 +150,7 @@ final class AbsenceTest {
               .arc;
       cluster.lost =
           message ->
-              message instanceof MemberMessage.AwayNoted noted
+              message instanceof MemberMessage.AwayReply noted
                   && noted.arc() == held
                   && holdsBack(cluster, away, noted);
       away.standAside();
@@ -164,7 +164,7 @@ final class AbsenceTest {
 
   /** Has the node hear that it is still needed, in place of what its leader said. */
   private static boolean holdsBack(
-      Cluster cluster, Cluster.Node away, MemberMessage.AwayNoted noted) {
+      Cluster cluster, Cluster.Node away, MemberMessage.AwayReply noted) {
     Peer leader =
         cluster.leaders().stream()
             .filter(group -> group.replica.arc == noted.arc())
@@ -174,7 +174,7 @@ final class AbsenceTest {
             .node
             .self();
     away.replication.received(
-        leader, new MemberMessage.AwayNoted(noted.arc(), noted.generation(), noted.term(), false));
+        leader, new MemberMessage.AwayReply(noted.arc(), noted.generation(), noted.term(), false));
     return true;
   }
 

@@ -125,7 +125,7 @@ final class BatchTest {
     assertThat(others(arcs, node)).isEqualTo(2);
     count(cluster);
     value(writeAll(node, writes(keys)));
-    assertThat(asked).containsOnly(entry("OperateAll", 2));
+    assertThat(asked).containsOnly(entry("WriteAll", 2));
     count(cluster);
     assertThat(value(readAll(node, keys)))
         .isEqualTo(
@@ -238,7 +238,7 @@ final class BatchTest {
                 value(result).value().equals(Optional.of(value))
                     || value(result).value().equals(Optional.of(largestValue)));
     assertThat(largest).isBetween(FRAME / 2, FRAME);
-    assertThat(asked).containsOnlyKeys("OperateAll", "ReadAll");
+    assertThat(asked).containsOnlyKeys("WriteAll", "ReadAll");
   }
 
   @Test

@@ -146,7 +146,7 @@ final class CheckerTest {
                 done ->
                     node.replication
                         .collections()
-                        .ask(COLLECTION, CountingHandler.request(request), TIMEOUT, done));
+                        .request(COLLECTION, CountingHandler.request(request), TIMEOUT, done));
         assertThat(again.map(CountingHandler::answered))
             .isEqualTo(Result.ok(numbered.get(request)));
       }
@@ -218,7 +218,7 @@ final class CheckerTest {
     private void ask(Cluster.Node node, long request) {
       node.replication
           .collections()
-          .ask(
+          .request(
               COLLECTION,
               CountingHandler.request(request),
               TIMEOUT,

@@ -258,7 +258,7 @@ public final class Cluster {
 
     /** Stops in order, to come back. */
     void standAside() {
-      replication.standAside(this::takeLeave);
+      replication.prepareRestart(this::takeLeave);
     }
 
     /** The ring does not take a node for dead that has taken leave of it. */

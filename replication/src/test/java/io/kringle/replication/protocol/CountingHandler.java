@@ -109,7 +109,7 @@ final class CountingHandler implements ItemCollections.Handler {
   }
 
   @Override
-  public void asked(Id collection, Message request, Consumer<Message> answer) {
+  public void onRequest(Id collection, Message request, Consumer<Message> answer) {
     ItemCollections.LeaderTerm now = collections.term(collection).orElseThrow();
     Counter counter = counters.get(collection);
     if (counter == null || !counter.term.equals(now)) {
@@ -120,10 +120,10 @@ final class CountingHandler implements ItemCollections.Handler {
   }
 
   @Override
-  public void changed() {}
+  public void onLeadershipChanged() {}
 
   @Override
-  public void found(Id collection) {
+  public void onItemsFound(Id collection) {
     found.add(collection);
   }
 

@@ -31,7 +31,7 @@ public final class Disk {
   private Tables flushed = new Tables();
   private Deque<Changes> unflushed = new ArrayDeque<>();
   private boolean failing;
-  private SpaceLevel room = SpaceLevel.PLENTY;
+  private SpaceLevel room = SpaceLevel.OK;
   private long limitBytes;
   private Duration flushTime = Duration.ofMillis(1);
   private Optional<Tables> opened = Optional.empty();

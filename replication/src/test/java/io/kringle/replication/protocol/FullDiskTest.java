@@ -61,7 +61,7 @@ final class FullDiskTest {
 
   @Test
   void withEveryDiskFullValuesAreRefusedAndAllElseGoesOn() {
-    room(SpaceLevel.LITTLE, cluster.node(0), cluster.node(1), cluster.node(2));
+    room(SpaceLevel.LOW, cluster.node(0), cluster.node(1), cluster.node(2));
     assertRefused(cluster.node(1).put("k", "more"));
     assertThat(cluster.node(1).get("k").isOk()).isTrue();
     Cluster.Node leader = leader();
@@ -71,7 +71,7 @@ final class FullDiskTest {
     assertThat(other.delete("k")).isEqualTo(Result.ok(new WriteOutcome.Written(2, false)));
     assertRefused(other.put("k", "more"));
     leader.restart();
-    room(SpaceLevel.PLENTY, cluster.node(0), cluster.node(1), cluster.node(2));
+    room(SpaceLevel.OK, cluster.node(0), cluster.node(1), cluster.node(2));
     assertThat(cluster.node(1).put("k", "after"))
         .isEqualTo(Result.ok(new WriteOutcome.Written(3, true)));
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
@@ -102,10 +102,10 @@ final class FullDiskTest {
   @Test
   void aLeaderWithAFullDiskGivesWayToOneWithRoom() {
     Cluster.Node before = leader();
-    room(SpaceLevel.NONE, before);
+    room(SpaceLevel.FULL, before);
     assertThat(leader()).isNotEqualTo(before);
     assertThat(cluster.node(1).put("k", "more")).isInstanceOf(Result.Ok.class);
-    room(SpaceLevel.PLENTY, before);
+    room(SpaceLevel.OK, before);
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     assertThat(leader()).isEqualTo(before);
   }
@@ -115,7 +115,7 @@ final class FullDiskTest {
     Cluster.Node leader = leader();
     Cluster.Node follower =
         cluster.live().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
-    room(SpaceLevel.NONE, follower);
+    room(SpaceLevel.FULL, follower);
     for (int i = 0; i < 100; i++) {
       assertThat(leader.put("k", "value " + i)).isInstanceOf(Result.Ok.class);
     }
@@ -123,7 +123,7 @@ final class FullDiskTest {
     cluster.run(Duration.ofSeconds(20));
     assertThat(cluster.simulation.messages() - before).as("asked seldom").isLessThan(400);
     assertThat(cluster.replicasAgree()).isFalse();
-    room(SpaceLevel.PLENTY, follower);
+    room(SpaceLevel.OK, follower);
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
     assertThat(cluster.replicasAgree()).isTrue();
   }
@@ -138,7 +138,7 @@ final class FullDiskTest {
     for (int i = 0; i < 40; i++) {
       assertThat(full.put("k" + i, "value")).isInstanceOf(Result.Ok.class);
     }
-    full.disk.room(SpaceLevel.NONE);
+    full.disk.room(SpaceLevel.FULL);
     shortLog.run(TICKS);
     for (int i = 0; i < 6; i++) {
       assertThat(shortLog.node(0).put("k" + i, "more")).isInstanceOf(Result.Ok.class);
@@ -150,7 +150,7 @@ final class FullDiskTest {
     shortLog.partition(List.of(full));
     shortLog.run(TICKS);
     shortLog.heal();
-    full.disk.room(SpaceLevel.PLENTY);
+    full.disk.room(SpaceLevel.OK);
     shortLog.restartAll();
     assertThat(shortLog.settles(Duration.ofSeconds(60))).isTrue();
     assertThat(shortLog.replicasAgree()).isTrue();

@@ -73,7 +73,7 @@ final class FullStackTest {
 
     void start() {
       simulation.start(peer, this::assemble);
-      if (nodes.get(0) == this && !replication.holdsAnything()) {
+      if (nodes.get(0) == this && !replication.hasReplicas()) {
         ring.create(RING);
         replication.bootstrap();
       } else {
@@ -167,7 +167,7 @@ final class FullStackTest {
     AtomicBoolean gone = new AtomicBoolean();
     leaver.replication.handOver(() -> leaver.ring.leave(() -> gone.set(true)));
     assertThat(simulation.runUntil(gone::get, Duration.ofSeconds(9))).isTrue();
-    assertThat(leaver.replication.holdsAnything()).as("keeps anything").isFalse();
+    assertThat(leaver.replication.hasReplicas()).as("keeps anything").isFalse();
     simulation.kill(leaver.peer.id());
 
     long before = simulation.now();
@@ -190,7 +190,7 @@ final class FullStackTest {
     while (nodes.size() < 6) {
       expectValues(add(), "a");
     }
-    assertThat(nodes).allMatch(node -> node.replication.holdsAnything());
+    assertThat(nodes).allMatch(node -> node.replication.hasReplicas());
 
     Node victim = nodes.get(2);
     simulation.kill(victim.peer.id());
@@ -243,7 +243,7 @@ final class FullStackTest {
     return nodes.stream()
         .allMatch(
             node ->
-                node.replication.holdsAnything()
+                node.replication.hasReplicas()
                     && node.replication.records().arcs().stream()
                         .allMatch(
                             arc -> arc.members().size() == 3 && arc.members().containsAll(all)));

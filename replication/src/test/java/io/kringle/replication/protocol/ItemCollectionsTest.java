@@ -175,7 +175,7 @@ final class ItemCollectionsTest {
         Duration.ZERO,
         () ->
             collections(at)
-                .ask(COLLECTION, CountingHandler.request(request), Cluster.TIMEOUT, answer));
+                .request(COLLECTION, CountingHandler.request(request), Cluster.TIMEOUT, answer));
     return answer;
   }
 

@@ -345,7 +345,7 @@ final class LedgerTest {
     cluster.run(Duration.ofSeconds(2));
     assertThat(heard).extracting(Item::sequence).containsExactlyElementsOf(sequence(1, 20));
     assertThat(answers).allMatch(each -> valueOf(each.get()).audience() == 7);
-    assertThat(leader.replication.ledgers().readHere(LEDGER, 0).orElseThrow().items())
+    assertThat(leader.replication.ledgers().readLocal(LEDGER, 0).orElseThrow().items())
         .isEqualTo(heard);
   }
 

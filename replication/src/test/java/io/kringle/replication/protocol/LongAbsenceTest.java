@@ -67,7 +67,7 @@ final class LongAbsenceTest {
   @ValueSource(longs = {1, 2, 3, 4})
   void itLearnsThatFromNodesOfAnOlderBuildAsWell(long seed) {
     Cluster old = new Cluster(seed, UNMERGED);
-    old.unknown = ClientMessage.Vouch.class::isInstance;
+    old.unknown = ClientMessage.ConfigurationRequest.class::isInstance;
     Cluster.Node away = awayWhileOthersReplaceItsFellows(old, seed % 2 == 0);
 
     away.restart();

@@ -126,7 +126,7 @@ final class MergeTest {
       cluster.run(() -> !cluster.node(2).up, SETTLING);
       cluster.tap =
           message -> {
-            if (message instanceof SnapshotMessage.Offer offer) {
+            if (message instanceof SnapshotMessage.InstallSnapshot offer) {
               assertThat(before).as("an arc that is filled").contains(offer.arc());
             }
           };

@@ -287,7 +287,7 @@ class OldCopyTest {
                 .anyMatch(key -> group.replica.range().contains(Id.ofKey("key " + key)));
         for (Peer voter : group.replica.configuration().voters()) {
           if (isWritten && !voter.equals(self)) {
-            assertThat(node.replication.durablyHeardOf(voter))
+            assertThat(node.replication.durableSequenceOf(voter))
                 .as("of %s, at %s", voter, self)
                 .isGreaterThan(before.get(voter));
           }

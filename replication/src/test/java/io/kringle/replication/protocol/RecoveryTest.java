@@ -209,8 +209,8 @@ class RecoveryTest {
     grow(1);
     RaftGroup group = cluster.node(0).groups().get(0);
     Peer other = new Peer(Id.ofKey("other"), new Endpoint("10.0.0.9", 9), 9);
-    RecoveryMessage.Holding newer =
-        new RecoveryMessage.Holding(99, group.replica.generation() + 1, 1, 1, 1, true, false);
+    RecoveryMessage.ReplicaInfo newer =
+        new RecoveryMessage.ReplicaInfo(99, group.replica.generation() + 1, 1, 1, 1, true, false);
 
     Recovery found =
         new RecoverySurvey(group, List.of(new RecoverySurvey.Answer(other, List.of(newer))))
@@ -243,7 +243,7 @@ class RecoveryTest {
     small.run(Duration.ofSeconds(2));
 
     Recovery refused = found(last.recover(arc, RecoveryConsent.LOSE_WRITES));
-    assertThat(refused.filled()).isFalse();
+    assertThat(refused.complete()).isFalse();
     assertThat(refused.recovered()).isFalse();
     assertThat(found(last.recover(arc, RecoveryConsent.LOSE_RECORDS)).recovered()).isTrue();
 

@@ -74,7 +74,7 @@ class RemovedReplicasTest {
   }
 
   /** What its leader would have sent then, had it been cut off since. */
-  private SnapshotMessage.Offer offerFromBefore() {
+  private SnapshotMessage.InstallSnapshot offerFromBefore() {
     ArcStatus then = before.get(arc);
     Configuration configuration =
         new Configuration(
@@ -84,7 +84,7 @@ class RemovedReplicasTest {
             then.members(),
             List.of(),
             Optional.empty());
-    return new SnapshotMessage.Offer(
+    return new SnapshotMessage.InstallSnapshot(
         arc,
         configuration.generation(),
         then.term(),

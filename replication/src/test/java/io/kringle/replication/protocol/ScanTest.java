@@ -202,7 +202,7 @@ class ScanTest {
   void aPageHasALimit() {
     assertThatThrownBy(() -> new Scan(Scan.START, "", 0))
         .isInstanceOf(IllegalArgumentException.class);
-    assertThatThrownBy(() -> new Scan(Scan.START, "", Scan.MAX_SIZE + 1))
+    assertThatThrownBy(() -> new Scan(Scan.START, "", Scan.MAX_LIMIT + 1))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

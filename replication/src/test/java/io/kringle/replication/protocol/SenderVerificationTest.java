@@ -212,7 +212,7 @@ final class SenderVerificationTest {
     DIFFERENCE {
       @Override
       ReplicationMessage of(RaftGroup group, Peer from) {
-        return new RepairMessage.Differs(
+        return new RepairMessage.DigestMismatch(
             group.replica.arc,
             group.replica.generation(),
             group.replica.term(),
@@ -241,7 +241,7 @@ final class SenderVerificationTest {
     }
   }
 
-  private static SnapshotMessage.Offer offer(
+  private static SnapshotMessage.InstallSnapshot offer(
       long arc, Configuration before, long term, Peer from, Peer to) {
     Configuration configuration =
         new Configuration(
@@ -251,7 +251,7 @@ final class SenderVerificationTest {
             List.of(from),
             List.of(to),
             before.claim());
-    return new SnapshotMessage.Offer(
+    return new SnapshotMessage.InstallSnapshot(
         arc,
         configuration.generation(),
         term,
@@ -463,11 +463,11 @@ final class SenderVerificationTest {
     Cluster.Node newcomer = cluster.add();
     cluster.partition(List.of(newcomer));
     Configuration circle = Configuration.first(Arc.CIRCLE, STRANGER);
-    SnapshotMessage.Offer offer = offer(666, circle, 7, STRANGER, newcomer.peer);
+    SnapshotMessage.InstallSnapshot offer = offer(666, circle, 7, STRANGER, newcomer.peer);
 
     newcomer.later(Duration.ZERO, () -> newcomer.replication.received(STRANGER, offer));
     cluster.run(Duration.ofSeconds(5));
-    assertThat(newcomer.replication.holdsAnything()).isFalse();
+    assertThat(newcomer.replication.hasReplicas()).isFalse();
 
     cluster.heal();
     newcomer.later(Duration.ZERO, () -> newcomer.replication.received(STRANGER, offer));

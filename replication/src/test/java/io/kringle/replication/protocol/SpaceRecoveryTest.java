@@ -123,7 +123,7 @@ final class SpaceRecoveryTest {
       assertThat(put("k" + i, 4 << 10, Optional.empty()).isOk()).isTrue();
     }
     cluster.run(RECOVERY);
-    assertThat(small.replication.stats().space().room()).isEqualTo(SpaceLevel.NONE);
+    assertThat(small.replication.stats().space().level()).isEqualTo(SpaceLevel.FULL);
     delete(60);
     assertRecovers();
   }

@@ -160,7 +160,7 @@ final class TotalApplicationTest {
       case 2 -> new Entry.Expire(1, key, number.getAsLong());
       case 3 ->
           new Entry.Collect(
-              1, List.of(new Entry.Gone(key, number.getAsLong(), number.getAsLong())));
+              1, List.of(new Entry.Tombstone(key, number.getAsLong(), number.getAsLong())));
       case 4 ->
           new Entry.AddItem(
               1,
@@ -187,7 +187,7 @@ final class TotalApplicationTest {
               ledger,
               random.nextBoolean()
                   ? Optional.empty()
-                  : Optional.of(new Retention(1, Long.MAX_VALUE, Records.MAX_LIFE)),
+                  : Optional.of(new Retention(1, Long.MAX_VALUE, Records.MAX_TTL)),
               number.getAsLong());
     };
   }

@@ -48,7 +48,7 @@ final class WatchObserver implements WatchListener {
   }
 
   @Override
-  public void told(List<WatchEvent> batch, Runnable taken) {
+  public void onEvents(List<WatchEvent> batch, Runnable taken) {
     if (batch.isEmpty()) {
       throw new IllegalStateException("nothing is no event");
     }

@@ -270,7 +270,7 @@ final class WatchTest {
     Records records = cluster.node(0).replication.records();
     WatchListener deaf = (events, taken) -> taken.run();
     List<Watch> open = new ArrayList<>();
-    for (int i = 0; i < WatchClient.MAX_SIZE; i++) {
+    for (int i = 0; i < WatchClient.MAX_WATCHES; i++) {
       WatchTarget what =
           i < WatchClient.MAX_PREFIXES ? WatchTarget.prefix("p" + i) : WatchTarget.key("k" + i);
       open.add(records.watch(what, deaf).fold(watch -> watch, failure -> null));

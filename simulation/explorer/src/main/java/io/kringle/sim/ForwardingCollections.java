@@ -24,15 +24,15 @@ public class ForwardingCollections implements ItemCollections {
   }
 
   @Override
-  public void ask(
+  public void request(
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
-    collections.ask(collection, request, timeout, done);
+    collections.request(collection, request, timeout, done);
   }
 
   @Override
-  public void askHeld(
+  public void longPoll(
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
-    collections.askHeld(collection, request, timeout, done);
+    collections.longPoll(collection, request, timeout, done);
   }
 
   @Override
@@ -66,18 +66,18 @@ public class ForwardingCollections implements ItemCollections {
         kind,
         new Handler() {
           @Override
-          public void asked(Id collection, Message request, Consumer<Message> answer) {
+          public void onRequest(Id collection, Message request, Consumer<Message> answer) {
             pass(handler, collection, request, answer);
           }
 
           @Override
-          public void changed() {
-            handler.changed();
+          public void onLeadershipChanged() {
+            handler.onLeadershipChanged();
           }
 
           @Override
-          public void found(Id collection) {
-            handler.found(collection);
+          public void onItemsFound(Id collection) {
+            handler.onItemsFound(collection);
           }
 
           @Override
@@ -89,6 +89,6 @@ public class ForwardingCollections implements ItemCollections {
 
   /** Hands a question that has arrived to the handler. */
   protected void pass(Handler handler, Id collection, Message request, Consumer<Message> answer) {
-    handler.asked(collection, request, answer);
+    handler.onRequest(collection, request, answer);
   }
 }

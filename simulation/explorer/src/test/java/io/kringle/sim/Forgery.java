@@ -39,20 +39,20 @@ public final class Forgery {
           append.needed(),
           append.lease());
     }
-    return message instanceof SnapshotMessage.Offer offer ? withoutFloor(offer) : message;
+    return message instanceof SnapshotMessage.InstallSnapshot offer ? withoutFloor(offer) : message;
   }
 
   private static Bytes withoutFloor(Codec codec, Bytes encoded) {
     if (codec.decode(encoded.array()) instanceof Entry.Collect collect) {
-      List<Entry.Gone> gone =
-          collect.tombstones().stream().map(each -> new Entry.Gone(each.key(), 0, 0)).toList();
+      List<Entry.Tombstone> gone =
+          collect.tombstones().stream().map(each -> new Entry.Tombstone(each.key(), 0, 0)).toList();
       return Bytes.of(codec.encode(new Entry.Collect(collect.term(), gone)));
     }
     return encoded;
   }
 
-  private static ReplicationMessage withoutFloor(SnapshotMessage.Offer offer) {
-    return new SnapshotMessage.Offer(
+  private static ReplicationMessage withoutFloor(SnapshotMessage.InstallSnapshot offer) {
+    return new SnapshotMessage.InstallSnapshot(
         offer.arc(),
         offer.generation(),
         offer.term(),
@@ -79,10 +79,10 @@ public final class Forgery {
 
   /** An answer; if it tells a watch of changes, then of none. */
   public static Bytes withoutChanges(Codec codec, Bytes body) {
-    return codec.decode(body.array()) instanceof WatchMessage.Told told
+    return codec.decode(body.array()) instanceof WatchMessage.WatchReply told
         ? Bytes.of(
             codec.encode(
-                new WatchMessage.Told(
+                new WatchMessage.WatchReply(
                     told.end(), told.arcEnd(), told.upTo(), told.all(), told.reset(), List.of())))
         : body;
   }
@@ -102,19 +102,19 @@ public final class Forgery {
   /** An answer; if it says which numbers items have got, then others. */
   public static Bytes withSequence(Codec codec, Bytes body, LongUnaryOperator another) {
     Message answer = codec.decode(body.array());
-    if (answer instanceof RecordMessage.DecidedAll all) {
+    if (answer instanceof RecordMessage.WriteAllReply all) {
       return Bytes.of(
           codec.encode(
-              new RecordMessage.DecidedAll(
+              new RecordMessage.WriteAllReply(
                   all.each().stream().map(each -> withSequence(each, another)).toList())));
     }
-    return answer instanceof ClientMessage.OperateReply alone
+    return answer instanceof ClientMessage.MutationReply alone
         ? Bytes.of(codec.encode(withSequence(alone, another)))
         : body;
   }
 
-  private static ClientMessage.OperateReply withSequence(
-      ClientMessage.OperateReply reply, LongUnaryOperator another) {
+  private static ClientMessage.MutationReply withSequence(
+      ClientMessage.MutationReply reply, LongUnaryOperator another) {
     return reply instanceof LedgerMessage.Added added
         ? new LedgerMessage.Added(
             another.applyAsLong(added.sequence()), added.audience(), added.applied())

@@ -45,7 +45,7 @@ public final class DurableSubscription {
   private static final Duration PAUSE = Duration.ofMillis(500);
 
   /** Some marks, so that a former holder that writes once more finds the one that took it. */
-  private static final Retention MARKS = new Retention(8, 1 << 16, Records.MAX_LIFE);
+  private static final Retention MARKS = new Retention(8, 1 << 16, Records.MAX_TTL);
 
   private final TopicsContext context;
   private final DurableSubscriptions durables;

@@ -73,13 +73,13 @@ final class GroupLedger {
    */
   Result<Optional<CommittedOffset>> read() {
     Optional<Bytes> last = Optional.empty();
-    Optional<Ledgers.Page> page = context.ledgers().readHere(ledger, sequence);
+    Optional<Ledgers.Page> page = context.ledgers().readLocal(ledger, sequence);
     while (page.filter(some -> !some.items().isEmpty()).isPresent()) {
       for (Ledgers.Item item : page.get().items()) {
         sequence = item.sequence();
         last = Optional.of(item.payload());
       }
-      page = context.ledgers().readHere(ledger, sequence);
+      page = context.ledgers().readLocal(ledger, sequence);
     }
     Optional<CommittedOffset> place = last.flatMap(CommittedOffset::of);
     boolean isRead = page.filter(some -> sequence == some.last()).isPresent();

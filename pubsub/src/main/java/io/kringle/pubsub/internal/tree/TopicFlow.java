@@ -79,14 +79,14 @@ final class TopicFlow {
    * @return whether it could be read to its end
    */
   boolean readLedger() {
-    Optional<Ledgers.Page> page = context.ledgers().readHere(key, log.last());
+    Optional<Ledgers.Page> page = context.ledgers().readLocal(key, log.last());
     // A ledger that an operator has recovered from few replicas may have lost its end.
     page.filter(some -> !log.hasBegun() || log.last() > some.last())
         .ifPresent(some -> beginAgain(some.last()));
     while (page.filter(some -> log.last() < some.last()).isPresent()) {
       skipTo(page.get().first() - 1);
       page.get().items().forEach(item -> log.offer(numbered(item)));
-      page = context.ledgers().readHere(key, log.last());
+      page = context.ledgers().readLocal(key, log.last());
     }
     down.send();
     return page.isPresent();
@@ -176,7 +176,7 @@ final class TopicFlow {
       boolean more = found.get(found.size() - 1).sequence() < log.last();
       context.world().send(pull.asker(), new Pulled(name, pull.after(), found, more));
     } else if (isRoot) {
-      context.ledgers().readHere(key, pull.after()).ifPresent(page -> answer(pull, page));
+      context.ledgers().readLocal(key, pull.after()).ifPresent(page -> answer(pull, page));
     } else if (parent != null && pull.hops() < MAX_HOPS) {
       context.world().send(parent, new Pull(name, pull.after(), pull.asker(), pull.hops() + 1));
     }

@@ -192,7 +192,7 @@ public final class Follower {
   private List<Entry> withinRoom(List<Entry> entries) {
     int count = 0;
     while (count < entries.size()
-        && (replica.node.room() != SpaceLevel.NONE || !entries.get(count).hasValue())) {
+        && (replica.node.room() != SpaceLevel.FULL || !entries.get(count).hasValue())) {
       count++;
     }
     return entries.subList(0, count);
@@ -248,11 +248,11 @@ public final class Follower {
             index,
             replica.commit(),
             ofRound,
-            replica.node.room() == SpaceLevel.PLENTY,
+            replica.node.room() == SpaceLevel.OK,
             Optional.empty(),
             replica.lease.covers(ofRound),
             !replica.isInstalling() && !replica.isRepairing(),
             true,
-            replica.node.room() == SpaceLevel.NONE));
+            replica.node.room() == SpaceLevel.FULL));
   }
 }

@@ -210,7 +210,8 @@ public final class LogApplier {
   }
 
   private boolean applyToLedger(long index, Entry.AddItems items, Arc arc, Effects effects) {
-    Optional<List<ClientMessage.OperateReply>> replies = machine.ledgers().apply(index, items, arc);
+    Optional<List<ClientMessage.MutationReply>> replies =
+        machine.ledgers().apply(index, items, arc);
     items.payloads().forEach(payload -> compaction.applied(payload.size()));
     replies.ifPresentOrElse(
         all -> all.forEach(each -> effects.outcomes().add(new Outcome(index, each))),

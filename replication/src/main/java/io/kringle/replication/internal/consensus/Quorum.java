@@ -113,7 +113,7 @@ public final class Quorum {
 
   /** Whether this node and a majority can store values. */
   public boolean haveRoom() {
-    return node.room() == SpaceLevel.PLENTY && agree(progress -> progress.hasRoom);
+    return node.room() == SpaceLevel.OK && agree(progress -> progress.hasRoom);
   }
 
   /** Returns whether every other member accepts new data. */

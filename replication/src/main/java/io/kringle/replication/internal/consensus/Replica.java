@@ -271,7 +271,7 @@ public final class Replica implements Journal.Writer {
   }
 
   /** A snapshot takes the place of everything: its records are yet to come. */
-  public void reset(SnapshotMessage.Offer offer) {
+  public void reset(SnapshotMessage.InstallSnapshot offer) {
     installing = true;
     cursor = Optional.empty();
     offer.splits().forEach(splits::add);

@@ -66,7 +66,7 @@ public final class AbsenceNotices {
             lead ->
                 node.send(
                     member,
-                    new MemberMessage.AwayNoted(
+                    new MemberMessage.AwayReply(
                         group.replica.arc,
                         group.replica.generation(),
                         group.replica.term(),

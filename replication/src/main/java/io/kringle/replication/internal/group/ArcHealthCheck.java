@@ -89,7 +89,7 @@ public final class ArcHealthCheck {
     } else if (group.replica.isRepairing()) {
       problems.add("damaged records are being mended at " + self.brief());
     }
-    if (node.room() != SpaceLevel.PLENTY) {
+    if (node.room() != SpaceLevel.OK) {
       problems.add(self.brief() + " is out of space");
     }
   }

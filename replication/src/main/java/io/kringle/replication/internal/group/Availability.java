@@ -52,7 +52,7 @@ public final class Availability {
     if (out
         && !reported
         && !group.replica.isBroken()
-        && lasts().compareTo(UnavailableArc.ELECTION) > 0) {
+        && lasts().compareTo(UnavailableArc.MAX_ELECTION_TIME) > 0) {
       reported = true;
       List<Peer> there =
           group.replica.configuration().voters().stream().filter(this::isThere).toList();

@@ -129,7 +129,7 @@ final class ConfigurationLookup {
       outstanding.add(target);
       node.routing.ask(
           target,
-          new ClientMessage.Vouch(terms.arc(), terms.from()),
+          new ClientMessage.ConfigurationRequest(terms.arc(), terms.from()),
           ONCE,
           result -> answered(target, result));
     }

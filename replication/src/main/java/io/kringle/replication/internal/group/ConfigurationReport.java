@@ -30,7 +30,7 @@ record ConfigurationReport(
     long term,
     List<Peer> voters,
     List<Peer> members,
-    Optional<ClientMessage.Vouched> vouched) {
+    Optional<ClientMessage.ConfigurationReply> vouched) {
   ConfigurationReport {
     voters = List.copyOf(voters);
     members = List.copyOf(members);
@@ -38,7 +38,7 @@ record ConfigurationReport(
 
   /** Reads an answer; empty if there is no replica, or an unsound one. */
   static Optional<ConfigurationReport> of(Message answer) {
-    if (answer instanceof ClientMessage.Vouched told
+    if (answer instanceof ClientMessage.ConfigurationReply told
         && told.committed().isSound()
         && told.newest().isSound()) {
       List<Peer> members = new ArrayList<>(told.committed().members());
@@ -80,7 +80,7 @@ record ConfigurationReport(
 
   /** Whether the node has said that it knows of no leader. */
   boolean isLeaderless() {
-    return vouched.filter(ClientMessage.Vouched::leaderless).isPresent();
+    return vouched.filter(ClientMessage.ConfigurationReply::leaderless).isPresent();
   }
 
   boolean names(Peer peer) {
@@ -108,7 +108,7 @@ record ConfigurationReport(
    */
   Optional<PastMerge> successorOf(Replica replica, Id id) {
     return vouched
-        .map(ClientMessage.Vouched::committed)
+        .map(ClientMessage.ConfigurationReply::committed)
         .filter(committed -> arc != replica.arc)
         .filter(committed -> committed.arc().contains(id) && replica.range().contains(id))
         .filter(committed -> committed.generation() > replica.generation())

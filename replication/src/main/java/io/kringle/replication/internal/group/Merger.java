@@ -38,7 +38,7 @@ public final class Merger {
     boolean isReady =
         inFlight.isEmpty()
             && !node.config.mergeAfter().isZero()
-            && node.room() == SpaceLevel.PLENTY
+            && node.room() == SpaceLevel.OK
             && !node.isGoing(node.self());
     if (!isReady) {
       return;

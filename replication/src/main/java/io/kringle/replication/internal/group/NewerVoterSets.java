@@ -30,7 +30,7 @@ public final class NewerVoterSets {
 
   private final ReplicationContext node;
   private final Set<Question> askedLately = new HashSet<>();
-  private final Map<Long, ClientMessage.Vouched> latest = new TreeMap<>();
+  private final Map<Long, ClientMessage.ConfigurationReply> latest = new TreeMap<>();
 
   private record Question(long arc, Id member) {}
 
@@ -45,7 +45,7 @@ public final class NewerVoterSets {
       node.world.after(TIMEOUT, () -> askedLately.remove(request));
       node.routing.ask(
           member,
-          new ClientMessage.Vouch(request.arc(), group.replica.range().from()),
+          new ClientMessage.ConfigurationRequest(request.arc(), group.replica.range().from()),
           new AskOptions(TIMEOUT, TIMEOUT),
           result -> answered(request.arc(), result));
     }
@@ -60,8 +60,8 @@ public final class NewerVoterSets {
     }
   }
 
-  private static ClientMessage.Vouched later(
-      ClientMessage.Vouched one, ClientMessage.Vouched next) {
+  private static ClientMessage.ConfigurationReply later(
+      ClientMessage.ConfigurationReply one, ClientMessage.ConfigurationReply next) {
     return one.newest().generation() > next.newest().generation() ? one : next;
   }
 

@@ -8,7 +8,7 @@ import io.kringle.ring.Peer;
  * What is to be confirmed of the offer of an arc that has no replica here, before one begins. Any
  * node that is reached by routing is of this ring.
  */
-record OfferChecks(Peer self, Peer sender, SnapshotMessage.Offer offer)
+record OfferChecks(Peer self, Peer sender, SnapshotMessage.InstallSnapshot offer)
     implements ConfigurationLookup.Terms {
 
   @Override

@@ -56,7 +56,7 @@ public final class PlannedAbsence {
   }
 
   /** What the leader of an arc says to it. */
-  public void noted(Peer from, MemberMessage.AwayNoted noted) {
+  public void noted(Peer from, MemberMessage.AwayReply noted) {
     RaftGroup group = groups.get(noted.arc());
     if (!inFlight || group == null || group.replica.leader().filter(from::equals).isEmpty()) {
       return;

@@ -96,7 +96,7 @@ public final class RaftGroup implements RoleTransitions {
     inbox.on(LogMessage.AppendReply.class, this::answered);
     inbox.on(SnapshotMessage.SnapshotStatus.class, this::answered);
     inbox.on(
-        RepairMessage.Audited.class,
+        RepairMessage.AuditReport.class,
         (from, audited) -> audited(from, audited.round(), audited.digests()));
     inbox.on(
         MemberMessage.StaleCheck.class,

@@ -97,18 +97,18 @@ public final class Recoveries {
 
   public void asked(Peer from, RecoveryMessage.Survey survey) {
     Arc range = new Arc(survey.from(), survey.to());
-    List<RecoveryMessage.Holding> holdings =
+    List<RecoveryMessage.ReplicaInfo> holdings =
         groups.values().stream()
             .filter(group -> group.replica.range().overlaps(range))
             .map(RecoverySurvey::holding)
             .toList();
     node.send(
         from,
-        new RecoveryMessage.Surveyed(
+        new RecoveryMessage.SurveyReply(
             survey.arc(), survey.generation(), survey.term(), survey.number(), holdings));
   }
 
-  public void answered(Peer from, RecoveryMessage.Surveyed surveyed) {
+  public void answered(Peer from, RecoveryMessage.SurveyReply surveyed) {
     inFlight
         .filter(survey -> survey.number() == surveyed.number())
         .ifPresent(
@@ -129,7 +129,7 @@ public final class Recoveries {
     Recovery found = new RecoverySurvey(group, List.copyOf(survey.answers().values())).found();
     boolean isEnough =
         survey.consent() == RecoveryConsent.LOSE_RECORDS
-            || (survey.consent() == RecoveryConsent.LOSE_WRITES && found.filled());
+            || (survey.consent() == RecoveryConsent.LOSE_WRITES && found.complete());
     if (isEnough && found.obstacles().isEmpty()) {
       carryOut(group, found, survey.done());
     } else {
@@ -162,7 +162,7 @@ public final class Recoveries {
     replace(
         group,
         group.replica.meta().recovered(alone),
-        result -> done.accept(result.map(stored -> found.carriedOut())));
+        result -> done.accept(result.map(stored -> found.asRecovered())));
     node.counters.recovered++;
     node.world.report(
         group

@@ -22,8 +22,8 @@ public final class RecoverySurvey {
   private final List<Answer> answers;
 
   /** What one node keeps of the arc. */
-  public record Answer(Peer from, List<RecoveryMessage.Holding> replicas) {
-    Optional<RecoveryMessage.Holding> of(long arc) {
+  public record Answer(Peer from, List<RecoveryMessage.ReplicaInfo> replicas) {
+    Optional<RecoveryMessage.ReplicaInfo> of(long arc) {
       return replicas.stream().filter(each -> each.arc() == arc).findFirst();
     }
   }
@@ -35,8 +35,8 @@ public final class RecoverySurvey {
     this.answers = answers;
   }
 
-  static RecoveryMessage.Holding holding(RaftGroup group) {
-    return new RecoveryMessage.Holding(
+  static RecoveryMessage.ReplicaInfo holding(RaftGroup group) {
+    return new RecoveryMessage.ReplicaInfo(
         group.replica.arc,
         group.replica.generation(),
         group.replica.term(),
@@ -60,7 +60,7 @@ public final class RecoverySurvey {
   }
 
   public Recovery found() {
-    RecoveryMessage.Holding own = holding(group);
+    RecoveryMessage.ReplicaInfo own = holding(group);
     return new Recovery(
         ArcHealthCheck.status(group),
         own.lastIndex(),
@@ -72,7 +72,7 @@ public final class RecoverySurvey {
   }
 
   /** What is known of a member's replica; this node's own included. */
-  private Optional<RecoveryMessage.Holding> held(Peer member) {
+  private Optional<RecoveryMessage.ReplicaInfo> held(Peer member) {
     return node.isSelf(member)
         ? Optional.of(holding(group))
         : answer(member).flatMap(answer -> answer.of(group.replica.arc));
@@ -83,7 +83,7 @@ public final class RecoverySurvey {
   }
 
   private String state(Peer member) {
-    Optional<RecoveryMessage.Holding> held = held(member);
+    Optional<RecoveryMessage.ReplicaInfo> held = held(member);
     if (held.isPresent()) {
       return (group.availability.isBarred(member) ? UnavailableArc.BARRED + "; " : "")
           + words(held.get());
@@ -95,7 +95,7 @@ public final class RecoverySurvey {
     return returned || node.hasLostDisk(member) ? "has lost its disk" : "does not answer";
   }
 
-  private static String words(RecoveryMessage.Holding held) {
+  private static String words(RecoveryMessage.ReplicaInfo held) {
     String log =
         "its log ends with entry %d of term %d".formatted(held.lastIndex(), held.lastTerm());
     if (held.broken()) {
@@ -106,7 +106,7 @@ public final class RecoverySurvey {
 
   // What is in the way.
 
-  private List<String> obstacles(RecoveryMessage.Holding own) {
+  private List<String> obstacles(RecoveryMessage.ReplicaInfo own) {
     List<String> obstacles = new ArrayList<>();
     if (own.broken()) {
       obstacles.add("the disk of this node has failed");
@@ -129,7 +129,7 @@ public final class RecoverySurvey {
   }
 
   /** The group has gone on without this replica, or without its knowing all of it. */
-  private static Optional<String> newer(Answer answer, RecoveryMessage.Holding own) {
+  private static Optional<String> newer(Answer answer, RecoveryMessage.ReplicaInfo own) {
     return answer.replicas().stream()
         .filter(held -> held.generation() > own.generation())
         .findFirst()
@@ -148,10 +148,10 @@ public final class RecoverySurvey {
     List<Peer> there = new ArrayList<>();
     boolean anyFilled = false;
     for (Peer voter : now.voters()) {
-      Optional<RecoveryMessage.Holding> held =
+      Optional<RecoveryMessage.ReplicaInfo> held =
           held(voter).filter(each -> !each.broken() && !group.availability.isBarred(voter));
       held.ifPresent(each -> there.add(voter));
-      anyFilled |= held.filter(RecoveryMessage.Holding::filled).isPresent();
+      anyFilled |= held.filter(RecoveryMessage.ReplicaInfo::filled).isPresent();
     }
     return there.size() >= now.majority()
             && anyFilled
@@ -160,7 +160,8 @@ public final class RecoverySurvey {
         : Optional.empty();
   }
 
-  private static boolean isFarther(RecoveryMessage.Holding held, RecoveryMessage.Holding own) {
+  private static boolean isFarther(
+      RecoveryMessage.ReplicaInfo held, RecoveryMessage.ReplicaInfo own) {
     if (held.broken() || !held.filled()) {
       return false;
     }

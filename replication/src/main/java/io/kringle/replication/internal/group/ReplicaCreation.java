@@ -78,9 +78,9 @@ public final class ReplicaCreation {
               LogMessage.AppendReply.NOTHING,
               0,
               0,
-              node.room() == SpaceLevel.PLENTY,
+              node.room() == SpaceLevel.OK,
               false));
-    } else if (message instanceof SnapshotMessage.Offer offer) {
+    } else if (message instanceof SnapshotMessage.InstallSnapshot offer) {
       if (isFree(offer)) {
         verification.invited(from, offer, () -> begin(from, offer));
       }
@@ -160,7 +160,7 @@ public final class ReplicaCreation {
   private void depose(Peer from, ReplicationMessage message, RemovedReplica removed) {
     boolean isLeaders =
         message instanceof LogMessage.Append
-            || message instanceof SnapshotMessage.Offer
+            || message instanceof SnapshotMessage.InstallSnapshot
             || message instanceof SnapshotMessage.Chunk;
     if (isLeaders && message.term() < removed.term()) {
       node.send(
@@ -173,12 +173,12 @@ public final class ReplicaCreation {
               LogMessage.AppendReply.NOTHING,
               0,
               0,
-              node.room() == SpaceLevel.PLENTY,
+              node.room() == SpaceLevel.OK,
               false));
     }
   }
 
-  private boolean isFree(SnapshotMessage.Offer offer) {
+  private boolean isFree(SnapshotMessage.InstallSnapshot offer) {
     List<RaftGroup> inTheWay =
         groups.values().stream()
             .filter(group -> group.replica.range().overlaps(offer.configuration().arc()))
@@ -191,7 +191,7 @@ public final class ReplicaCreation {
   }
 
   /** Makes the replica, unless something has changed while the members were asked. */
-  private void begin(Peer from, SnapshotMessage.Offer offer) {
+  private void begin(Peer from, SnapshotMessage.InstallSnapshot offer) {
     boolean isClosed = node.removedReplicas.unknownTo(offer.arc(), offer.generation()).isPresent();
     if (!groups.containsKey(offer.arc()) && !isClosed && isFree(offer)) {
       ArcMeta nothing = ArcMeta.toBeFilled(offer.configuration(), offer.term());

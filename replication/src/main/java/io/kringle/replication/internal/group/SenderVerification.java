@@ -146,7 +146,7 @@ public final class SenderVerification {
 
   private static boolean isOfLeader(ReplicationMessage message) {
     return message instanceof LogMessage.Append
-        || message instanceof SnapshotMessage.Offer
+        || message instanceof SnapshotMessage.InstallSnapshot
         || message instanceof SnapshotMessage.Chunk;
   }
 
@@ -192,7 +192,7 @@ public final class SenderVerification {
    *
    * @param accept called if the members of the arc confirm that this node is one of them
    */
-  void invited(Peer from, SnapshotMessage.Offer offer, Runnable accept) {
+  void invited(Peer from, SnapshotMessage.InstallSnapshot offer, Runnable accept) {
     ask(
         new Word(offer.arc(), from.id()),
         new OfferChecks(node.self(), from, offer),

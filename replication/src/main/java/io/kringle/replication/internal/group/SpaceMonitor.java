@@ -37,14 +37,14 @@ public final class SpaceMonitor {
     if (node.room() == before) {
       return;
     }
-    if (before == SpaceLevel.PLENTY || node.room() == SpaceLevel.PLENTY) {
+    if (before == SpaceLevel.OK || node.room() == SpaceLevel.OK) {
       node.world.report(event(node.space()));
     }
     groups.all().forEach(RaftGroup::roomChanged);
   }
 
   private static Event event(StorageSpace space) {
-    boolean isFull = space.room() != SpaceLevel.PLENTY;
+    boolean isFull = space.level() != SpaceLevel.OK;
     if (space instanceof StorageSpace.Memory memory) {
       return Event.of(isFull ? "memory-full" : "memory-available")
           .with("used", size(memory.usedBytes()))

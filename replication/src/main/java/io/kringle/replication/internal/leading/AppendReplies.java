@@ -14,7 +14,7 @@ import java.util.function.Consumer;
  * for all of them again, and those that were appended keep their numbers.
  */
 final class AppendReplies {
-  private final List<ClientMessage.OperateReply> replies;
+  private final List<ClientMessage.MutationReply> replies;
   private final Consumer<ClientMessage.Reply> done;
   private int open;
 
@@ -33,10 +33,10 @@ final class AppendReplies {
       return;
     }
     if (reply instanceof LedgerMessage.Added || reply instanceof LedgerMessage.NotNext) {
-      replies.set(place, (ClientMessage.OperateReply) reply);
+      replies.set(place, (ClientMessage.MutationReply) reply);
       open--;
       if (open == 0) {
-        done.accept(new RecordMessage.DecidedAll(replies));
+        done.accept(new RecordMessage.WriteAllReply(replies));
       }
     } else {
       open = 0;

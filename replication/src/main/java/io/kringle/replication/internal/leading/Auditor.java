@@ -134,7 +134,7 @@ final class Auditor implements Audit.Judge {
                     member ->
                         node.send(
                             member,
-                            new RepairMessage.Differs(
+                            new RepairMessage.DigestMismatch(
                                 replica.arc,
                                 replica.generation(),
                                 replica.term(),

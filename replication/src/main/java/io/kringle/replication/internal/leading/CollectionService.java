@@ -75,7 +75,7 @@ final class CollectionService {
     open.put(number, done);
     handler
         .get()
-        .asked(
+        .onRequest(
             ask.collection(),
             request,
             answer -> {
@@ -106,7 +106,7 @@ final class CollectionService {
     }
     // Without any space, even bookkeeping is rejected unless it removes something.
     boolean addsData =
-        change.addsData() || (replica.node.room() == SpaceLevel.NONE && change.removed().isEmpty());
+        change.addsData() || (replica.node.room() == SpaceLevel.FULL && change.removed().isEmpty());
     Entry entry =
         new Entry.ChangeCollection(
             replica.term(),
@@ -121,7 +121,7 @@ final class CollectionService {
           ? refused(Failure.Kind.OVERLOADED, "too many changes of the arc are under way")
           : refused(
               Failure.Kind.UNAVAILABLE,
-              refusal.get() instanceof ClientMessage.NoRoom noRoom
+              refusal.get() instanceof ClientMessage.OutOfSpace noRoom
                   ? noRoom.message()
                   : "no majority of the arc is there");
     }

@@ -256,12 +256,12 @@ public final class MembershipChanger implements Leadership.Placement {
    */
   private void handOver(Configuration now, List<Peer> keepers) {
     Peer owner = keepers.get(0);
-    if ((node.isSelf(owner) && node.room() == SpaceLevel.PLENTY) || (!rested && isTired())) {
+    if ((node.isSelf(owner) && node.room() == SpaceLevel.OK) || (!rested && isTired())) {
       return;
     }
     Optional<Peer> successor = Optional.of(owner).filter(peer -> isReady(now, peer));
     boolean toAnyKeeper =
-        node.room() != SpaceLevel.PLENTY || !Configuration.holds(keepers, node.self());
+        node.room() != SpaceLevel.OK || !Configuration.holds(keepers, node.self());
     if (successor.isEmpty() && toAnyKeeper) {
       successor = keepers.stream().filter(peer -> isReady(now, peer)).findFirst();
     }

@@ -30,12 +30,12 @@ public final class Neighbourhood {
 
   /** The nodes around this one. */
   public static Neighbourhood of(ReplicationContext node, List<Peer> members) {
-    return of(node, ClientMessage.Around.of(node.ring.leafSet()), members);
+    return of(node, ClientMessage.NeighboursReply.of(node.ring.leafSet()), members);
   }
 
   /** The nodes around another one, as it has told. */
   public static Neighbourhood of(
-      ReplicationContext node, ClientMessage.Around told, List<Peer> members) {
+      ReplicationContext node, ClientMessage.NeighboursReply told, List<Peer> members) {
     Arc reach = told.reach();
     TreeMap<Id, Peer> byPlace = new TreeMap<>();
     told.nodes().forEach(each -> byPlace.put(each.id().minus(reach.from()), each));

@@ -25,7 +25,7 @@ final class NeighbourhoodLookup {
 
   private final ReplicationContext node;
   private final Leadership leadership;
-  private Optional<ClientMessage.Around> told = Optional.empty();
+  private Optional<ClientMessage.NeighboursReply> told = Optional.empty();
   private boolean asking;
   private long freshUntil;
 
@@ -59,7 +59,7 @@ final class NeighbourhoodLookup {
     told = Optional.empty();
     node.routing.ask(
         now.arc().from(),
-        new ClientMessage.LookAround(now.arc(), node.self()),
+        new ClientMessage.NeighboursRequest(now.arc(), node.self()),
         TIMEOUT,
         this::answered);
   }
@@ -68,7 +68,7 @@ final class NeighbourhoodLookup {
     asking = false;
     freshUntil = node.world.now() + FRESH.toNanos();
     if (result instanceof Result.Ok<Message> ok
-        && ok.value() instanceof ClientMessage.Around around) {
+        && ok.value() instanceof ClientMessage.NeighboursReply around) {
       told = Optional.of(around);
       leadership.govern();
     }

@@ -54,7 +54,7 @@ final class PageReader {
   }
 
   /** The page; empty if a record is damaged. */
-  Optional<RecordMessage.Browsed> page() {
+  Optional<RecordMessage.ScanReply> page() {
     boolean isSound = true;
     for (int chunk = 0; isSound && mayGoOn() && chunk < CHUNKS; chunk++) {
       List<ArcStorage.StoredRecord> read = replica.node.storage.scan(part, at, CHUNK_BYTES);
@@ -68,11 +68,12 @@ final class PageReader {
     return at.isPresent() && !isFull && found.size() < browse.limit();
   }
 
-  private RecordMessage.Browsed browsed() {
-    return at.map(place -> new RecordMessage.Browsed(found, Optional.of(place.id()), place.key()))
+  private RecordMessage.ScanReply browsed() {
+    return at.map(place -> new RecordMessage.ScanReply(found, Optional.of(place.id()), place.key()))
         .orElseGet(
             () ->
-                new RecordMessage.Browsed(found, Optional.of(part.to()).filter(this::isMore), ""));
+                new RecordMessage.ScanReply(
+                    found, Optional.of(part.to()).filter(this::isMore), ""));
   }
 
   /** Takes what is wanted of a piece, until the page is full; false if something is damaged. */

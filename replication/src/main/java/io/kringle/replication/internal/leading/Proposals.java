@@ -154,13 +154,13 @@ final class Proposals {
     return isFull ? Optional.of(new ClientMessage.Busy()) : Optional.empty();
   }
 
-  private ClientMessage.NoRoom noRoom() {
+  private ClientMessage.OutOfSpace noRoom() {
     // The limits of the other members are not known here.
     String cause =
-        replica.node.room() == SpaceLevel.PLENTY
+        replica.node.room() == SpaceLevel.OK
             ? "most replicas of this key are out of space (store.reserve or store.memory-share)"
             : "the replicas of this key have " + replica.node.space().describeLimit();
-    return new ClientMessage.NoRoom("Write rejected: " + cause + ".");
+    return new ClientMessage.OutOfSpace("Write rejected: " + cause + ".");
   }
 
   private void await(Proposal proposal) {

@@ -18,7 +18,7 @@ public final class ReadReplies {
   public static final int MAX_BYTES = 512 * 1024;
 
   private final Consumer<ClientMessage.Reply> done;
-  private final List<RecordMessage.FoundAll.At> found = new ArrayList<>();
+  private final List<RecordMessage.ReadAllReply.At> found = new ArrayList<>();
   private Optional<ClientMessage.Reply> refusal = Optional.empty();
   private boolean full;
   private int bytes;
@@ -40,7 +40,7 @@ public final class ReadReplies {
 
   /** Takes what one arc has answered. */
   void take(ClientMessage.Reply reply) {
-    if (reply instanceof RecordMessage.FoundAll part) {
+    if (reply instanceof RecordMessage.ReadAllReply part) {
       part.found().forEach(each -> bytes += each.found().bytes());
       found.addAll(part.found());
       full |= part.full();
@@ -49,11 +49,11 @@ public final class ReadReplies {
     }
     open--;
     if (open == 0) {
-      found.sort(Comparator.comparingInt(RecordMessage.FoundAll.At::place));
+      found.sort(Comparator.comparingInt(RecordMessage.ReadAllReply.At::place));
       done.accept(
           refusal
               .filter(none -> found.isEmpty())
-              .orElseGet(() -> new RecordMessage.FoundAll(found, full)));
+              .orElseGet(() -> new RecordMessage.ReadAllReply(found, full)));
     }
   }
 }

@@ -78,7 +78,7 @@ final class RecordChanges {
   }
 
   /** RecordReader from what is applied; empty if a record is damaged. */
-  Optional<WatchMessage.Told> tell(WatchMessage.WatchArc request) {
+  Optional<WatchMessage.WatchReply> tell(WatchMessage.WatchRequest request) {
     Arc arc = request.within(replica.range());
     long after = request.after();
     boolean mayMiss = !request.exact() && after > 0 && after < replica.floor().index();
@@ -86,7 +86,7 @@ final class RecordChanges {
     if (mayMiss || after > replica.applied()) {
       return Optional.of(told(arc, 0, false, true, List.of()));
     }
-    if (after == WatchMessage.WatchArc.FROM_NOW) {
+    if (after == WatchMessage.WatchRequest.FROM_NOW) {
       return Optional.of(told(arc, replica.known(), true, false, List.of()));
     }
     if (request.exact()) {
@@ -95,13 +95,13 @@ final class RecordChanges {
     return request.target() == 0 && after >= since ? tellLatest(arc, request) : walk(arc, request);
   }
 
-  private static WatchMessage.Told told(
+  private static WatchMessage.WatchReply told(
       Arc arc, long upTo, boolean all, boolean reset, List<WatchMessage.Change> changes) {
-    return new WatchMessage.Told(arc.to(), arc.to(), upTo, all, reset, changes);
+    return new WatchMessage.WatchReply(arc.to(), arc.to(), upTo, all, reset, changes);
   }
 
   /** The present state of a key, if it is a change; also if its tombstone may be gone. */
-  private Optional<WatchMessage.Told> tellKey(Arc arc, WatchMessage.WatchArc request) {
+  private Optional<WatchMessage.WatchReply> tellKey(Arc arc, WatchMessage.WatchRequest request) {
     long after = request.after();
     return replica
         .read(arc.from(), request.text())
@@ -115,7 +115,7 @@ final class RecordChanges {
             });
   }
 
-  private Optional<WatchMessage.Told> tellLatest(Arc arc, WatchMessage.WatchArc request) {
+  private Optional<WatchMessage.WatchReply> tellLatest(Arc arc, WatchMessage.WatchRequest request) {
     List<WatchMessage.Change> changes = new ArrayList<>();
     long upTo = request.after();
     int bytes = 0;
@@ -146,7 +146,7 @@ final class RecordChanges {
    * One piece of a walk. What changes while it is under way is told after it, and not twice: hence
    * the target.
    */
-  private Optional<WatchMessage.Told> walk(Arc arc, WatchMessage.WatchArc request) {
+  private Optional<WatchMessage.WatchReply> walk(Arc arc, WatchMessage.WatchRequest request) {
     long target = request.target() == 0 ? replica.known() : request.target();
     List<ArcStorage.StoredRecord> chunk =
         replica.node.storage.scan(arc, Optional.empty(), CHUNK_BYTES);
@@ -167,16 +167,16 @@ final class RecordChanges {
     }
     Id end = chunk.isEmpty() ? arc.to() : chunk.get(chunk.size() - 1).id().next();
     boolean all = request.target() == 0 && end.equals(arc.to());
-    return Optional.of(new WatchMessage.Told(end, arc.to(), target, all, false, changes));
+    return Optional.of(new WatchMessage.WatchReply(end, arc.to(), target, all, false, changes));
   }
 
   /** A watch that was told nothing yet has no use for tombstones. */
-  private static boolean isNews(WatchMessage.WatchArc request, StoredState state) {
+  private static boolean isNews(WatchMessage.WatchRequest request, StoredState state) {
     return request.after() > 0 || state.value().isPresent();
   }
 
   private static WatchMessage.Change change(
-      String key, StoredState state, WatchMessage.WatchArc request) {
+      String key, StoredState state, WatchMessage.WatchRequest request) {
     return new WatchMessage.Change(
         key,
         state.version(),

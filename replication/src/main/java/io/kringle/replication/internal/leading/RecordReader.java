@@ -41,7 +41,7 @@ final class RecordReader {
     } else if (state.get().isExpired(replica.clock.now())) {
       expireFirst(List.of(key), reply -> read(key, reply), done);
     } else {
-      done.accept(RecordMessage.Found.of(state.get().versioned()));
+      done.accept(RecordMessage.ReadReply.of(state.get().versioned()));
     }
   }
 
@@ -51,7 +51,7 @@ final class RecordReader {
    * @param keys with the places that they have in the reply
    */
   void readAll(Map<Integer, String> keys, ReadReplies room, Consumer<ClientMessage.Reply> done) {
-    List<RecordMessage.FoundAll.At> found = new ArrayList<>();
+    List<RecordMessage.ReadAllReply.At> found = new ArrayList<>();
     List<String> expired = new ArrayList<>();
     List<Id> damaged = new ArrayList<>();
     int bytes = 0;
@@ -73,13 +73,13 @@ final class RecordReader {
               expired.add(each.getValue());
             }
             found.add(
-                new RecordMessage.FoundAll.At(
-                    each.getKey(), RecordMessage.Found.of(record.versioned())));
+                new RecordMessage.ReadAllReply.At(
+                    each.getKey(), RecordMessage.ReadReply.of(record.versioned())));
           },
           () -> damaged.add(id));
     }
     if (expired.isEmpty()) {
-      done.accept(new RecordMessage.FoundAll(found, full));
+      done.accept(new RecordMessage.ReadAllReply(found, full));
       damaged.forEach(this::damaged);
     } else {
       expireFirst(expired, reply -> readAll(keys, room, reply), done);
@@ -89,7 +89,7 @@ final class RecordReader {
   /** A page. */
   void browse(RecordMessage.ScanRequest browse, Consumer<ClientMessage.Reply> done) {
     List<String> expired = new ArrayList<>();
-    Optional<RecordMessage.Browsed> page =
+    Optional<RecordMessage.ScanReply> page =
         replica.range().contains(browse.id())
             ? new PageReader(replica, browse, expired).page()
             : Optional.empty();

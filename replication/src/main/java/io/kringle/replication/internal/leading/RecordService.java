@@ -205,7 +205,7 @@ public final class RecordService {
     confirm(reply -> reader.browse(browse, reply), done);
   }
 
-  public void watch(WatchMessage.WatchArc request, Consumer<ClientMessage.Reply> done) {
+  public void watch(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
     askMembers(reply -> watches.asked(request, reply), done);
   }
 

@@ -130,7 +130,7 @@ final class RecordSweeper {
   }
 
   private void look(List<ArcStorage.StoredRecord> chunk) {
-    List<Entry.Gone> gone = new ArrayList<>();
+    List<Entry.Tombstone> gone = new ArrayList<>();
     Set<Id> collections = new LinkedHashSet<>();
     long maxAge = node.config.tombstoneAge().toMillis();
     if (isSpaceLow()) {
@@ -145,7 +145,7 @@ final class RecordSweeper {
       if (stored.get() instanceof StoredState state) {
         expiry.saw(item.key(), state);
         if (isOld(state, maxAge)) {
-          gone.add(new Entry.Gone(item.key(), state.version(), state.index()));
+          gone.add(new Entry.Tombstone(item.key(), state.version(), state.index()));
         }
       } else if (stored.get() instanceof LedgerHead && leadership.mayPropose()) {
         ledgerService.look(item.id());
@@ -155,7 +155,9 @@ final class RecordSweeper {
     }
     collections.forEach(
         collection ->
-            node.collectionHandlers.of(collection).ifPresent(each -> each.found(collection)));
+            node.collectionHandlers
+                .of(collection)
+                .ifPresent(each -> each.onItemsFound(collection)));
     if (!gone.isEmpty()) {
       Set<String> onTheWay = onTheWay();
       gone.removeIf(tombstone -> onTheWay.contains(tombstone.key()));

@@ -50,11 +50,11 @@ public final class WatchHub {
 
   /** A question that waits; each is only equal to itself. */
   private static final class Held {
-    final WatchMessage.WatchArc request;
+    final WatchMessage.WatchRequest request;
     final long until;
     final Consumer<ClientMessage.Reply> done;
 
-    Held(WatchMessage.WatchArc request, long until, Consumer<ClientMessage.Reply> done) {
+    Held(WatchMessage.WatchRequest request, long until, Consumer<ClientMessage.Reply> done) {
       this.request = request;
       this.until = until;
       this.done = done;
@@ -70,13 +70,13 @@ public final class WatchHub {
    * Takes a question. That this node leads was confirmed since it came: so no earlier answer, of
    * any leader, knew more.
    */
-  void asked(WatchMessage.WatchArc request, Consumer<ClientMessage.Reply> done) {
+  void asked(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
     if (changes.isEmpty()) {
       changes = Optional.of(new RecordChanges(replica));
     }
     ClientMessage.Reply reply = answer(request);
     boolean isNews =
-        !(reply instanceof WatchMessage.Told told)
+        !(reply instanceof WatchMessage.WatchReply told)
             || !told.changes().isEmpty()
             || told.reset()
             || !told.all();
@@ -91,7 +91,7 @@ public final class WatchHub {
     }
   }
 
-  private ClientMessage.Reply answer(WatchMessage.WatchArc request) {
+  private ClientMessage.Reply answer(WatchMessage.WatchRequest request) {
     if (!replica.range().contains(request.at())) {
       return ClientMessage.NotLeader.UNKNOWN;
     }
@@ -101,7 +101,7 @@ public final class WatchHub {
         .orElse(ClientMessage.NotLeader.UNKNOWN);
   }
 
-  private void hold(WatchMessage.WatchArc request, Consumer<ClientMessage.Reply> done) {
+  private void hold(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
     Held waiting = new Held(request, replica.node.world.now() + HOLD.toNanos(), done);
     held.add(waiting);
     if (request.exact()) {

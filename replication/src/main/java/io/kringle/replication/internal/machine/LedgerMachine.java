@@ -42,7 +42,7 @@ public final class LedgerMachine {
    * @return what became of each, in their order; empty if something is damaged, and nothing was
    *     done
    */
-  public Optional<List<ClientMessage.OperateReply>> apply(
+  public Optional<List<ClientMessage.MutationReply>> apply(
       long index, Entry.AddItems entry, Arc arc) {
     Id ledger = entry.ledger();
     int count = entry.ops().size();
@@ -61,7 +61,7 @@ public final class LedgerMachine {
     return append(index, entry, found.get());
   }
 
-  private Optional<List<ClientMessage.OperateReply>> append(
+  private Optional<List<ClientMessage.MutationReply>> append(
       long index, Entry.AddItems entry, LedgerHead before) {
     Id ledger = entry.ledger();
     LedgerItems items =
@@ -73,7 +73,7 @@ public final class LedgerMachine {
     }
     draft.put(ledger, StorageKeys.ofItem(ledger, items.first()), items);
     added.add(new Added(ledger, items));
-    List<ClientMessage.OperateReply> replies = new ArrayList<>(entry.ops().size());
+    List<ClientMessage.MutationReply> replies = new ArrayList<>(entry.ops().size());
     for (long sequence = items.first(); sequence <= items.last(); sequence++) {
       replies.add(new LedgerMessage.Added(sequence, 0, index));
     }

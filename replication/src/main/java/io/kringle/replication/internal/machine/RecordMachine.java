@@ -154,7 +154,7 @@ public final class RecordMachine {
 
   /** Applies a collection. */
   public void apply(long index, Entry.Collect collect, Configuration configuration) {
-    for (Entry.Gone tombstone : collect.tombstones()) {
+    for (Entry.Tombstone tombstone : collect.tombstones()) {
       moveFloor(floor.raisedBy(tombstone));
       Id id = Id.ofKey(tombstone.key());
       if (!isPlace(configuration, id, tombstone.key())) {

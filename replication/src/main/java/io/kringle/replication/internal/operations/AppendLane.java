@@ -124,7 +124,7 @@ final class AppendLane {
   private void answered(List<Waiting> items, Result<ClientMessage.Reply> result) {
     isInFlight = false;
     if (result instanceof Result.Ok<ClientMessage.Reply> ok
-        && ok.value() instanceof RecordMessage.DecidedAll all
+        && ok.value() instanceof RecordMessage.WriteAllReply all
         && all.each().size() == items.size()) {
       for (int i = 0; i < items.size(); i++) {
         items.get(i).done().accept(Result.ok(all.each().get(i)));

@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The part of a {@link Batch} that goes to one leader: as one message if it is no larger than a
- * piece, else as one piece after the other.
+ * The part of a {@link BatchOperation} that goes to one leader: as one message if it is no larger
+ * than a piece, else as one piece after the other.
  */
 final class BatchPart {
   /** So many requests are in a piece. */
   static final int CHUNK = 256;
 
-  private final Batch batch;
+  private final BatchOperation batch;
   private final Peer leader;
-  private final Deque<Batch.Item> left;
+  private final Deque<BatchOperation.Item> left;
 
-  BatchPart(Batch batch, Peer leader, List<Batch.Item> items) {
+  BatchPart(BatchOperation batch, Peer leader, List<BatchOperation.Item> items) {
     this.batch = batch;
     this.leader = leader;
     this.left = new ArrayDeque<>(items);
@@ -38,7 +38,7 @@ final class BatchPart {
       takeRest().forEach(batch::leaveOut);
       return;
     }
-    List<Batch.Item> chunk = takeChunk();
+    List<BatchOperation.Item> chunk = takeChunk();
     if (chunk.isEmpty()) {
       return;
     }
@@ -46,8 +46,8 @@ final class BatchPart {
     client.ask(leader, message(chunk), batch.deadline, result -> answered(chunk, result));
   }
 
-  private List<Batch.Item> takeChunk() {
-    List<Batch.Item> chunk = new ArrayList<>();
+  private List<BatchOperation.Item> takeChunk() {
+    List<BatchOperation.Item> chunk = new ArrayList<>();
     long bytes = 0;
     while (!left.isEmpty() && chunk.size() < CHUNK) {
       bytes += left.peekFirst().request.bytes();
@@ -59,16 +59,16 @@ final class BatchPart {
     return chunk;
   }
 
-  private List<Batch.Item> takeRest() {
-    List<Batch.Item> rest = new ArrayList<>(left);
+  private List<BatchOperation.Item> takeRest() {
+    List<BatchOperation.Item> rest = new ArrayList<>(left);
     left.clear();
     return rest;
   }
 
-  private ClientMessage message(List<Batch.Item> chunk) {
+  private ClientMessage message(List<BatchOperation.Item> chunk) {
     List<String> keys = new ArrayList<>();
     List<RecordMessage.WriteRequest> writes = new ArrayList<>();
-    for (Batch.Item item : chunk) {
+    for (BatchOperation.Item item : chunk) {
       item.bornAt(batch.client.applied(item.id));
       if (item.request instanceof RecordMessage.WriteRequest write) {
         writes.add(write);
@@ -76,16 +76,14 @@ final class BatchPart {
         keys.add(item.request.key());
       }
     }
-    return writes.isEmpty()
-        ? new RecordMessage.ReadAll(keys)
-        : new RecordMessage.OperateAll(writes);
+    return writes.isEmpty() ? new RecordMessage.ReadAll(keys) : new RecordMessage.WriteAll(writes);
   }
 
-  private void answered(List<Batch.Item> chunk, Result<Message> result) {
+  private void answered(List<BatchOperation.Item> chunk, Result<Message> result) {
     if (result instanceof Result.Ok<Message> ok) {
-      if (ok.value() instanceof RecordMessage.FoundAll found && found.fits(chunk.size())) {
+      if (ok.value() instanceof RecordMessage.ReadAllReply found && found.fits(chunk.size())) {
         found(chunk, found);
-      } else if (ok.value() instanceof RecordMessage.DecidedAll decided
+      } else if (ok.value() instanceof RecordMessage.WriteAllReply decided
           && decided.each().size() == chunk.size()) {
         decided(chunk, decided);
       } else if (ok.value() instanceof ClientMessage.NotLeader) {
@@ -98,10 +96,10 @@ final class BatchPart {
     }
   }
 
-  private void found(List<Batch.Item> chunk, RecordMessage.FoundAll reply) {
-    List<Batch.Item> others = new ArrayList<>(chunk);
-    for (RecordMessage.FoundAll.At at : reply.found()) {
-      Batch.Item item = chunk.get(at.place());
+  private void found(List<BatchOperation.Item> chunk, RecordMessage.ReadAllReply reply) {
+    List<BatchOperation.Item> others = new ArrayList<>(chunk);
+    for (RecordMessage.ReadAllReply.At at : reply.found()) {
+      BatchOperation.Item item = chunk.get(at.place());
       others.remove(item);
       batch.settle(item, Result.ok(at.found()));
     }
@@ -114,11 +112,11 @@ final class BatchPart {
     }
   }
 
-  private void decided(List<Batch.Item> chunk, RecordMessage.DecidedAll reply) {
-    List<Batch.Item> missed = new ArrayList<>();
+  private void decided(List<BatchOperation.Item> chunk, RecordMessage.WriteAllReply reply) {
+    List<BatchOperation.Item> missed = new ArrayList<>();
     for (int i = 0; i < chunk.size(); i++) {
-      Batch.Item item = chunk.get(i);
-      ClientMessage.OperateReply each = reply.each().get(i);
+      BatchOperation.Item item = chunk.get(i);
+      ClientMessage.MutationReply each = reply.each().get(i);
       if (each instanceof RecordMessage.WriteReply one) {
         batch.client.leaders.advance(item.id, one.applied());
         batch.settle(item, Result.ok(one));
@@ -136,15 +134,15 @@ final class BatchPart {
   }
 
   /** No good answer: these go on alone, and those behind them are not sent here. */
-  private void giveUp(List<Batch.Item> chunk, boolean maybeAppended, Optional<Id> silent) {
-    for (Batch.Item item : chunk) {
+  private void giveUp(List<BatchOperation.Item> chunk, boolean maybeAppended, Optional<Id> silent) {
+    for (BatchOperation.Item item : chunk) {
       batch.client.leaders.forget(item.id);
       batch.goOn(item, maybeAppended, silent);
     }
     missed(List.of());
   }
 
-  private void proceed(List<Batch.Item> missed) {
+  private void proceed(List<BatchOperation.Item> missed) {
     if (missed.isEmpty()) {
       next();
     } else {
@@ -153,8 +151,8 @@ final class BatchPart {
   }
 
   /** Arcs are not as they were thought to be: whatever is left is to be sorted out anew. */
-  private void missed(List<Batch.Item> chunk) {
-    List<Batch.Item> all = new ArrayList<>(chunk);
+  private void missed(List<BatchOperation.Item> chunk) {
+    List<BatchOperation.Item> all = new ArrayList<>(chunk);
     all.addAll(takeRest());
     batch.lookAgain(all);
   }

@@ -174,7 +174,7 @@ final class ClientOperation extends Deadline {
     } else if (reply instanceof ClientMessage.Busy) {
       refusal = Failure.of(Failure.Kind.OVERLOADED, "the queue of the leader is full");
       rest();
-    } else if (reply instanceof ClientMessage.NoRoom noRoom) {
+    } else if (reply instanceof ClientMessage.OutOfSpace noRoom) {
       refusal = Failure.of(Failure.Kind.UNAVAILABLE, noRoom.message());
       if (!maybeAppended && deadline - node.world.now() < LAST_RETRY_NANOS) {
         finish(Result.failed(refusal.kind(), refusal.message()));
@@ -195,7 +195,7 @@ final class ClientOperation extends Deadline {
       client.leaders.advance(id, decided.applied());
     } else if (reply instanceof LedgerMessage.Added added) {
       client.leaders.advance(id, added.applied());
-    } else if (reply instanceof RecordMessage.DecidedAll all && !all.each().isEmpty()) {
+    } else if (reply instanceof RecordMessage.WriteAllReply all && !all.each().isEmpty()) {
       learn(all.each().get(all.each().size() - 1));
     }
   }

@@ -69,7 +69,7 @@ final class OpenWatch implements Watch {
     this.whenClosed = whenClosed;
     Id id = Id.ofKey(what.text());
     Arc all = what.isPrefix() ? Arc.CIRCLE : new Arc(id, id.next());
-    long index = what.fromNow() ? WatchMessage.WatchArc.FROM_NOW : 0;
+    long index = what.fromNow() ? WatchMessage.WatchRequest.FROM_NOW : 0;
     stretches.put(all.from(), new WatchRange(all.from(), all.to(), index));
   }
 
@@ -81,7 +81,7 @@ final class OpenWatch implements Watch {
   private void ask(WatchRange stretch) {
     if (!isClosed) {
       long askedAt = node.world.now();
-      WatchMessage.WatchArc request = stretch.request(what);
+      WatchMessage.WatchRequest request = stretch.request(what);
       client.carryOut(request.at(), request, TIMEOUT, result -> answered(stretch, askedAt, result));
     }
   }
@@ -91,7 +91,7 @@ final class OpenWatch implements Watch {
       return;
     }
     if (!(result instanceof Result.Ok<ClientMessage.Reply> ok
-        && ok.value() instanceof WatchMessage.Told told)) {
+        && ok.value() instanceof WatchMessage.WatchReply told)) {
       long rest = REST.toMillis() + node.world.random().nextLong(REST.toMillis());
       node.world.after(Duration.ofMillis(rest), () -> ask(stretch));
     } else if (batches.size() >= MAX_BATCHES) {
@@ -102,7 +102,7 @@ final class OpenWatch implements Watch {
     }
   }
 
-  private void take(WatchRange stretch, long askedAt, WatchMessage.Told told) {
+  private void take(WatchRange stretch, long askedAt, WatchMessage.WatchReply told) {
     stretch
         .took(told)
         .ifPresent(
@@ -165,7 +165,7 @@ final class OpenWatch implements Watch {
         batch.asOf().ifPresent(batch.stretch()::freshAsOf);
       } else {
         isTelling = true;
-        listener.told(batch.events(), taking(batch));
+        listener.onEvents(batch.events(), taking(batch));
       }
     }
     if (!isClosed && batches.isEmpty()) {

@@ -96,7 +96,7 @@ public final class OperationClient {
       return;
     }
     batched += count;
-    new Batch(
+    new BatchOperation(
             this,
             requests,
             node.deadline(timeout),
@@ -159,7 +159,7 @@ public final class OperationClient {
   /** As {@link #patience(long)}, of a request that the leader may hold. */
   AskOptions patience(long deadline, ClientMessage request) {
     boolean isHeld =
-        request instanceof WatchMessage.WatchArc
+        request instanceof WatchMessage.WatchRequest
             || (request instanceof CollectionMessage.CollectionRequest ask && ask.held());
     return patience(deadline, isHeld ? HELD_TRY : TRY);
   }

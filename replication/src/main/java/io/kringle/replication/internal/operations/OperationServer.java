@@ -57,21 +57,23 @@ public final class OperationServer {
     routing.onDeliver(
         RecordMessage.ScanRequest.class, (delivery, request, to) -> serve(request, to::reply));
     routing.onDeliver(
-        WatchMessage.WatchArc.class, (delivery, request, to) -> serve(request, to::reply));
+        WatchMessage.WatchRequest.class, (delivery, request, to) -> serve(request, to::reply));
     routing.onDeliver(
         RecordMessage.WriteRequest.class, (delivery, request, to) -> serve(request, to::reply));
     routing.onDeliver(
         RecordMessage.ReadAll.class, (delivery, request, to) -> serve(request, to::reply));
     routing.onDeliver(
-        RecordMessage.OperateAll.class, (delivery, request, to) -> serve(request, to::reply));
+        RecordMessage.WriteAll.class, (delivery, request, to) -> serve(request, to::reply));
     routing.onDeliver(
         LedgerMessage.Add.class, (delivery, request, to) -> serve(request, to::reply));
     routing.onDeliver(
         LedgerMessage.ReadLedger.class, (delivery, request, to) -> serve(request, to::reply));
     routing.onDeliver(
-        ClientMessage.LookAround.class, (delivery, request, to) -> serve(request, to::reply));
+        ClientMessage.NeighboursRequest.class,
+        (delivery, request, to) -> serve(request, to::reply));
     routing.onDeliver(
-        ClientMessage.Vouch.class, (delivery, request, to) -> serve(request, to::reply));
+        ClientMessage.ConfigurationRequest.class,
+        (delivery, request, to) -> serve(request, to::reply));
     routing.onDeliver(
         CollectionMessage.CollectionRequest.class,
         (delivery, request, to) -> serve(request, to::reply));
@@ -148,37 +150,37 @@ public final class OperationServer {
       leading(read.ledger(), reply).ifPresent(here -> here.read(read, reply));
     } else if (request instanceof RecordMessage.ReadAll all) {
       readAll(all, reply);
-    } else if (request instanceof RecordMessage.OperateAll all) {
+    } else if (request instanceof RecordMessage.WriteAll all) {
       operateAll(all, reply);
     } else if (request instanceof RecordMessage.ScanRequest browse) {
       leading(browse.id(), reply).ifPresent(here -> here.browse(browse, reply));
-    } else if (request instanceof WatchMessage.WatchArc watch) {
+    } else if (request instanceof WatchMessage.WatchRequest watch) {
       leading(watch.at(), reply).ifPresent(here -> here.watch(watch, reply));
     } else if (request instanceof RecordMessage.ReadStale read) {
       reply.accept(
           readStale(read.key())
-              .<ClientMessage.Reply>map(RecordMessage.Found::of)
+              .<ClientMessage.Reply>map(RecordMessage.ReadReply::of)
               .orElseGet(() -> elsewhere(Id.ofKey(read.key()))));
     } else if (request instanceof ClientMessage.Locate locate) {
       Optional<RaftGroup> group = groups.at(locate.id());
       group.filter(each -> isSuspect(each, locate)).ifPresent(each -> each.election.doubtLeader());
       leading(locate.id(), reply)
           .ifPresent(here -> group.ifPresent(each -> reply.accept(located(each))));
-    } else if (request instanceof ClientMessage.LookAround look) {
+    } else if (request instanceof ClientMessage.NeighboursRequest look) {
       remoteLeaders.remember(look.arc(), look.leader(), 0);
-      reply.accept(ClientMessage.Around.of(node.ring.leafSet()));
-    } else if (request instanceof ClientMessage.Vouch vouch) {
+      reply.accept(ClientMessage.NeighboursReply.of(node.ring.leafSet()));
+    } else if (request instanceof ClientMessage.ConfigurationRequest vouch) {
       reply.accept(vouch(vouch));
     }
   }
 
-  private ClientMessage.Reply vouch(ClientMessage.Vouch vouch) {
+  private ClientMessage.Reply vouch(ClientMessage.ConfigurationRequest vouch) {
     return Optional.ofNullable(groups.byArc().get(vouch.arc()))
         .filter(group -> group.replica.isAlive())
         .or(() -> groups.at(vouch.at()))
         .<ClientMessage.Reply>map(
             group ->
-                new ClientMessage.Vouched(
+                new ClientMessage.ConfigurationReply(
                     node.self(),
                     group.replica.arc,
                     group.replica.term(),
@@ -206,10 +208,10 @@ public final class OperationServer {
     here.forEach((leading, keys) -> leading.readAll(keys, together));
   }
 
-  private void operateAll(RecordMessage.OperateAll all, Consumer<ClientMessage.Reply> reply) {
+  private void operateAll(RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
     int count = all.writes().size();
     if (count == 0) {
-      reply.accept(new RecordMessage.DecidedAll(List.of()));
+      reply.accept(new RecordMessage.WriteAllReply(List.of()));
       return;
     }
     WriteReplies replies = new WriteReplies(count, reply);

@@ -64,7 +64,8 @@ final class PageCollector {
     Result<Scan.Page> given =
         reply.then(
             any ->
-                OperationClient.as(RecordMessage.Browsed.class, RecordMessage.Browsed::page, any));
+                OperationClient.as(
+                    RecordMessage.ScanReply.class, RecordMessage.ScanReply::page, any));
     if (given instanceof Result.Ok<Scan.Page> some) {
       take(some.value());
     } else if (at.equals(scan.from())) {

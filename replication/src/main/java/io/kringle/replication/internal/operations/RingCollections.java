@@ -39,13 +39,13 @@ public final class RingCollections implements ItemCollections {
   }
 
   @Override
-  public void ask(
+  public void request(
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
     ask(collection, request, false, timeout, done);
   }
 
   @Override
-  public void askHeld(
+  public void longPoll(
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
     ask(collection, request, true, timeout, done);
   }

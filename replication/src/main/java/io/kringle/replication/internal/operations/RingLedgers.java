@@ -85,7 +85,7 @@ public final class RingLedgers implements Ledgers {
   }
 
   private static ClientMessage.Reply onlyOne(ClientMessage.Reply reply) {
-    return reply instanceof RecordMessage.DecidedAll all && all.each().size() == 1
+    return reply instanceof RecordMessage.WriteAllReply all && all.each().size() == 1
         ? all.each().get(0)
         : reply;
   }
@@ -152,7 +152,7 @@ public final class RingLedgers implements Ledgers {
   }
 
   @Override
-  public Optional<Page> readHere(Id ledger, long after) {
+  public Optional<Page> readLocal(Id ledger, long after) {
     return server.ledgerPage(ledger, after);
   }
 

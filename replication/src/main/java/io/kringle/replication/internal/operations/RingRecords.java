@@ -63,7 +63,7 @@ public final class RingRecords implements Records {
           Id.ofKey(key),
           new RecordMessage.Read(key),
           timeout,
-          expect(RecordMessage.Found.class, RecordMessage.Found::versioned, done));
+          expect(RecordMessage.ReadReply.class, RecordMessage.ReadReply::versioned, done));
     }
   }
 
@@ -100,7 +100,8 @@ public final class RingRecords implements Records {
         key -> request(ofKey(key), () -> new RecordMessage.Read(key)),
         timeout,
         reply ->
-            OperationClient.as(RecordMessage.Found.class, RecordMessage.Found::versioned, reply),
+            OperationClient.as(
+                RecordMessage.ReadReply.class, RecordMessage.ReadReply::versioned, reply),
         done);
   }
 

@@ -85,7 +85,7 @@ final class StaleReads {
 
     private void answered(Result<Message> result) {
       if (result instanceof Result.Ok<Message> ok) {
-        if (ok.value() instanceof RecordMessage.Found found) {
+        if (ok.value() instanceof RecordMessage.ReadReply found) {
           finish(Result.ok(found.versioned()));
           return;
         }

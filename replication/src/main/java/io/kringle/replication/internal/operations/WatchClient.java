@@ -8,11 +8,11 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 
 /**
- * The watches that are open at this node: at most {@value #MAX_SIZE}, {@value #MAX_PREFIXES} of
+ * The watches that are open at this node: at most {@value #MAX_WATCHES}, {@value #MAX_PREFIXES} of
  * prefixes.
  */
 public final class WatchClient {
-  public static final int MAX_SIZE = 1_024;
+  public static final int MAX_WATCHES = 1_024;
   public static final int MAX_PREFIXES = 64;
 
   private final ReplicationContext node;
@@ -26,7 +26,7 @@ public final class WatchClient {
   }
 
   Result<Watch> open(WatchTarget what, WatchListener listener) {
-    if (open >= MAX_SIZE || (what.isPrefix() && openPrefixes >= MAX_PREFIXES)) {
+    if (open >= MAX_WATCHES || (what.isPrefix() && openPrefixes >= MAX_PREFIXES)) {
       return Result.failed(
           Failure.Kind.OVERLOADED,
           open + " watches are open here, " + openPrefixes + " of them of prefixes");

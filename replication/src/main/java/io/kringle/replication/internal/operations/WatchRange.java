@@ -39,8 +39,8 @@ final class WatchRange {
   }
 
   /** What to ask next. */
-  WatchMessage.WatchArc request(WatchTarget what) {
-    return new WatchMessage.WatchArc(
+  WatchMessage.WatchRequest request(WatchTarget what) {
+    return new WatchMessage.WatchRequest(
         done, to, what.text(), !what.isPrefix(), what.withValues(), index, target, confirmed);
   }
 
@@ -49,7 +49,7 @@ final class WatchRange {
    *
    * @return the rest of it that lies beyond the leader's arc, which is for another to ask about
    */
-  Optional<WatchRange> took(WatchMessage.Told told) {
+  Optional<WatchRange> took(WatchMessage.WatchReply told) {
     Optional<WatchRange> rest =
         told.arcEnd().equals(to) ? Optional.empty() : Optional.of(cut(told));
     if (told.reset()) {
@@ -69,7 +69,7 @@ final class WatchRange {
     return rest;
   }
 
-  private WatchRange cut(WatchMessage.Told told) {
+  private WatchRange cut(WatchMessage.WatchReply told) {
     WatchRange rest = new WatchRange(told.arcEnd(), to, index);
     rest.target = target;
     rest.confirmed = confirmed;

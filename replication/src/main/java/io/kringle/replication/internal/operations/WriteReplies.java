@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 
 /** The replies to several writes, until all are there. */
 final class WriteReplies {
-  private final List<ClientMessage.OperateReply> replies;
+  private final List<ClientMessage.MutationReply> replies;
   private final Consumer<ClientMessage.Reply> done;
   private int open;
 
@@ -29,10 +29,10 @@ final class WriteReplies {
         place,
         reply instanceof ClientMessage.NotLeader
             ? ClientMessage.NotLeader.UNKNOWN
-            : (ClientMessage.OperateReply) reply);
+            : (ClientMessage.MutationReply) reply);
     open--;
     if (open == 0) {
-      done.accept(new RecordMessage.DecidedAll(replies));
+      done.accept(new RecordMessage.WriteAllReply(replies));
     }
   }
 }

@@ -72,7 +72,7 @@ public final class Audit {
               leader ->
                   replica.node.send(
                       leader,
-                      new RepairMessage.Audited(
+                      new RepairMessage.AuditReport(
                           replica.arc, replica.generation(), replica.term(), round, digests)));
     }
   }

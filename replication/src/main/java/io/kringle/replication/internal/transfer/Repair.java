@@ -70,7 +70,7 @@ public final class Repair {
 
   /** Takes what members say of each other's records. */
   public void listen(MessageDispatcher inbox) {
-    inbox.on(RepairMessage.Differs.class, (from, differs) -> told(differs));
+    inbox.on(RepairMessage.DigestMismatch.class, (from, differs) -> told(differs));
     inbox.on(RepairMessage.RepairRequest.class, this::asked);
     inbox.on(RepairMessage.RepairReply.class, (from, reply) -> received(reply));
   }
@@ -92,7 +92,7 @@ public final class Repair {
     }
   }
 
-  private void told(RepairMessage.Differs differs) {
+  private void told(RepairMessage.DigestMismatch differs) {
     Arc part = new Arc(differs.from(), differs.to());
     if (differs.term() == replica.term() && !replica.isLeader() && replica.range().covers(part)) {
       begin(part);

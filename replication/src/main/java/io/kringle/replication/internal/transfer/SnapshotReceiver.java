@@ -55,11 +55,11 @@ public final class SnapshotReceiver {
 
   /** Takes the records that a leader sends. */
   public void listen(MessageDispatcher inbox) {
-    inbox.on(SnapshotMessage.Offer.class, this::offered);
+    inbox.on(SnapshotMessage.InstallSnapshot.class, this::offered);
     inbox.on(SnapshotMessage.Chunk.class, this::received);
   }
 
-  private void offered(Peer from, SnapshotMessage.Offer offer) {
+  private void offered(Peer from, SnapshotMessage.InstallSnapshot offer) {
     if (!offer.configuration().isSound()) {
       LOG.warn(
           "{} offers {} with members that cannot be: {}", from, replica, offer.configuration());
@@ -89,7 +89,7 @@ public final class SnapshotReceiver {
             && chunk.after().equals(replica.cursor())
             && (chunk.last() || !chunk.records().isEmpty());
     replica.whenSaved(() -> answer(from, chunk.index(), chunk.indexTerm()));
-    if (isNext && node.room() != SpaceLevel.NONE && isIntact(chunk)) {
+    if (isNext && node.room() != SpaceLevel.FULL && isIntact(chunk)) {
       store(chunk);
     }
   }
@@ -118,7 +118,7 @@ public final class SnapshotReceiver {
    * anew. An offer of more than there is room for beside other replicas was made before a split
    * that this node has the halves of, and comes late.
    */
-  private void begin(Peer from, SnapshotMessage.Offer offer) {
+  private void begin(Peer from, SnapshotMessage.InstallSnapshot offer) {
     application.applyKnown(offer.splits());
     if (!replica.isAlive() || !node.replicas.isFree(offer.configuration().arc(), replica.arc)) {
       return;

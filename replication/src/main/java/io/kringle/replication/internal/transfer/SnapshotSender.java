@@ -49,7 +49,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   private Arc arc;
 
   /** All of it is as of {@code index}, so that it is sent again as it was. */
-  private Optional<SnapshotMessage.Offer> offer = Optional.empty();
+  private Optional<SnapshotMessage.InstallSnapshot> offer = Optional.empty();
 
   /** Key of the last record that the receiver has. */
   private Optional<String> after = Optional.empty();
@@ -151,7 +151,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     Configuration configuration = replica.configurations.applied();
     offer =
         Optional.of(
-            new SnapshotMessage.Offer(
+            new SnapshotMessage.InstallSnapshot(
                 replica.arc,
                 configuration.generation(),
                 replica.term(),

@@ -134,9 +134,9 @@ class ConfigurationLookupTest {
         Id.ZERO, Id.ZERO, generation, List.of(voters), List.of(), Optional.empty());
   }
 
-  private static ClientMessage.Vouched vouched(
+  private static ClientMessage.ConfigurationReply vouched(
       Peer by, long term, Configuration committed, Configuration newest) {
-    return new ClientMessage.Vouched(by, ARC, term, committed, newest, List.of(), false);
+    return new ClientMessage.ConfigurationReply(by, ARC, term, committed, newest, List.of(), false);
   }
 
   private Optional<ConfigurationReport> lookUp() {
@@ -177,10 +177,12 @@ class ConfigurationLookupTest {
   private Optional<ConfigurationReport> lookUpLaterVoter(boolean isFellowLed) {
     Configuration before = of(2, SELF, GONE, REMOVED);
     Configuration now = of(9, SELF, peer(4), ADDED);
-    answers.put(ADDED.id(), new ClientMessage.Vouched(ADDED, ARC, 7, now, now, List.of(), true));
+    answers.put(
+        ADDED.id(), new ClientMessage.ConfigurationReply(ADDED, ARC, 7, now, now, List.of(), true));
     answers.put(
         REMOVED.id(),
-        new ClientMessage.Vouched(REMOVED, ARC, 5, before, before, List.of(), !isFellowLed));
+        new ClientMessage.ConfigurationReply(
+            REMOVED, ARC, 5, before, before, List.of(), !isFellowLed));
     MemberMessage.Removed word = new MemberMessage.Removed(ARC, 9, 7, List.of(), Optional.empty());
     return lookUp(new MessageChecks(late(), ADDED, word, true));
   }
@@ -202,11 +204,13 @@ class ConfigurationLookupTest {
     Configuration now = of(9, peer(2), peer(3), ADDED);
     for (Peer voter : now.voters()) {
       answers.put(
-          voter.id(), new ClientMessage.Vouched(voter, successor, 7, now, now, List.of(), false));
+          voter.id(),
+          new ClientMessage.ConfigurationReply(voter, successor, 7, now, now, List.of(), false));
     }
     answers.put(
         REMOVED.id(),
-        new ClientMessage.Vouched(REMOVED, ARC, 5, before, before, List.of(), !isFellowLed));
+        new ClientMessage.ConfigurationReply(
+            REMOVED, ARC, 5, before, before, List.of(), !isFellowLed));
     MemberMessage.Removed word =
         new MemberMessage.Removed(
             ARC, 9, 7, List.of(), Optional.of(PastMerge.into(ARC, successor, 7, now)));

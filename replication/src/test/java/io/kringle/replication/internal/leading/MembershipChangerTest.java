@@ -233,7 +233,7 @@ final class MembershipChangerTest {
     leadOwnArc();
     pass(Duration.ofMillis(500), BEFORE, AFTER);
     assertThat(handedOverTo(AFTER)).isEmpty();
-    here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.NONE));
+    here.node.setSpace(StorageSpace.Disk.of(SpaceLevel.FULL));
     pass(Duration.ofMillis(500), BEFORE, AFTER);
     assertThat(handedOverTo(AFTER)).isNotEmpty();
   }

@@ -13,5 +13,6 @@ public record ServicesContext(
   public static final Duration LEASE = Duration.ofSeconds(4);
 
   /** How long a leader holds an answer that may yet come to be another. */
-  public static final Duration HOLD = ItemCollections.HOLD.minus(Duration.ofMillis(500));
+  public static final Duration HOLD =
+      ItemCollections.LONG_POLL_TIMEOUT.minus(Duration.ofMillis(500));
 }

@@ -37,7 +37,7 @@ final class RingIdempotencyStore implements IdempotencyStore, ItemCollections.Ha
   }
 
   @Override
-  public void asked(Id collection, Message question, Consumer<Message> answer) {
+  public void onRequest(Id collection, Message question, Consumer<Message> answer) {
     if (question instanceof IdempotencyMessage request) {
       node.collections()
           .term(collection)
@@ -46,12 +46,12 @@ final class RingIdempotencyStore implements IdempotencyStore, ItemCollections.Ha
   }
 
   @Override
-  public void changed() {
+  public void onLeadershipChanged() {
     led.changed();
   }
 
   @Override
-  public void found(Id collection) {
+  public void onItemsFound(Id collection) {
     node.collections().term(collection).ifPresent(term -> led.of(collection, term).tidy());
   }
 

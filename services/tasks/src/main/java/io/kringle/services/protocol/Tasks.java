@@ -94,7 +94,7 @@ public final class Tasks implements TaskQueues {
   /** Answers for the shards that are led here. */
   private final class Leader implements ItemCollections.Handler {
     @Override
-    public void asked(Id collection, Message request, Consumer<Message> answer) {
+    public void onRequest(Id collection, Message request, Consumer<Message> answer) {
       Optional<ItemCollections.LeaderTerm> term = node.collections().term(collection);
       if (term.isPresent() && request instanceof TaskMessage ofTasks) {
         shards.of(collection, term.get()).asked(ofTasks, answer);
@@ -102,7 +102,7 @@ public final class Tasks implements TaskQueues {
     }
 
     @Override
-    public void changed() {
+    public void onLeadershipChanged() {
       shards.changed();
     }
 
@@ -112,7 +112,7 @@ public final class Tasks implements TaskQueues {
     }
 
     @Override
-    public void found(Id collection) {
+    public void onItemsFound(Id collection) {
       node.collections().term(collection).ifPresent(term -> shards.of(collection, term).found());
     }
   }

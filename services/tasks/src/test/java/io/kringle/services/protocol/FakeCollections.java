@@ -84,7 +84,7 @@ final class FakeCollections implements ItemCollections {
           () -> {
             if (collection.epoch == epoch) {
               collection.isSettled = true;
-              next.handlers.values().forEach(Handler::changed);
+              next.handlers.values().forEach(Handler::onLeadershipChanged);
             }
           });
     }
@@ -101,7 +101,7 @@ final class FakeCollections implements ItemCollections {
           Duration.ZERO,
           () -> {
             told.forEach(each -> each.done().accept(false));
-            before.handlers.values().forEach(Handler::changed);
+            before.handlers.values().forEach(Handler::onLeadershipChanged);
           });
     }
 
@@ -109,14 +109,15 @@ final class FakeCollections implements ItemCollections {
     void findAll() {
       collections.forEach(
           (id, collection) ->
-              collection.leader.ifPresent(leader -> leader.handlers.get(Kind.of(id)).found(id)));
+              collection.leader.ifPresent(
+                  leader -> leader.handlers.get(Kind.of(id)).onItemsFound(id)));
     }
 
     /** Each arc is merged with one whose clock is so much behind; the leaders stay. */
     void merge(Duration back) {
       behind = behind.plus(back);
       collections.values().forEach(collection -> collection.epoch++);
-      live.forEach(node -> node.handlers.values().forEach(Handler::changed));
+      live.forEach(node -> node.handlers.values().forEach(Handler::onLeadershipChanged));
     }
 
     /** Some item collections get other leaders. */
@@ -247,7 +248,7 @@ final class FakeCollections implements ItemCollections {
         leader
             .handlers
             .get(Kind.of(id))
-            .asked(
+            .onRequest(
                 id,
                 codec.decode(request.array()),
                 answer -> {
@@ -269,16 +270,16 @@ final class FakeCollections implements ItemCollections {
   }
 
   @Override
-  public void ask(
+  public void request(
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
     shared.requests++;
     new Asking(collection, request, Duration.ofSeconds(1), timeout, done).ask();
   }
 
   @Override
-  public void askHeld(
+  public void longPoll(
       Id collection, Message request, Duration timeout, Consumer<Result<Message>> done) {
-    new Asking(collection, request, HOLD.plusSeconds(1), timeout, done).ask();
+    new Asking(collection, request, LONG_POLL_TIMEOUT.plusSeconds(1), timeout, done).ask();
   }
 
   @Override

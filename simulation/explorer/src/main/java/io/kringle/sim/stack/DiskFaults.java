@@ -64,11 +64,11 @@ final class DiskFaults {
   /** There is little room or none, and the node can see it. */
   private void fill(int count) {
     for (ExploreProcess<StackNode> victim : some(count)) {
-      SpaceLevel room = stage.random().chance(0.5) ? SpaceLevel.LITTLE : SpaceLevel.NONE;
+      SpaceLevel room = stage.random().chance(0.5) ? SpaceLevel.LOW : SpaceLevel.FULL;
       Duration lasts = lasts();
       tell(victim, "has " + room.name().toLowerCase(Locale.ROOT) + " room", lasts);
       victim.disk().room(room);
-      stage.simulation().at(lasts, () -> victim.disk().room(SpaceLevel.PLENTY));
+      stage.simulation().at(lasts, () -> victim.disk().room(SpaceLevel.OK));
     }
   }
 
@@ -120,7 +120,7 @@ final class DiskFaults {
   void mend() {
     for (ExploreProcess<StackNode> process : ring.processes()) {
       process.disk().delay(SimulatedDisk.QUICK);
-      process.disk().room(SpaceLevel.PLENTY);
+      process.disk().room(SpaceLevel.OK);
       relieve(process);
     }
   }

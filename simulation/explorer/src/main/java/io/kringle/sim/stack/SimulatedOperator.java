@@ -40,7 +40,7 @@ final class SimulatedOperator {
     for (ExploreProcess<StackNode> process : ring.awake()) {
       StackNode node = process.node().orElseThrow();
       for (UnavailableArc arc : node.unserved()) {
-        if (arc.isBlocked() && arc.lasts().compareTo(INTERVAL) >= 0) {
+        if (arc.isBlocked() && arc.duration().compareTo(INTERVAL) >= 0) {
           commands.add(() -> node.recover(arc.number(), result -> report(process, arc, result)));
         }
       }

@@ -86,7 +86,7 @@ final class StoreWatcher {
     }
 
     @Override
-    public void told(List<WatchEvent> events, Runnable taken) {
+    public void onEvents(List<WatchEvent> events, Runnable taken) {
       events.forEach(this::take);
       taken.run();
     }

@@ -38,7 +38,7 @@ public final class SimulatedDisk {
 
   private Duration delay = QUICK;
   private boolean full;
-  private SpaceLevel room = SpaceLevel.PLENTY;
+  private SpaceLevel room = SpaceLevel.OK;
 
   /** Whether a commit of the present life has failed; so do all that follow. */
   private boolean faulty;
@@ -83,7 +83,7 @@ public final class SimulatedDisk {
 
   /** Whether it has room for new values, and no commit fails. */
   public boolean takesValues() {
-    return room == SpaceLevel.PLENTY && !full && !faulty;
+    return room == SpaceLevel.OK && !full && !faulty;
   }
 
   /** Sets the room that it reports; this makes no commit fail. */

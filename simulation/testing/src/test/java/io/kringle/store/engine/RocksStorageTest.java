@@ -52,7 +52,7 @@ final class RocksStorageTest extends StorageContract {
     RocksStorage storage =
         RocksStorage.open(
             directory, new StorageOptions(Durability.OS, reserve, 0, RocksMemory.DEFAULT, steps));
-    SpaceLevel room = storage.space().room();
+    SpaceLevel room = storage.space().level();
     storage.close();
     return room;
   }
@@ -60,9 +60,9 @@ final class RocksStorageTest extends StorageContract {
   @Test
   void theLessIsFreeOfTheReserveTheLessRoomThereIs(@TempDir Path directory) throws IOException {
     long free = directory.toFile().getUsableSpace();
-    assertThat(roomWith(directory, 0)).isEqualTo(SpaceLevel.PLENTY);
-    assertThat(roomWith(directory, 3 * free / 2)).isEqualTo(SpaceLevel.LITTLE);
-    assertThat(roomWith(directory, 8 * free)).isEqualTo(SpaceLevel.NONE);
+    assertThat(roomWith(directory, 0)).isEqualTo(SpaceLevel.OK);
+    assertThat(roomWith(directory, 3 * free / 2)).isEqualTo(SpaceLevel.LOW);
+    assertThat(roomWith(directory, 8 * free)).isEqualTo(SpaceLevel.FULL);
   }
 
   private RocksStorage open(Path directory, Durability durability) throws IOException {

@@ -90,7 +90,7 @@ final class EnqueueBatcher {
             session,
             requests,
             tasks.stream().map(Pending::task).toList());
-    node.collections().ask(collection, request, TIMEOUT, result -> answered(tasks, result));
+    node.collections().request(collection, request, TIMEOUT, result -> answered(tasks, result));
   }
 
   /** Counts the names too: they take space in the request and in the change that it causes. */

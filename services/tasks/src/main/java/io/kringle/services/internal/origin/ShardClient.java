@@ -30,7 +30,7 @@ public final class ShardClient {
   public <R extends TaskMessage> void one(
       String queue, int shard, TaskMessage request, Class<R> type, Consumer<Result<R>> done) {
     node.collections()
-        .ask(
+        .request(
             Shards.collection(queue, shard),
             request,
             TIMEOUT,

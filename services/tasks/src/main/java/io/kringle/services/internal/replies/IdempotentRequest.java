@@ -63,7 +63,7 @@ public final class IdempotentRequest {
 
   /** Asks whether the request may be handled here. */
   public void begin() {
-    node.collections().askHeld(collection, begin, left(), this::mayBegin);
+    node.collections().longPoll(collection, begin, left(), this::mayBegin);
   }
 
   private void mayBegin(Result<Message> result) {
@@ -120,7 +120,7 @@ public final class IdempotentRequest {
 
   private void showLife() {
     node.collections()
-        .ask(
+        .request(
             collection,
             begin,
             SIGN_OF_LIFE.multipliedBy(2),
@@ -149,7 +149,7 @@ public final class IdempotentRequest {
   /** The caller gets the answer that is remembered; a large one as it is, from here only. */
   private void remember(IdempotencyMessage.End end, Result<Bytes> result) {
     node.collections()
-        .ask(
+        .request(
             collection,
             end,
             left(),

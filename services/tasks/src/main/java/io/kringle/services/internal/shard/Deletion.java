@@ -112,7 +112,7 @@ final class Deletion implements Jobs.Batches {
     shard
         .node
         .collections()
-        .ask(
+        .request(
             Shards.collection(queue, partition),
             request,
             TIMEOUT,

@@ -129,7 +129,7 @@ final class ShardPoller {
     TaskMessage question =
         new TaskMessage.Take(
             work.queue, node.ring().self().id(), session, slots, waits, List.copyOf(held.keySet()));
-    node.collections().askHeld(collection, question, TIMEOUT, result -> taken(slots, result));
+    node.collections().longPoll(collection, question, TIMEOUT, result -> taken(slots, result));
   }
 
   private void taken(int slots, Result<Message> result) {
@@ -258,7 +258,7 @@ final class ShardPoller {
     finished = new ArrayList<>(finished.subList(count, finished.size()));
     isFinishing = true;
     node.collections()
-        .ask(
+        .request(
             collection,
             new TaskMessage.Finish(work.queue, told),
             TIMEOUT,

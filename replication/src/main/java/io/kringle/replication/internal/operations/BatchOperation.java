@@ -25,7 +25,7 @@ import java.util.function.Consumer;
  * <p>Invariant: until it has a result, each request is in one place: a part, a list for which the
  * leader is being looked up, or an operation of its own.
  */
-final class Batch {
+final class BatchOperation {
   /** How often an item is taken to a leader that turns out to be none, before it goes on alone. */
   private static final int TRIES = 3;
 
@@ -60,7 +60,7 @@ final class Batch {
     }
   }
 
-  Batch(
+  BatchOperation(
       OperationClient client,
       List<? extends RecordMessage.ByKey> requests,
       long deadline,
@@ -198,7 +198,7 @@ final class Batch {
       throw new IllegalStateException(item.request.key() + " has two results");
     }
     if (result instanceof Result.Ok<ClientMessage.Reply> ok
-        && ok.value() instanceof RecordMessage.Found found) {
+        && ok.value() instanceof RecordMessage.ReadReply found) {
       valueBytes += found.bytes();
     }
     results.set(item.place, Optional.of(result));
