@@ -1,5 +1,7 @@
 package io.kringle.cli;
 
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.TerminalEscapes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;

@@ -1,40 +1,31 @@
 package io.kringle.cli;
 
+import io.kringle.cli.calls.CallCommands;
+import io.kringle.cli.demo.DemoCommand;
+import io.kringle.cli.node.NodeCommands;
+import io.kringle.cli.security.SecurityCommands;
+import io.kringle.cli.sim.SimCommand;
+import io.kringle.cli.store.StoreCommands;
+import io.kringle.cli.tasks.TaskCommands;
+import io.kringle.cli.topics.TopicCommands;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The commands of {@code ./kringle}. */
 final class Commands {
   /** In the order of the help. */
   static final List<Class<?>> ALL =
-      List.of(
-          DemoCommand.class,
-          NodeCommand.class,
-          LeaveCommand.class,
-          NodeKeyCommand.class,
-          RingKeyCommand.class,
-          GetCommand.class,
-          PutCommand.class,
-          DeleteCommand.class,
-          LocateCommand.class,
-          RingCommand.class,
-          ArcCommand.class,
-          ScanCommand.class,
-          LoadCommand.class,
-          PublishCommand.class,
-          SubscribeCommand.class,
-          TopicCommand.class,
-          WatchCommand.class,
-          AnycastCommand.class,
-          CallCommand.class,
-          ServeCommand.class,
-          TaskCommand.class,
-          QueueCommand.class,
-          ScheduleCommand.class,
-          BroadcastCommand.class,
-          TokenCommand.class,
-          SimCommand.class,
-          HelpCommand.class,
-          CompletionCommand.class);
+      Stream.of(
+              List.of(DemoCommand.class),
+              NodeCommands.ALL,
+              SecurityCommands.ALL,
+              StoreCommands.ALL,
+              TopicCommands.ALL,
+              CallCommands.ALL,
+              TaskCommands.ALL,
+              List.of(SimCommand.class, HelpCommand.class, CompletionCommand.class))
+          .<Class<?>>flatMap(List::stream)
+          .toList();
 
   /** They tell of other commands. */
   private static final List<Class<?>> OF_ALL = List.of(HelpCommand.class, CompletionCommand.class);

@@ -1,5 +1,6 @@
 package io.kringle.cli;
 
+import io.kringle.cli.support.Exit;
 import java.util.Locale;
 import java.util.concurrent.Callable;
 import picocli.AutoComplete;

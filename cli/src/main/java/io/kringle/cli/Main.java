@@ -1,5 +1,8 @@
 package io.kringle.cli;
 
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Version;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.kringle.cli;
 
+import io.kringle.cli.support.Exit;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

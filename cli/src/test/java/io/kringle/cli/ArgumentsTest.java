@@ -3,6 +3,8 @@ package io.kringle.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;

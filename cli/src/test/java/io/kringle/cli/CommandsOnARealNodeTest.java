@@ -3,6 +3,7 @@ package io.kringle.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.cli.support.Exit;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -10,10 +10,10 @@ import java.nio.file.Path;
  * Output that is committed, under {@code cli/src/test/golden}, so that a change of it is seen.
  * {@code -Dkringle.golden=write} writes it anew.
  */
-final class Golden {
+public final class Golden {
   private Golden() {}
 
-  static void check(String name, String output) throws IOException {
+  public static void check(String name, String output) throws IOException {
     Path file = Path.of("src/test/golden", name);
     if ("write".equals(System.getProperty("kringle.golden"))) {
       Files.writeString(file, output);

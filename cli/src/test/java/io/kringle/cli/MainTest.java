@@ -2,6 +2,7 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.cli.support.Exit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.Kringle;
+import io.kringle.cli.client.EventStreamReader;
+import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.support.CommandJson;
+import io.kringle.cli.support.Output;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.SubscribeOptions;
+import io.kringle.cli.client.HttpNode;
 import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;

@@ -2,6 +2,8 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.cli.security.EnrollmentServer;
+import io.kringle.cli.support.Exit;
 import io.kringle.node.NodeKeyFile;
 import io.kringle.node.SecretFile;
 import io.kringle.ring.Endpoint;

@@ -2,6 +2,7 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.cli.support.Exit;
 import io.kringle.testkit.JvmNode;
 import java.io.BufferedReader;
 import java.io.File;

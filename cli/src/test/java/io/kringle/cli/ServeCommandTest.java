@@ -7,6 +7,7 @@ import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.KringleService;
+import io.kringle.cli.support.Exit;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.JvmNode;
 import java.io.IOException;

@@ -3,6 +3,9 @@ package io.kringle.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.cli.client.EventStreamReader;
+import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.IdleTimeoutStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;

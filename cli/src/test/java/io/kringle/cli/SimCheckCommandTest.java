@@ -3,6 +3,8 @@ package io.kringle.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.cli.support.CommandJson;
+import io.kringle.cli.support.Exit;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

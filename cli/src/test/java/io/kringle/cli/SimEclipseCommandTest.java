@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.cli.support.CommandJson;
+import io.kringle.cli.support.Exit;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.ArrayList;

@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.cli.sim.RepairText;
+import io.kringle.cli.support.CommandJson;
+import io.kringle.cli.support.Exit;
 import io.kringle.sim.repair.RepairFault;
 import io.kringle.sim.repair.RepairFigures;
 import io.kringle.sim.repair.RepairPlan;

@@ -8,6 +8,7 @@ import io.kringle.KringleQueue;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
 import io.kringle.TaskStatus;
+import io.kringle.cli.support.Exit;
 import io.kringle.testkit.Await;
 import io.kringle.testkit.Checkout;
 import io.kringle.testkit.JvmNode;

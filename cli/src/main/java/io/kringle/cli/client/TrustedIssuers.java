@@ -1,0 +1,56 @@
+package io.kringle.cli.client;
+
+import io.kringle.cli.support.CommandFailure;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateFactory;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+/** Which issuers a node's certificate may come from. */
+final class TrustedIssuers {
+  private TrustedIssuers() {}
+
+  /**
+   * TLS that trusts the issuers in a file, and no others.
+   *
+   * @param file certificates in PEM; empty: those of the JDK
+   */
+  static SSLContext context(Optional<Path> file) {
+    try {
+      return file.isPresent() ? trusting(file.get()) : SSLContext.getDefault();
+    } catch (IOException | GeneralSecurityException unusable) {
+      throw CommandFailure.usage(
+          "cannot read certificates from "
+              + file.map(Path::toString).orElse("the JDK")
+              + ": "
+              + unusable);
+    }
+  }
+
+  private static SSLContext trusting(Path file) throws IOException, GeneralSecurityException {
+    KeyStore issuers = KeyStore.getInstance(KeyStore.getDefaultType());
+    issuers.load(null, null);
+    try (InputStream certificates = Files.newInputStream(file)) {
+      for (Certificate each :
+          CertificateFactory.getInstance("X.509").generateCertificates(certificates)) {
+        issuers.setCertificateEntry(String.valueOf(issuers.size()), each);
+      }
+    }
+    if (issuers.size() == 0) {
+      throw new GeneralSecurityException("there are none");
+    }
+    TrustManagerFactory trust =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    trust.init(issuers);
+    SSLContext context = SSLContext.getInstance("TLS");
+    context.init(null, trust.getTrustManagers(), null);
+    return context;
+  }
+}

@@ -1,0 +1,105 @@
+package io.kringle.cli.store;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.StreamReadConstraints;
+import com.fasterxml.jackson.databind.MappingIterator;
+import com.fasterxml.jackson.databind.RuntimeJsonMappingException;
+import com.fasterxml.jackson.dataformat.csv.CsvMapper;
+import com.fasterxml.jackson.dataformat.csv.CsvParser;
+import com.fasterxml.jackson.dataformat.csv.CsvSchema;
+import io.kringle.cli.support.CommandJson;
+import io.kringle.ring.Bytes;
+import java.io.IOException;
+import java.io.Reader;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Comma-separated values (RFC 4180) with a header line; every value becomes a JSON string. */
+final class CsvRows implements Rows {
+  private final MappingIterator<List<String>> rows;
+  private final String field;
+  private final List<String> header;
+
+  /** Why no row can be read; it is told as if it were a row, and ends the file. */
+  private final Optional<Row> flaw;
+
+  private boolean isTold;
+
+  CsvRows(Reader reader, String field) throws IOException {
+    CsvMapper mapper =
+        CsvMapper.builder()
+            .enable(CsvParser.Feature.WRAP_AS_ARRAY, CsvParser.Feature.SKIP_EMPTY_LINES)
+            .build();
+    mapper.getFactory().setStreamReadConstraints(StreamReadConstraints.defaults());
+    this.rows =
+        mapper.readerForListOf(String.class).with(CsvSchema.emptySchema()).readValues(reader);
+    this.field = field;
+    this.header = rows.hasNext() ? rows.next() : List.of();
+    this.flaw = flaw(header);
+    if (flaw.isEmpty() && !header.isEmpty() && !header.contains(field)) {
+      throw LoadCommand.noField(field, header);
+    }
+  }
+
+  private static Optional<Row> flaw(List<String> header) {
+    Set<String> names = new HashSet<>();
+    for (String name : header) {
+      if (Rows.hasLoneSurrogate(name)) {
+        return Optional.of(new Refused(1, "the header is not UTF-8"));
+      }
+      if (!names.add(name)) {
+        return Optional.of(
+            new Refused(1, "the header names '" + name + "' twice; no row is stored"));
+      }
+    }
+    return Optional.empty();
+  }
+
+  @Override
+  public Optional<Row> next() throws IOException {
+    if (flaw.isPresent()) {
+      Optional<Row> told = isTold ? Optional.empty() : flaw;
+      isTold = true;
+      return told;
+    }
+    long line = rows.getCurrentLocation().getLineNr();
+    try {
+      return rows.hasNext() ? Optional.of(row(line, rows.next())) : Optional.empty();
+    } catch (RuntimeJsonMappingException malformed) {
+      return Optional.of(new Refused(line, "not CSV: " + reason(malformed)));
+    }
+  }
+
+  /** Without the places in this program that Jackson adds. */
+  private static String reason(RuntimeJsonMappingException malformed) {
+    return malformed.getCause() instanceof JsonProcessingException cause
+        ? cause.getOriginalMessage()
+        : String.valueOf(malformed.getMessage());
+  }
+
+  private Row row(long line, List<String> values) {
+    if (values.size() != header.size()) {
+      return new Refused(line, values.size() + " values, but the header names " + header.size());
+    }
+    Map<String, String> object = new LinkedHashMap<>();
+    for (int i = 0; i < values.size(); i++) {
+      if (Rows.hasLoneSurrogate(values.get(i))) {
+        return new Refused(line, "not UTF-8");
+      }
+      object.put(header.get(i), values.get(i));
+    }
+    String key = object.getOrDefault(field, "");
+    return key.isEmpty()
+        ? new Keyless(line, header)
+        : new Good(line, key, Bytes.utf8(CommandJson.MAPPER.valueToTree(object).toString()));
+  }
+
+  @Override
+  public void close() throws IOException {
+    rows.close();
+  }
+}

@@ -1,0 +1,109 @@
+package io.kringle.cli.store;
+
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
+import com.fasterxml.jackson.core.StreamReadFeature;
+import io.kringle.ring.Bytes;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * JSON Lines: one object to a line; empty lines are passed over. What is stored is the line's own
+ * text: a number that went through this JVM's types could come out as another.
+ */
+final class JsonRows implements Rows {
+  /** A line that is longer is refused without being kept. */
+  private static final int MAX_LINE = 2 << 20;
+
+  private static final JsonFactory STRICT =
+      JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
+
+  private final BufferedReader reader;
+  private final String field;
+  private long line;
+
+  JsonRows(BufferedReader reader, String field) {
+    this.reader = reader;
+    this.field = field;
+  }
+
+  @Override
+  public Optional<Row> next() throws IOException {
+    StringBuilder text = new StringBuilder();
+    while (readLine(text)) {
+      line++;
+      if (text.length() > MAX_LINE) {
+        return Optional.of(
+            new Refused(line, "the line is longer than " + MAX_LINE + " characters"));
+      }
+      if (!text.toString().isBlank()) {
+        return Optional.of(parse(text.toString().strip()));
+      }
+    }
+    return Optional.empty();
+  }
+
+  private boolean readLine(StringBuilder text) throws IOException {
+    text.setLength(0);
+    int character = reader.read();
+    if (character < 0) {
+      return false;
+    }
+    while (character >= 0 && character != '\n') {
+      if (text.length() <= MAX_LINE) {
+        text.append((char) character);
+      }
+      character = reader.read();
+    }
+    return true;
+  }
+
+  private Row parse(String text) throws IOException {
+    if (Rows.hasLoneSurrogate(text)) {
+      return new Refused(line, "not UTF-8");
+    }
+    try (JsonParser parser = STRICT.createParser(text)) {
+      return parser.nextToken() == JsonToken.START_OBJECT
+          ? object(parser, text)
+          : new Refused(line, "not a JSON object");
+    } catch (JsonProcessingException malformed) {
+      return new Refused(line, "not JSON: " + malformed.getOriginalMessage());
+    }
+  }
+
+  /** Reads the object to its end, for what makes it unfit, and its key on the way. */
+  private Row object(JsonParser parser, String text) throws IOException {
+    List<String> fields = new ArrayList<>();
+    Optional<String> key = Optional.empty();
+    int depth = 1;
+    while (depth > 0) {
+      JsonToken token = parser.nextToken();
+      depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+      boolean isText = token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING;
+      if (isText && Rows.hasLoneSurrogate(parser.getText())) {
+        return new Refused(line, "half of a surrogate pair, which is no text");
+      }
+      if (depth == 1 && token == JsonToken.FIELD_NAME) {
+        fields.add(parser.currentName());
+      } else if (depth == 1 && token.isScalarValue() && field.equals(parser.currentName())) {
+        key = Optional.of(token == JsonToken.VALUE_NULL ? "" : parser.getText());
+      }
+    }
+    if (parser.nextToken() != null) {
+      return new Refused(line, "more than one object on the line");
+    }
+    return key.filter(found -> !found.isEmpty())
+        .<Row>map(found -> new Good(line, found, Bytes.utf8(text)))
+        .orElseGet(() -> new Keyless(line, fields));
+  }
+
+  @Override
+  public void close() throws IOException {
+    reader.close();
+  }
+}

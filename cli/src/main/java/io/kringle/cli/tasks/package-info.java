@@ -1,0 +1,5 @@
+/** Commands that manage tasks, queues and schedules. */
+@NullMarked
+package io.kringle.cli.tasks;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,34 @@
+package io.kringle.cli.worker;
+
+import io.kringle.cli.support.CommandFailure;
+import java.io.File;
+import java.util.Arrays;
+import java.util.stream.Stream;
+
+/** Looks for a program as the system will, without running it. */
+public final class Executables {
+  private Executables() {}
+
+  /** Ends the command line with an error if it is certain that this program cannot be started. */
+  public static void require(String program) {
+    String path = System.getenv("PATH");
+    if (File.separatorChar != '/') {
+      return; // Windows has further places and endings.
+    }
+    if (program.contains("/")) {
+      requireAny(Stream.of(new File(program)), program, "it is not an executable file");
+    } else if (path != null) {
+      requireAny(
+          Arrays.stream(path.split(":", -1))
+              .map(folder -> new File(folder.isEmpty() ? "." : folder, program)),
+          program,
+          "there is no such program in PATH");
+    }
+  }
+
+  private static void requireAny(Stream<File> files, String program, String reason) {
+    if (files.noneMatch(file -> file.isFile() && file.canExecute())) {
+      throw CommandFailure.usage("cannot run '" + program + "': " + reason);
+    }
+  }
+}

@@ -1,0 +1,29 @@
+package io.kringle.cli.demo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.cli.Main;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+/** A demo that fails says which node, and what that had to say. */
+class DemoRingTest {
+
+  @Test
+  void aNodeThatDoesNotStartIsNamedWithTheEndOfItsLog() throws IOException {
+    try (DemoRing ring = new DemoRing(Main.class)) {
+      ring.startOne("node-1", "");
+      ring.process("node-1").kill();
+
+      assertThatThrownBy(() -> ring.startOne("node-2", "no seed"))
+          .isInstanceOf(DemoFailure.class)
+          .hasMessageStartingWith("node-2: it ended before it was ready: ")
+          .hasMessageContaining("'no seed'");
+      assertThat(ring.lastWords())
+          .anyMatch(line -> line.startsWith("node-1 has ended"))
+          .anyMatch(line -> line.startsWith("node-2 never was ready; the end of its log:"))
+          .anyMatch(line -> line.startsWith("  kringle: ") && line.contains("'no seed'"));
+    }
+  }
+}

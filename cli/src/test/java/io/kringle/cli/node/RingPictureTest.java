@@ -1,0 +1,148 @@
+package io.kringle.cli.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kringle.cli.Golden;
+import io.kringle.cli.support.CommandJson;
+import io.kringle.cli.support.LineWrapper;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+
+class RingPictureTest {
+
+  @Test
+  void eachNodeStandsWhereItsIdIsAndOwnsTheLettersAroundIt() throws JsonProcessingException {
+    String picture =
+        RingPicture.of(
+            CommandJson.MAPPER.readTree(
+                """
+                {"nodes": [
+                  {"id": "4000000000000000000000000000000000000000", "endpoint": "a:1",
+                   "arc": {"from": "2000000000000000000000000000000000000000",
+                           "to": "8000000000000000000000000000000000000000"}},
+                  {"id": "c000000000000000000000000000000000000000", "endpoint": "b:2",
+                   "arc": {"from": "8000000000000000000000000000000000000000",
+                           "to": "2000000000000000000000000000000000000000"}}
+                ], "partial": false}
+                """));
+    String[] lines = picture.lines().toArray(String[]::new);
+    assertThat(lines[8].stripLeading()).startsWith("B").endsWith("A");
+    assertThat(lines[0]).contains("b").doesNotContain("a");
+    assertThat(picture)
+        .contains("A  4000000000000000000000000000000000000000  a:1")
+        .contains("owns 20000000 to 80000000, 37.5 %")
+        .contains("62.5 %")
+        .endsWith("2 nodes");
+  }
+
+  @Test
+  void anArcStandsBelowTheNodes() throws JsonProcessingException {
+    String picture =
+        RingPicture.of(
+            CommandJson.MAPPER.readTree(
+                """
+                {"nodes": [], "arcs": [
+                  {"number": "00000000000000ff",
+                   "from": "2000000000000000000000000000000000000000",
+                   "to": "8000000000000000000000000000000000000000",
+                   "term": 7, "leader": "4000000000000000000000000000000000000000",
+                   "members": [{"id": "4000000000000000000000000000000000000000", "endpoint": "a:1"},
+                     {"id": "c000000000000000000000000000000000000000", "endpoint": "b:2",
+                      "lag": 12}],
+                   "learners": [{"id": "d000000000000000000000000000000000000000",
+                     "endpoint": "c:3"}],
+                   "health": "degraded", "problems": ["d0000000 is being filled", "and more"]}
+                ], "partial": false}
+                """));
+    assertThat(picture)
+        .endsWith(
+            """
+            0 nodes
+              00000000000000ff  20000000 to 80000000  term 7  leader 40000000
+                  members 40000000 c0000000-12 (d0000000)
+                  degraded: d0000000 is being filled; and more\
+            """);
+  }
+
+  /** With what makes lines long: addresses, ids, lags, members and problems. */
+  @Test
+  void linesFitTheTerminalOrAreWrappedOnPurpose() throws IOException {
+    JsonNode ring =
+        CommandJson.MAPPER.readTree(
+            """
+            {"nodes": [
+              {"id": "4000000000000000000000000000000000000000", "endpoint": "10.0.0.1:7400",
+               "arc": {"from": "2000000000000000000000000000000000000000",
+                       "to": "8000000000000000000000000000000000000000"}},
+              {"id": "8000000000000000000000000000000000000000",
+               "endpoint": "[2001:0db8:85a3:0000:0000:8a2e:0370:7334]:65535",
+               "arc": {"from": "8000000000000000000000000000000000000000",
+                       "to": "a000000000000000000000000000000000000000"}},
+              {"id": "c000000000000000000000000000000000000000",
+               "endpoint": "kringle-0.kringle-headless.a-namespace-with-a-name.svc.cluster.local:7400",
+               "arc": {"from": "a000000000000000000000000000000000000000",
+                       "to": "2000000000000000000000000000000000000000"}}
+            ], "partial": false}
+            """);
+    ObjectNode arc = ((ObjectNode) ring).putArray("arcs").addObject();
+    arc.put("number", "fffffffffffffffe").put("from", "8".repeat(40)).put("to", "a".repeat(40));
+    arc.put("term", Long.MAX_VALUE).put("leader", "c".repeat(40)).put("health", "degraded");
+    ArrayNode members = arc.putArray("members");
+    for (int i = 0; i < 9; i++) {
+      members.addObject().put("id", String.valueOf(i).repeat(40)).put("lag", 1_000_000L * i);
+    }
+    arc.putArray("problems").add("a member is " + "quite ".repeat(20) + "slow").add("and more");
+
+    Golden.check("ring.txt", RingPicture.of(ring) + "\n");
+    assertThat(RingPicture.of(ring).lines().filter(line -> line.length() > LineWrapper.WIDTH))
+        .isEmpty();
+  }
+
+  @Test
+  void whatIsToldOfOneArcFitsTheTerminal() throws IOException {
+    String members =
+        """
+        "members": [
+          {"id": "4000000000000000000000000000000000000000", "endpoint": "10.0.0.1:7400",
+           "lag": 1234567, "state": "dead"},
+          {"id": "8000000000000000000000000000000000000000", "state": "does not answer",
+           "endpoint": "[2001:0db8:85a3:0000:0000:8a2e:0370:7334]:65535"}]
+        """;
+    String bounds =
+        """
+        "number": "00000000000000ff", "from": "2000000000000000000000000000000000000000",
+        "to": "8000000000000000000000000000000000000000"
+        """;
+    JsonNode place =
+        CommandJson.MAPPER.readTree(
+            "{\"id\": \"ff\", \"arc\": {"
+                + bounds
+                + "}, \"term\": 7, \"health\": \"unavailable\", \"problems\": [\"no leader, and"
+                + " most of its members have not been heard of for longer than an election"
+                + " takes\"],"
+                + members
+                + ", \"learners\": [{\"id\": \"ee\", \"endpoint\": \"b:2\"}]}");
+    JsonNode found =
+        CommandJson.MAPPER.readTree(
+            "{"
+                + bounds
+                + ", \"records\": 10, \"lastIndex\": 5, \"lastEpoch\": 3,"
+                + members
+                + "}");
+
+    String text = LocateCommand.text("a\nkey", place) + "\n" + ArcRecoverCommand.text(found) + "\n";
+
+    Golden.check("arc.txt", text);
+    assertThat(text.lines()).allMatch(line -> line.length() <= LineWrapper.WIDTH);
+  }
+
+  @Test
+  void aWalkThatWasNotAnsweredByAllSaysSo() throws JsonProcessingException {
+    assertThat(RingPicture.of(CommandJson.MAPPER.readTree("{\"nodes\": [], \"partial\": true}")))
+        .endsWith("0 nodes; not all answered");
+  }
+}
