@@ -1,9 +1,10 @@
 package io.kringle.routing;
 
 import io.kringle.ring.Id;
+import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
-import io.kringle.routing.RoutingMessage.Acks;
+import io.kringle.routing.messages.RoutingMessage.Acks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;

@@ -9,10 +9,10 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.World;
-import io.kringle.routing.RoutingMessage.Kind;
-import io.kringle.routing.RoutingMessage.Refusal;
-import io.kringle.routing.RoutingMessage.Reply;
-import io.kringle.routing.RoutingMessage.Underway;
+import io.kringle.routing.messages.RoutingMessage.Kind;
+import io.kringle.routing.messages.RoutingMessage.Refusal;
+import io.kringle.routing.messages.RoutingMessage.Reply;
+import io.kringle.routing.messages.RoutingMessage.Underway;
 import java.util.Optional;
 import java.util.function.Predicate;
 

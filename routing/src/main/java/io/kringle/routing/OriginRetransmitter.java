@@ -2,8 +2,8 @@ package io.kringle.routing;
 
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
-import io.kringle.routing.RoutingMessage.Kind;
-import io.kringle.routing.RoutingMessage.Stuck;
+import io.kringle.routing.messages.RoutingMessage.Kind;
+import io.kringle.routing.messages.RoutingMessage.Stuck;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.Set;

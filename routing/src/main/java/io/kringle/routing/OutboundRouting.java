@@ -2,6 +2,8 @@ package io.kringle.routing;
 
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
+import io.kringle.routing.secure.OwnerSearches;
+import io.kringle.routing.secure.Trust;
 
 /**
  * How messages leave that begin here. If no node is trusted, the owner is searched for first, and

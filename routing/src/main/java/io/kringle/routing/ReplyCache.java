@@ -2,6 +2,7 @@ package io.kringle.routing;
 
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
+import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.World;

@@ -4,10 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.routing.RoutingMessage.Gone;
-import io.kringle.routing.RoutingMessage.Holders;
-import io.kringle.routing.RoutingMessage.Taken;
 import io.kringle.routing.TestRing.Node;
+import io.kringle.routing.messages.RoutingMessage.Gone;
+import io.kringle.routing.messages.RoutingMessage.Holders;
+import io.kringle.routing.messages.RoutingMessage.Taken;
+import io.kringle.routing.table.Backpointers;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

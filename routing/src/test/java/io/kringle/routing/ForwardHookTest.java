@@ -8,6 +8,7 @@ import io.kringle.ring.Peer;
 import io.kringle.routing.ForwardHook.Decision;
 import io.kringle.routing.TestRing.Answers;
 import io.kringle.routing.TestRing.Node;
+import io.kringle.routing.messages.RoutingMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.routing.table.Digits;
+import io.kringle.routing.table.NextHop;
+import io.kringle.routing.table.RoundTrips;
+import io.kringle.routing.table.RoutingTable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,6 +7,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
+import io.kringle.routing.messages.RoutingMessage;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayDeque;

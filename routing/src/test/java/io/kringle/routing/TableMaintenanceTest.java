@@ -4,10 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.routing.RoutingMessage.RowReply;
-import io.kringle.routing.RoutingMessage.Sighting;
-import io.kringle.routing.RoutingMessage.Taken;
 import io.kringle.routing.TestRing.Node;
+import io.kringle.routing.messages.RoutingMessage.RowReply;
+import io.kringle.routing.messages.RoutingMessage.Sighting;
+import io.kringle.routing.messages.RoutingMessage.Taken;
+import io.kringle.routing.table.FailureRate;
+import io.kringle.routing.table.Pings;
+import io.kringle.routing.table.RoundTrips;
+import io.kringle.routing.table.RoutingTable;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -8,6 +8,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
+import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.testkit.SimulatedNode;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.identity.Revocation;
-import io.kringle.routing.SecureRoutingConfig;
+import io.kringle.routing.secure.SecureRoutingConfig;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.nio.file.Path;

@@ -40,7 +40,7 @@ import io.kringle.ring.wire.UnknownType;
 import io.kringle.routing.Router;
 import io.kringle.routing.RouterStats;
 import io.kringle.routing.Routing;
-import io.kringle.routing.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.services.IdempotencyStore;
 import io.kringle.services.TaskQueues;
 import io.kringle.services.TasksStats;

@@ -5,7 +5,7 @@ import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingWireNumbers;
 import io.kringle.ring.wire.WireMessages;
-import io.kringle.routing.RoutingWireNumbers;
+import io.kringle.routing.messages.RoutingWireNumbers;
 import io.kringle.services.messages.TaskWireNumbers;
 
 /** The messages of all layers. */

@@ -4,7 +4,7 @@ import io.kringle.pubsub.TopicsConfig;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.membership.RingConfig;
 import io.kringle.routing.RouterConfig;
-import io.kringle.routing.SecureRoutingConfig;
+import io.kringle.routing.secure.SecureRoutingConfig;
 import io.kringle.store.StoreConfig;
 import java.time.Duration;
 

@@ -19,7 +19,7 @@ import io.kringle.ring.membership.RingMessage;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.Router;
 import io.kringle.routing.RouterConfig;
-import io.kringle.routing.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.store.engine.MemoryStorage;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;

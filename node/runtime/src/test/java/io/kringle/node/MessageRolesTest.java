@@ -17,7 +17,7 @@ import io.kringle.ring.wire.LivenessProbe;
 import io.kringle.ring.wire.LivenessReply;
 import io.kringle.ring.wire.RevocationsKnown;
 import io.kringle.ring.wire.UnknownType;
-import io.kringle.routing.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -9,7 +9,7 @@ import io.kringle.pubsub.protocol.Cluster.Outcome;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.routing.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;

@@ -7,7 +7,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RingMessage;
-import io.kringle.routing.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiPredicate;

@@ -8,7 +8,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.wire.KryoCodec;
-import io.kringle.routing.RoutingMessage.Reply;
+import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.testkit.HostileBytes;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.wire.KryoCodec;
-import io.kringle.routing.SecureRoutingConfig;
+import io.kringle.routing.secure.SecureRoutingConfig;
 import io.kringle.sim.overlay.Lookup;
 import io.kringle.sim.overlay.OverlayNode;
 import io.kringle.sim.overlay.Population;

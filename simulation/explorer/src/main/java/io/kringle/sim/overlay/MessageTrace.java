@@ -3,7 +3,7 @@ package io.kringle.sim.overlay;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.routing.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.testkit.Simulation;
 import java.util.Locale;
 import java.util.Optional;

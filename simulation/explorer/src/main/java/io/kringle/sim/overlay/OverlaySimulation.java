@@ -8,7 +8,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.Delivery;
-import io.kringle.routing.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.sim.Distribution;
 import io.kringle.testkit.Latencies;
 import io.kringle.testkit.Simulation;

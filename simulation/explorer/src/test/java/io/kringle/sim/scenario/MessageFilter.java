@@ -7,7 +7,7 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.routing.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;

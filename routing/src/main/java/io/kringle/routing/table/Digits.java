@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.table;
 
 import io.kringle.ring.Id;
 
@@ -7,30 +7,30 @@ import io.kringle.ring.Id;
  * tables and shorter ways; entries cost no messages of their own as long as they are not probed, so
  * b is one more than Pastry's usual 4.
  */
-final class Digits {
+public final class Digits {
   /** Pastry's b. */
   static final int BITS = 6;
 
   /** Digits of an id. */
-  static final int COUNT = Id.BYTES * 8 / BITS;
+  public static final int COUNT = Id.BYTES * 8 / BITS;
 
   /** How many values a digit has. */
-  static final int BASE = 1 << BITS;
+  public static final int BASE = 1 << BITS;
 
   private Digits() {}
 
   /** The digit at {@code index}, 0 being the most significant of {@value #COUNT}. */
-  static int at(Id id, int index) {
+  public static int at(Id id, int index) {
     return id.bits(index * BITS, BITS);
   }
 
   /** How many leading digits two ids share: {@value #COUNT} if they are equal. */
-  static int shared(Id one, Id other) {
+  public static int shared(Id one, Id other) {
     return one.sharedBits(other) / BITS;
   }
 
   /** An id with another digit at {@code index}. */
-  static Id with(Id id, int index, int digit) {
+  public static Id with(Id id, int index, int digit) {
     return id.minus(alone(at(id, index), index)).plus(alone(digit, index));
   }
 

@@ -1,10 +1,11 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
+import io.kringle.routing.table.Digits;
 import java.time.Duration;
 import java.util.function.Consumer;
 

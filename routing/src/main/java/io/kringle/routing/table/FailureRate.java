@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.table;
 
 import io.kringle.ring.World;
 import java.time.Duration;
@@ -12,7 +12,7 @@ import java.util.Deque;
  * <p>Invariant: the latest {@value #MAX_SIZE} deaths of the last {@link #WINDOW} at most, oldest
  * first.
  */
-final class FailureRate {
+public final class FailureRate {
   private static final int MAX_SIZE = 32;
   private static final Duration WINDOW = Duration.ofHours(1);
   private static final Duration LEAST = Duration.ofMinutes(1);
@@ -21,13 +21,13 @@ final class FailureRate {
   private final Deque<Long> deaths = new ArrayDeque<>();
   private long since;
 
-  FailureRate(World world) {
+  public FailureRate(World world) {
     this.world = world;
     this.since = world.now();
   }
 
   /** A peer that this node knew has been found dead. */
-  void died() {
+  public void died() {
     deaths.addLast(world.now());
     if (deaths.size() > MAX_SIZE) {
       since = deaths.removeFirst();
@@ -39,7 +39,7 @@ final class FailureRate {
    * be noticed is counted in, so that a node which has seen none yet expects the more the longer
    * that goes on.
    */
-  double meanLifeNanos(int known) {
+  public double meanLifeNanos(int known) {
     long oldest = world.now() - WINDOW.toNanos();
     while (!deaths.isEmpty() && deaths.getFirst() - oldest < 0) {
       since = deaths.removeFirst();

@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 /** Whether a router believes what other nodes say about third ones. */
 public enum Trust {
@@ -11,8 +11,8 @@ public enum Trust {
   /**
    * Some nodes are hostile: they drop messages, or pass them on to accomplices. Before a message
    * leaves, its owner is searched for, and then the message goes straight to it ({@link
-   * OwnerSearch}). That takes many messages for each that is sent. What a {@link ForwardHook} hook
-   * has to see on its way is not protected.
+   * OwnerSearch}). That takes many messages for each that is sent. What a forward hook has to see
+   * on its way is not protected.
    */
   NO_NODE
 }

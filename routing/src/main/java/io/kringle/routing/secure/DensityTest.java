@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -13,13 +13,13 @@ import java.util.List;
  * <p>Ids are spread evenly, so nodes are about as far apart there as here, where this node knows
  * its leaves. Hostile nodes that name only each other are as much farther apart as they are fewer.
  */
-final class DensityTest {
+public final class DensityTest {
   /** How many times as far apart as here they may be, by chance. */
   private static final double MAX_SIZE = 1.5;
 
   private final RingView ring;
 
-  DensityTest(RingView ring) {
+  public DensityTest(RingView ring) {
     this.ring = ring;
   }
 
@@ -28,7 +28,7 @@ final class DensityTest {
    *
    * @param nearest on both sides of it, the farthest last; not empty
    */
-  boolean isPassed(Id key, List<Peer> nearest) {
+  public boolean isPassed(Id key, List<Peer> nearest) {
     Id farthest = nearest.get(nearest.size() - 1).id();
     double apart = 2 * share(key.distanceTo(farthest)) / nearest.size();
     LeafSet leaves = ring.leafSet();

@@ -1,6 +1,7 @@
-package io.kringle.routing;
+package io.kringle.routing.table;
 
 import io.kringle.ring.Id;
+import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.SubnetCounter;
 import java.util.ArrayList;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariants: each entry stands in the row of the digits that it shares with this node, in the
  * column of its next digit; this node is not an entry; {@code networks} counts the entries.
  */
-final class RoutingTable {
+public final class RoutingTable {
   private final Id self;
   private final Preference preference;
   private final SubnetCounter networks;
@@ -25,7 +26,7 @@ final class RoutingTable {
   private int size;
 
   /** The peer in a cell, and when it was last known to live. */
-  static final class Entry {
+  public static final class Entry {
     private final Peer peer;
     private final long since;
     private long heardAt;
@@ -36,7 +37,7 @@ final class RoutingTable {
       this.heardAt = heardAt;
     }
 
-    Peer peer() {
+    public Peer peer() {
       return peer;
     }
 
@@ -52,11 +53,11 @@ final class RoutingTable {
   }
 
   /** Which of two peers a cell is to keep. */
-  interface Preference {
+  public interface Preference {
     boolean isBetter(Id candidate, Id held);
   }
 
-  RoutingTable(Id self, RoundTrips trips) {
+  public RoutingTable(Id self, RoundTrips trips) {
     this(self, trips::isNearer, SubnetCounter.ANY_NUMBER);
   }
 
@@ -65,7 +66,7 @@ final class RoutingTable {
    *
    * @param ofANetwork how many one network may have
    */
-  RoutingTable(Id self, Preference preference, int ofANetwork) {
+  public RoutingTable(Id self, Preference preference, int ofANetwork) {
     this.self = self;
     this.preference = preference;
     this.networks = new SubnetCounter(ofANetwork);
@@ -76,7 +77,7 @@ final class RoutingTable {
    * entry there, and its network has room. Returns whether the peer was taken and is new to the
    * table.
    */
-  boolean offer(Peer peer, long now, long heardAt) {
+  public boolean offer(Peer peer, long now, long heardAt) {
     int row = Digits.shared(self, peer.id());
     if (row == Digits.COUNT) {
       return false;
@@ -114,7 +115,7 @@ final class RoutingTable {
   }
 
   /** Whether a peer that is no entry would be one if its network has room. */
-  boolean wants(Id peer) {
+  public boolean wants(Id peer) {
     return !peer.equals(self)
         && rival(peer).filter(held -> !preference.isBetter(peer, held.peer.id())).isEmpty();
   }
@@ -125,7 +126,7 @@ final class RoutingTable {
   }
 
   /** The entry in the cell that {@code peer} belongs into; perhaps the peer itself. */
-  Optional<Entry> rival(Id peer) {
+  public Optional<Entry> rival(Id peer) {
     int row = Digits.shared(self, peer);
     return row == Digits.COUNT
         ? Optional.empty()
@@ -133,7 +134,7 @@ final class RoutingTable {
   }
 
   /** Takes the peer of this id out. */
-  void remove(Id peer) {
+  public void remove(Id peer) {
     Optional<Entry> held = rival(peer).filter(entry -> entry.peer.id().equals(peer));
     if (held.isPresent()) {
       networks.remove(held.get().peer);
@@ -144,7 +145,7 @@ final class RoutingTable {
   }
 
   /** The entry that shares one more digit with {@code key} than this node does. */
-  Optional<Peer> towards(Id key) {
+  public Optional<Peer> towards(Id key) {
     int row = Digits.shared(self, key);
     if (row == Digits.COUNT) {
       return Optional.empty();
@@ -169,7 +170,7 @@ final class RoutingTable {
    * Shows every entry of rows {@code from} and after: those that share at least so many digits with
    * this node.
    */
-  void forEachFrom(int from, Consumer<Entry> action) {
+  public void forEachFrom(int from, Consumer<Entry> action) {
     for (int row = from; row < rows.length; row++) {
       @Nullable Entry[] cells = rows[row];
       if (cells != null) {
@@ -182,12 +183,12 @@ final class RoutingTable {
     }
   }
 
-  int size() {
+  public int size() {
     return size;
   }
 
   /** The entry in a cell. */
-  @Nullable Entry entry(int row, int column) {
+  public @Nullable Entry entry(int row, int column) {
     @Nullable Entry[] cells = rows[row];
     return cells == null ? null : cells[column];
   }
@@ -201,7 +202,7 @@ final class RoutingTable {
     return cells;
   }
 
-  void checkInvariants() {
+  public void checkInvariants() {
     int counted = 0;
     for (int row = 0; row < Digits.COUNT; row++) {
       @Nullable Entry[] cells = rows[row];

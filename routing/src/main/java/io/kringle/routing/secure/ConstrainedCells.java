@@ -1,6 +1,8 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 import io.kringle.ring.Id;
+import io.kringle.routing.table.Digits;
+import io.kringle.routing.table.RoutingTable;
 
 /**
  * The cells of a constrained routing table: Castro, Druschel, Ganesh, Rowstron and Wallach, "Secure
@@ -11,7 +13,7 @@ import io.kringle.ring.Id;
  * pretend to be near everything. It cannot pretend to be at a point: so hostile nodes have no
  * larger share of these entries than of the ring.
  */
-final class ConstrainedCells {
+public final class ConstrainedCells {
   private final Id self;
   private final int ofANetwork;
 
@@ -20,17 +22,17 @@ final class ConstrainedCells {
    *
    * @param ofANetwork how many entries one network may have
    */
-  ConstrainedCells(Id self, int ofANetwork) {
+  public ConstrainedCells(Id self, int ofANetwork) {
     this.self = self;
     this.ofANetwork = ofANetwork;
   }
 
   /** A table without entries. */
-  RoutingTable table() {
+  public RoutingTable table() {
     return new RoutingTable(self, this::isNearerToThePoint, ofANetwork);
   }
 
-  Id point(int row, int column) {
+  public Id point(int row, int column) {
     return Digits.with(self, row, column);
   }
 

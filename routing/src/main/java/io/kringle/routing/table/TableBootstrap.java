@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.table;
 
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;

@@ -1,14 +1,16 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
+import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.PeerSignatures;
 import io.kringle.ring.SignedPeer;
-import io.kringle.routing.RoutingMessage.NearestReply;
-import io.kringle.routing.RoutingMessage.NearestRequest;
-import io.kringle.routing.RoutingMessage.SignedNearestReply;
-import io.kringle.routing.RoutingMessage.SignedNearestRequest;
+import io.kringle.routing.messages.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage.NearestReply;
+import io.kringle.routing.messages.RoutingMessage.NearestRequest;
+import io.kringle.routing.messages.RoutingMessage.SignedNearestReply;
+import io.kringle.routing.messages.RoutingMessage.SignedNearestRequest;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,19 +23,19 @@ import java.util.Optional;
  * <p>Invariants: at most {@value #MAX_SIZE}, those that were needed last; each has a good
  * signature; of two addresses of a node the later one is kept.
  */
-final class AddressBook {
+public final class AddressBook {
   /** Several times the leaves and entries that a node has. */
-  static final int MAX_SIZE = 2_048;
+  public static final int MAX_SIZE = 2_048;
 
   private final Optional<PeerSignatures> signatures;
   private final Map<Id, SignedPeer> checked = new LinkedHashMap<>(16, 0.75f, true);
 
-  AddressBook(Optional<PeerSignatures> signatures) {
+  public AddressBook(Optional<PeerSignatures> signatures) {
     this.signatures = signatures;
   }
 
   /** What is to be thought of an address. */
-  enum Verdict {
+  public enum Verdict {
     GOOD,
     /** The node has been somewhere else since. */
     OUTDATED,
@@ -42,12 +44,12 @@ final class AddressBook {
   }
 
   /** An address as it is named where none is signed. */
-  static SignedPeer unsigned(Peer peer) {
+  public static SignedPeer unsigned(Peer peer) {
     return new SignedPeer(peer, 0, Bytes.EMPTY);
   }
 
   /** Checks an address, unless it is known already. */
-  Verdict check(SignedPeer named) {
+  public Verdict check(SignedPeer named) {
     if (signatures.isEmpty()) {
       return Verdict.GOOD;
     }
@@ -67,7 +69,7 @@ final class AddressBook {
   }
 
   /** Whether a peer can be named. */
-  boolean knows(Peer peer) {
+  public boolean knows(Peer peer) {
     return signatures.isEmpty() || find(peer).isPresent();
   }
 
@@ -83,7 +85,7 @@ final class AddressBook {
   }
 
   /** Names peers, those alone that can be. */
-  RoutingMessage answer(long sequence, List<Peer> peers) {
+  public RoutingMessage answer(long sequence, List<Peer> peers) {
     return signatures.isEmpty()
         ? new NearestReply(sequence, peers)
         : new SignedNearestReply(
@@ -92,7 +94,7 @@ final class AddressBook {
             peers.stream().flatMap(peer -> find(peer).stream()).toList());
   }
 
-  void checkInvariants() {
+  public void checkInvariants() {
     Invariant.holds(checked.size() <= MAX_SIZE, "the address book is bounded");
   }
 }

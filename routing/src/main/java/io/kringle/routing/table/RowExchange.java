@@ -1,13 +1,13 @@
-package io.kringle.routing;
+package io.kringle.routing.table;
 
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
-import io.kringle.routing.RoutingMessage.RowReply;
-import io.kringle.routing.RoutingMessage.RowRequest;
-import io.kringle.routing.RoutingMessage.Sighting;
+import io.kringle.routing.messages.RoutingMessage.RowReply;
+import io.kringle.routing.messages.RoutingMessage.RowRequest;
+import io.kringle.routing.messages.RoutingMessage.Sighting;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.messages;
 
 import java.util.random.RandomGenerator;
 
@@ -6,17 +6,17 @@ import java.util.random.RandomGenerator;
  * Numbers that one life of a node gives once: they start at a random place, so that another life
  * gives others.
  */
-final class SequenceGenerator {
+public final class SequenceGenerator {
   private static final long STARTS = 1L << 48;
 
   private long last;
 
-  SequenceGenerator(RandomGenerator random) {
+  public SequenceGenerator(RandomGenerator random) {
     last = random.nextLong(STARTS);
   }
 
-  /** Positive, so never {@link RoutedMessage#NO_HOP}. */
-  long next() {
+  /** Returns the next number. It is positive, so 0 can mean "none". */
+  public long next() {
     return ++last;
   }
 }

@@ -1,14 +1,18 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 import io.kringle.ring.Deadlines;
 import io.kringle.ring.Id;
+import io.kringle.ring.Invariant;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.SignedPeer;
 import io.kringle.ring.World;
-import io.kringle.routing.OwnerSearch.Effort;
+import io.kringle.routing.messages.SequenceGenerator;
+import io.kringle.routing.secure.OwnerSearch.Effort;
+import io.kringle.routing.table.RoundTrips;
+import io.kringle.routing.table.RoutingTable;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -22,7 +26,7 @@ import java.util.function.LongSupplier;
  * <p>Invariant: at most {@value #MAX_SIZE} keys are searched for at a time, each once, however many
  * wait for its owner.
  */
-final class OwnerSearches implements RingListener {
+public final class OwnerSearches implements RingListener {
   static final int MAX_SIZE = 1_024;
 
   private final RingView ring;
@@ -42,7 +46,7 @@ final class OwnerSearches implements RingListener {
    *
    * @param usual the table that serves if all nodes are trusted
    */
-  OwnerSearches(
+  public OwnerSearches(
       World world,
       RingView ring,
       SecureRoutingConfig defence,
@@ -100,14 +104,14 @@ final class OwnerSearches implements RingListener {
   }
 
   /** A peer has shown that it lives. It is of use as an entry if it can be named. */
-  void heard(Peer peer) {
+  public void heard(Peer peer) {
     if (trust == Trust.NO_NODE && book.knows(peer)) {
       table.offer(peer, world.now(), world.now());
     }
   }
 
   /** A peer says where it is. That is checked if it may be named to others. */
-  void introduced(Peer from, SignedPeer address) {
+  public void introduced(Peer from, SignedPeer address) {
     boolean isOfUse = ring.leafSet().contains(from.id()) || table.wants(from.id());
     if (trust == Trust.NO_NODE && isOfUse && address.peer().equals(from)) {
       book.check(address);
@@ -120,7 +124,7 @@ final class OwnerSearches implements RingListener {
    * others. With too many searches under way, or if no node answers, nothing is done, as if the
    * message that waits for it were lost.
    */
-  void find(Id key, Consumer<Peer> done) {
+  public void find(Id key, Consumer<Peer> done) {
     List<Consumer<Peer>> others = inFlight.get(key);
     if (isAmongLeaves(key)) {
       done.accept(ring.leafSet().closest(key));
@@ -154,18 +158,18 @@ final class OwnerSearches implements RingListener {
   }
 
   /** Names peers near a key to a node that searches. */
-  void requested(Peer from, long sequence, Id key) {
+  public void requested(Peer from, long sequence, Id key) {
     if (ring.isActive()) {
       world.send(from, book.answer(sequence, acquaintances.near(key)));
     }
   }
 
-  void answered(Peer from, long sequence, List<SignedPeer> named) {
+  public void answered(Peer from, long sequence, List<SignedPeer> named) {
     ownPlace.answered(from, sequence);
     requests.answered(from, sequence, named);
   }
 
-  void checkInvariants() {
+  public void checkInvariants() {
     Invariant.holds(inFlight.size() <= MAX_SIZE, "searches are bounded");
     book.checkInvariants();
     requests.checkInvariants();

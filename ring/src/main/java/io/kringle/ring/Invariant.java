@@ -1,11 +1,11 @@
-package io.kringle.routing;
+package io.kringle.ring;
 
 /** Checks of what must always be so. */
-final class Invariant {
+public final class Invariant {
 
   private Invariant() {}
 
-  static void holds(boolean condition, String what) {
+  public static void holds(boolean condition, String what) {
     if (!condition) {
       throw new IllegalStateException("broken invariant: " + what);
     }

@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.messages;
 
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;

@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;

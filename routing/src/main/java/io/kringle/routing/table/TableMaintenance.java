@@ -1,15 +1,16 @@
-package io.kringle.routing;
+package io.kringle.routing.table;
 
 import io.kringle.ring.Deadlines;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
-import io.kringle.routing.RoutingMessage.Gone;
-import io.kringle.routing.RoutingMessage.Holders;
-import io.kringle.routing.RoutingMessage.RowReply;
-import io.kringle.routing.RoutingMessage.RowRequest;
-import io.kringle.routing.RoutingMessage.Taken;
+import io.kringle.routing.messages.RoutingMessage.Gone;
+import io.kringle.routing.messages.RoutingMessage.Holders;
+import io.kringle.routing.messages.RoutingMessage.RowReply;
+import io.kringle.routing.messages.RoutingMessage.RowRequest;
+import io.kringle.routing.messages.RoutingMessage.Taken;
+import io.kringle.routing.messages.SequenceGenerator;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -31,7 +32,7 @@ import java.util.TreeSet;
  * or may not be nearer costs more than it brings, except while a node that has just joined looks
  * for the nodes near it ({@link TableBootstrap}).
  */
-final class TableMaintenance implements RingListener {
+public final class TableMaintenance implements RingListener {
   /** How many peers of a row that may be near are pinged. */
   private static final int MAX_PROMISING = 60;
 
@@ -70,7 +71,7 @@ final class TableMaintenance implements RingListener {
 
   private int ticks;
 
-  TableMaintenance(
+  public TableMaintenance(
       World world,
       RingView ring,
       RoutingTable table,
@@ -127,19 +128,19 @@ final class TableMaintenance implements RingListener {
   // What messages tell.
 
   /** A peer has talked to this node. */
-  void heard(Peer peer) {
+  public void heard(Peer peer) {
     table.offer(peer, world.now(), world.now());
   }
 
   /** Another node has heard from this peer; it is pinged only if its cell is empty. */
-  void heardOf(Peer peer) {
+  public void heardOf(Peer peer) {
     if (table.hasRoomFor(peer.id())) {
       pings.ask(peer);
     }
   }
 
   /** A peer is gone. */
-  void drop(Peer peer) {
+  public void drop(Peer peer) {
     if (isEntry(peer)) {
       thinned.add(Digits.shared(ring.self().id(), peer.id()));
     }
@@ -149,19 +150,19 @@ final class TableMaintenance implements RingListener {
   }
 
   /** A peer has not answered in time: it is out of the table until it does. */
-  void doubt(Peer peer) {
+  public void doubt(Peer peer) {
     trips.late(peer.id());
     table.remove(peer.id());
     pings.ask(peer);
   }
 
   /** Ends a ping, if this was one. */
-  void acknowledged(Peer from, long sequence) {
+  public void acknowledged(Peer from, long sequence) {
     pings.acknowledged(from, sequence);
   }
 
   /** A peer has taken this node into its table, and says how far it is. */
-  void taken(Peer from, Taken taken) {
+  public void taken(Peer from, Taken taken) {
     backpointers.heldBy(from);
     if (taken.roundTripMicros() > 0 && !trips.isMeasured(from.id())) {
       trips.suppose(from.id(), taken.roundTripMicros() * 1_000);
@@ -170,24 +171,24 @@ final class TableMaintenance implements RingListener {
   }
 
   /** The successor's holders are entrusted to this node. */
-  void entrusted(Peer from, Holders holders) {
+  public void entrusted(Peer from, Holders holders) {
     backpointers.entrusted(from, holders);
   }
 
   /** The neighbour of a peer says that it is gone. */
-  void gone(Peer from, Gone gone) {
+  public void gone(Peer from, Gone gone) {
     if (!gone.peer().equals(ring.self())) {
       lost(gone.peer());
       heard(from);
     }
   }
 
-  void rowRequested(Peer from, RowRequest request) {
+  public void rowRequested(Peer from, RowRequest request) {
     rowExchange.told(from, request).ifPresent(reply -> world.send(from, reply));
   }
 
   /** The row of a peer that was asked for it. */
-  void sighted(Peer from, RowReply row) {
+  public void sighted(Peer from, RowReply row) {
     pings.acknowledged(from, row.sequence());
     List<RowExchange.Candidate> promising = rowExchange.heard(from, row, silence());
     if (!bootstrap.isDone()) {
@@ -295,7 +296,7 @@ final class TableMaintenance implements RingListener {
     return table.rival(peer.id()).filter(entry -> entry.peer().equals(peer)).isPresent();
   }
 
-  void checkInvariants() {
+  public void checkInvariants() {
     pings.checkInvariants();
     backpointers.checkInvariants();
   }

@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.table;
 
 import io.kringle.ring.Id;
 import java.time.Duration;
@@ -13,8 +13,8 @@ import java.util.OptionalLong;
  * for which an acknowledgement waited for a reply. Of a peer that others have told of there is an
  * estimate by what they have measured. Bounded: the peer measured first is forgotten first.
  */
-final class RoundTrips {
-  static final int MAX_PEERS = 4_096;
+public final class RoundTrips {
+  public static final int MAX_PEERS = 4_096;
 
   private static final long INITIAL_TIMEOUT = Duration.ofMillis(300).toNanos();
 
@@ -32,12 +32,12 @@ final class RoundTrips {
   private final long ackDelay;
   private final Map<Id, Estimate> estimates = new LinkedHashMap<>();
 
-  RoundTrips(Duration ackDelay) {
+  public RoundTrips(Duration ackDelay) {
     this.ackDelay = ackDelay.toNanos();
   }
 
   /** Adds a measurement. */
-  void sample(Id peer, long nanos) {
+  public void sample(Id peer, long nanos) {
     Estimate known = estimates.get(peer);
     if (known != null && known.measured) {
       known.add(nanos);
@@ -47,7 +47,7 @@ final class RoundTrips {
   }
 
   /** Says how far a peer is by hearsay, unless it was measured. */
-  void suppose(Id peer, long nanos) {
+  public void suppose(Id peer, long nanos) {
     if (!isMeasured(peer)) {
       put(peer, new Estimate(Math.max(0, Math.min(MAX_SIZE, nanos)), false));
     }
@@ -61,7 +61,7 @@ final class RoundTrips {
   }
 
   /** How far a peer is, in nanoseconds there and back; empty if nothing is known of that. */
-  OptionalLong to(Id peer) {
+  public OptionalLong to(Id peer) {
     Estimate estimate = estimates.get(peer);
     return estimate == null ? OptionalLong.empty() : OptionalLong.of(estimate.smoothed);
   }
@@ -70,7 +70,7 @@ final class RoundTrips {
     estimates.remove(peer);
   }
 
-  boolean isMeasured(Id peer) {
+  public boolean isMeasured(Id peer) {
     Estimate estimate = estimates.get(peer);
     return estimate != null && estimate.measured;
   }
@@ -91,7 +91,7 @@ final class RoundTrips {
   /**
    * How long to wait for an acknowledgement, in nanoseconds: 30 ms and the ack delay, to a second.
    */
-  long timeout(Id peer) {
+  public long timeout(Id peer) {
     Estimate estimate = estimates.get(peer);
     long wanted = estimate == null ? INITIAL_TIMEOUT : estimate.timeout();
     return Math.min(MAX_TIMEOUT, Math.max(MIN_TIMEOUT, wanted) + ackDelay);
@@ -101,7 +101,7 @@ final class RoundTrips {
    * A peer has not acknowledged in time: until it has been measured again, it has twice as long
    * (RFC 6298, section 5.5), so that one which has become slow is not taken for silent for ever.
    */
-  void late(Id peer) {
+  public void late(Id peer) {
     Estimate estimate = estimates.get(peer);
     if (estimate != null) {
       estimate.backOff();

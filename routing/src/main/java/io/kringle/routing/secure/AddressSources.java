@@ -1,8 +1,8 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 import io.kringle.ring.Peer;
 import io.kringle.ring.SignedPeer;
-import io.kringle.routing.AddressBook.Verdict;
+import io.kringle.routing.secure.AddressBook.Verdict;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -17,23 +17,23 @@ import java.util.Set;
  * <p>An honest node names no address that it has not checked. So one bad signature is enough, and
  * nothing counts any more that the peer has said which named it: a liar costs a single check.
  */
-final class AddressSources {
+public final class AddressSources {
   private final AddressBook book;
   private final Map<Peer, List<Claim>> claims = new LinkedHashMap<>();
   private final Set<Peer> liars = new LinkedHashSet<>();
 
   private record Claim(Peer by, SignedPeer address) {}
 
-  AddressSources(AddressBook book) {
+  public AddressSources(AddressBook book) {
     this.book = book;
   }
 
-  void add(Peer by, SignedPeer address) {
+  public void add(Peer by, SignedPeer address) {
     claims.computeIfAbsent(address.peer(), unused -> new ArrayList<>()).add(new Claim(by, address));
   }
 
   /** Whether a peer is where one of the others says that it is, by its own signature. */
-  boolean hold(Peer peer) {
+  public boolean hold(Peer peer) {
     for (Claim claim : claims.getOrDefault(peer, List.of())) {
       if (!liars.contains(claim.by)) {
         Verdict verdict = book.check(claim.address);

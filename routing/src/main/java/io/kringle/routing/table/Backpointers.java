@@ -1,12 +1,13 @@
-package io.kringle.routing;
+package io.kringle.routing.table;
 
+import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
-import io.kringle.routing.RoutingMessage.Gone;
-import io.kringle.routing.RoutingMessage.Holders;
-import io.kringle.routing.RoutingMessage.Taken;
+import io.kringle.routing.messages.RoutingMessage.Gone;
+import io.kringle.routing.messages.RoutingMessage.Holders;
+import io.kringle.routing.messages.RoutingMessage.Taken;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -27,11 +28,11 @@ import java.util.Set;
  * <p>Invariants: at most {@value #MAX_SIZE} holders, those that said so last; after each tick, at
  * most the successor's holders are kept besides.
  */
-final class Backpointers implements RingListener {
+public final class Backpointers implements RingListener {
   /**
    * Several times the entries of a table; beyond, the holder that was first to say so is forgotten.
    */
-  static final int MAX_SIZE = 512;
+  public static final int MAX_SIZE = 512;
 
   /**
    * Peers that were told of standing here; beyond, the first of them is forgotten, and may be told

@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.table;
 
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
@@ -15,7 +15,7 @@ import java.util.Optional;
  * or shares as many and is closer; so a message does not go in circles, as long as leaf sets do not
  * contradict each other.
  */
-final class NextHop {
+public final class NextHop {
   private final RingView ring;
   private final RoutingTable table;
 
@@ -24,7 +24,7 @@ final class NextHop {
 
   private LeafSet leaves;
 
-  NextHop(RingView ring, RoutingTable table) {
+  public NextHop(RingView ring, RoutingTable table) {
     this.ring = ring;
     this.table = table;
     this.leaves = ring.leafSet();
@@ -35,7 +35,7 @@ final class NextHop {
    * The next hop for {@code key} among all but {@code avoided}; empty if no other node is closer
    * than this one, which does not yet say that it is the owner.
    */
-  Optional<Peer> towards(Id key, List<Id> avoided) {
+  public Optional<Peer> towards(Id key, List<Id> avoided) {
     refresh();
     if (own.contains(key)) {
       return Optional.empty();
@@ -59,7 +59,7 @@ final class NextHop {
    * Whether {@code peer} owns {@code key}, by the leaves: if it is silent, no other node may have
    * it.
    */
-  boolean isOwner(Peer peer, Id key) {
+  public boolean isOwner(Peer peer, Id key) {
     refresh();
     return leaves.covers(key) && leaves.closest(key).equals(peer);
   }

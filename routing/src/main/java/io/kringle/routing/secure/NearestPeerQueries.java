@@ -1,11 +1,14 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 import io.kringle.ring.Deadline;
 import io.kringle.ring.Deadlines;
 import io.kringle.ring.Id;
+import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.SignedPeer;
 import io.kringle.ring.World;
+import io.kringle.routing.messages.SequenceGenerator;
+import io.kringle.routing.table.RoundTrips;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;

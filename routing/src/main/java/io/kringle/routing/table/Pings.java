@@ -1,12 +1,15 @@
-package io.kringle.routing;
+package io.kringle.routing.table;
 
 import io.kringle.ring.Deadline;
 import io.kringle.ring.Deadlines;
+import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
-import io.kringle.routing.RoutingMessage.Ping;
-import io.kringle.routing.RoutingMessage.RowRequest;
+import io.kringle.routing.messages.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage.Ping;
+import io.kringle.routing.messages.RoutingMessage.RowRequest;
+import io.kringle.routing.messages.SequenceGenerator;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -20,9 +23,9 @@ import java.util.Set;
  * <p>Invariants: at most {@value #MAX} at a time, each another question; each waits for its
  * timeout.
  */
-final class Pings {
+public final class Pings {
   /** What is to be asked beyond is left out. */
-  static final int MAX = 64;
+  public static final int MAX = 64;
 
   /** No row: the question is just a ping. */
   private static final int NO_ROW = -1;

@@ -1,4 +1,4 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -13,7 +13,7 @@ import java.util.TreeMap;
  * The peers that a search has heard of, those nearest to its key first. One that is named at two
  * addresses counts as two, so that a false address does not hide the true one.
  */
-final class Candidates {
+public final class Candidates {
   private static final Comparator<Peer> BY_NAME =
       Comparator.comparing(Peer::id, Comparator.reverseOrder())
           .thenComparing(peer -> peer.endpoint().toString())
@@ -52,7 +52,7 @@ final class Candidates {
    * @param ofANetwork how many of the nearest that count may come from one network: a crowd there
    *     must not be all that is asked
    */
-  Candidates(Id key, int ofANetwork) {
+  public Candidates(Id key, int ofANetwork) {
     this.key = key;
     this.ofANetwork = ofANetwork;
   }
@@ -61,7 +61,7 @@ final class Candidates {
     return new Candidate(key.distanceTo(peer.id()), peer);
   }
 
-  void name(Peer peer) {
+  public void name(Peer peer) {
     candidates.putIfAbsent(candidate(peer), State.NAMED);
   }
 
@@ -71,7 +71,7 @@ final class Candidates {
   }
 
   /** Takes down that a peer is asked; false if it was before. */
-  boolean ask(Peer peer) {
+  public boolean ask(Peer peer) {
     boolean isNew = candidates.getOrDefault(candidate(peer), State.NAMED) == State.NAMED;
     if (isNew) {
       put(peer, State.ASKED);
@@ -80,15 +80,15 @@ final class Candidates {
     return isNew;
   }
 
-  void late(Peer peer) {
+  public void late(Peer peer) {
     put(peer, State.LATE);
   }
 
-  void confirm(Peer peer) {
+  public void confirm(Peer peer) {
     put(peer, State.CONFIRMED);
   }
 
-  void silent(Peer peer) {
+  public void silent(Peer peer) {
     put(peer, State.SILENT);
   }
 
@@ -99,12 +99,12 @@ final class Candidates {
   }
 
   /** How many have been asked and are not late. */
-  int waiting() {
+  public int waiting() {
     return waiting;
   }
 
   /** Whether one that is late may be the nearest of all. */
-  boolean isNearestLate() {
+  public boolean isNearestLate() {
     return candidates.values().stream()
         .filter(state -> state == State.LATE || state == State.CONFIRMED)
         .findFirst()
@@ -113,7 +113,7 @@ final class Candidates {
   }
 
   /** The nearest that was not asked, if it is among so many nearest that answer in time. */
-  Optional<Peer> next(int nearest) {
+  public Optional<Peer> next(int nearest) {
     SubnetCounter networks = new SubnetCounter(ofANetwork);
     int seen = 0;
     for (Map.Entry<Candidate, State> each : candidates.entrySet()) {
@@ -132,7 +132,7 @@ final class Candidates {
   }
 
   /** The nearest that have answered, at most so many. */
-  List<Peer> confirmed(int max) {
+  public List<Peer> confirmed(int max) {
     SubnetCounter networks = new SubnetCounter(ofANetwork);
     return candidates.entrySet().stream()
         .filter(each -> each.getValue() == State.CONFIRMED)

@@ -1,9 +1,11 @@
-package io.kringle.routing;
+package io.kringle.routing.secure;
 
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
+import io.kringle.routing.table.Digits;
+import io.kringle.routing.table.RoutingTable;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
