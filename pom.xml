@@ -27,8 +27,10 @@
     <module>simulation/kernel</module>
     <module>routing</module>
     <module>replication</module>
+    <module>node/storage</module>
     <module>occ-store</module>
     <module>pubsub</module>
+    <module>services/calls</module>
     <module>services/tasks</module>
     <module>gateways/http</module>
     <module>node/runtime</module>
@@ -125,6 +127,16 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
+        <artifactId>kringle-storage</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-calls</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
         <artifactId>kringle-occ-store</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -135,7 +147,7 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
-        <artifactId>kringle-services</artifactId>
+        <artifactId>kringle-tasks</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -540,7 +552,7 @@
                 <exclude>io/kringle/ring/identity/**</exclude>
                 <exclude>io/kringle/ring/tcp/**</exclude>
                 <exclude>io/kringle/ring/disk/**</exclude>
-                <exclude>io/kringle/store/engine/**</exclude>
+                <exclude>io/kringle/storage/**</exclude>
               </excludes>
             </configuration>
           </execution>

@@ -13,7 +13,7 @@
   <artifactId>kringle-occ-store</artifactId>
 
   <name>Kringle occ-store</name>
-  <description>The key-value store with optimistic concurrency, and its storage engines.</description>
+  <description>The key-value store with optimistic concurrency.</description>
 
   <properties>
     <protocol.rules.skip>false</protocol.rules.skip>
@@ -39,10 +39,6 @@
     <dependency>
       <groupId>com.github.ben-manes.caffeine</groupId>
       <artifactId>caffeine</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.rocksdb</groupId>
-      <artifactId>rocksdbjni</artifactId>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -24,6 +24,14 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
+      <artifactId>kringle-storage</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-calls</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
       <artifactId>kringle-api</artifactId>
     </dependency>
     <dependency>
@@ -36,7 +44,7 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-services</artifactId>
+      <artifactId>kringle-tasks</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>

@@ -11,16 +11,21 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>kringle-services</artifactId>
+  <artifactId>kringle-tasks</artifactId>
 
-  <name>Kringle services</name>
-  <description>Task queues: work that is done once, whatever dies meanwhile.</description>
+  <name>Kringle tasks</name>
+  <description>Durable task queues and schedules.</description>
 
   <properties>
     <protocol.rules.skip>false</protocol.rules.skip>
   </properties>
 
   <dependencies>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-calls</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-replication</artifactId>

@@ -16,17 +16,17 @@
   <!-- The disk of a simulated node is made of parts of the engines, whose package says this in its own module. -->
   <module name="SuppressionSingleFilter">
     <property name="checks" value="JavadocPackage"/>
-    <property name="files" value="[\\/]testing[\\/]src[\\/]main[\\/]java[\\/]io[\\/]kringle[\\/]store[\\/]engine[\\/]"/>
+    <property name="files" value="[\\/]testing[\\/]src[\\/]main[\\/]java[\\/]io[\\/]kringle[\\/]storage[\\/]"/>
   </module>
 
   <!-- Locks are for the edges: nothing else in the protocol modules is shared between threads. -->
   <module name="SuppressionSingleFilter">
     <property name="checks" value="IllegalToken"/>
-    <property name="files" value="^(?!.*[\\/](ring|routing|replication|occ-store|pubsub|services)[\\/]src[\\/]main[\\/]java[\\/]).*$"/>
+    <property name="files" value="^(?!.*[\\/](ring|routing|replication|occ-store|pubsub|calls|tasks|storage)[\\/]src[\\/]main[\\/]java[\\/]).*$"/>
   </module>
   <module name="SuppressionSingleFilter">
     <property name="checks" value="IllegalToken"/>
-    <property name="files" value="[\\/]io[\\/]kringle[\\/](ring[\\/]tcp|ring[\\/]disk|store[\\/]engine)[\\/]"/>
+    <property name="files" value="[\\/]io[\\/]kringle[\\/](ring[\\/]tcp|ring[\\/]disk|storage)[\\/]"/>
   </module>
 
   <module name="TreeWalker">

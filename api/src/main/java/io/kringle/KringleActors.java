@@ -32,7 +32,7 @@ public final class KringleActors {
                   serve(call);
                   return Behaviors.same();
                 }),
-            "kringle-services-" + UUID.randomUUID(),
+            "kringle-tasks-" + UUID.randomUUID(),
             Props.empty());
   }
 

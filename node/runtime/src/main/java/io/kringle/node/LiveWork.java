@@ -2,7 +2,7 @@ package io.kringle.node;
 
 import io.kringle.Registration;
 import io.kringle.ring.Bytes;
-import io.kringle.services.TaskQueues;
+import io.kringle.tasks.TaskQueues;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;

@@ -3,6 +3,8 @@ package io.kringle.node;
 import io.kringle.Health;
 import io.kringle.NearCacheOptions;
 import io.kringle.RecoveryConsent;
+import io.kringle.calls.IdempotencyStore;
+import io.kringle.calls.RingIdempotencyStore;
 import io.kringle.pubsub.BroadcastStats;
 import io.kringle.pubsub.Broadcasting;
 import io.kringle.pubsub.TopicOperations;
@@ -21,6 +23,7 @@ import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.UnavailableArc;
+import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Codec;
@@ -41,13 +44,12 @@ import io.kringle.routing.Router;
 import io.kringle.routing.RouterStats;
 import io.kringle.routing.Routing;
 import io.kringle.routing.messages.RoutingMessage;
-import io.kringle.services.IdempotencyStore;
-import io.kringle.services.TaskQueues;
-import io.kringle.services.TasksStats;
-import io.kringle.services.protocol.Tasks;
 import io.kringle.store.KeyValues;
 import io.kringle.store.NearCache;
 import io.kringle.store.Store;
+import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TasksStats;
+import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -72,6 +74,7 @@ public final class NodeStack implements ProtocolStack {
   private final Topics topics;
   private final Broadcasts broadcasts;
   private final Tasks tasks;
+  private final RingIdempotencyStore replies;
   private final HealthCheck health;
   private final List<Consumer<MetricsSnapshot>> alsoMeasured = new ArrayList<>();
   private boolean recovered;
@@ -113,7 +116,10 @@ public final class NodeStack implements ProtocolStack {
     store = new Store(world, replication.records(), config.store());
     topics = new Topics(world, ring, router, replication.ledgers(), config.topics());
     broadcasts = new Broadcasts(world, ring, router, TopicsConfig.MAX_PAYLOAD_BYTES);
-    tasks = new Tasks(world, codec, ring, between.apply(replication.collections()));
+    ItemCollections collections = between.apply(replication.collections());
+    tasks = new Tasks(world, codec, ring, collections);
+    replies = new RingIdempotencyStore(new CollectionContext(world, codec, ring, collections));
+    collections.register(IdempotencyStore.KIND, replies);
     health = new HealthCheck(ring, replication, remembered);
     ring.listen(health);
     router.onDeliver(
@@ -348,7 +354,7 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public IdempotencyStore replies() {
-    return tasks.replies();
+    return replies;
   }
 
   @Override

@@ -4,7 +4,7 @@ import io.kringle.DurationText;
 import io.kringle.KringleException;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.store.engine.DamagedStorageException;
+import io.kringle.storage.DamagedStorageException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

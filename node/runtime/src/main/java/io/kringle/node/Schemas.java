@@ -1,12 +1,13 @@
 package io.kringle.node;
 
+import io.kringle.calls.CallWireNumbers;
 import io.kringle.pubsub.messages.TopicWireNumbers;
 import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingWireNumbers;
 import io.kringle.ring.wire.WireMessages;
 import io.kringle.routing.messages.RoutingWireNumbers;
-import io.kringle.services.messages.TaskWireNumbers;
+import io.kringle.tasks.messages.TaskWireNumbers;
 
 /** The messages of all layers. */
 public final class Schemas {
@@ -21,6 +22,7 @@ public final class Schemas {
     ReplicationWireNumbers.register(schema);
     TopicWireNumbers.register(schema);
     TaskWireNumbers.register(schema);
+    CallWireNumbers.register(schema);
     NodeWireNumbers.register(schema);
     return schema;
   }

@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.CallContext;
 import io.kringle.CallOptions;
+import io.kringle.calls.IdempotencyStore;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -9,7 +10,6 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.Responder;
-import io.kringle.services.IdempotencyStore;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;

@@ -20,7 +20,7 @@ import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.Router;
 import io.kringle.routing.RouterConfig;
 import io.kringle.routing.messages.RoutingMessage;
-import io.kringle.store.engine.MemoryStorage;
+import io.kringle.storage.MemoryStorage;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -11,7 +11,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.StorageSpace;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
-import io.kringle.store.engine.MemoryStorage;
+import io.kringle.storage.MemoryStorage;
 import io.kringle.testkit.Await;
 import java.util.List;
 import java.util.concurrent.CompletionStage;

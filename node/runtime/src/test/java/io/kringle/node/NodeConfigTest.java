@@ -9,7 +9,7 @@ import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.tcp.TcpConfig;
-import io.kringle.store.engine.RocksMemory;
+import io.kringle.storage.RocksMemory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

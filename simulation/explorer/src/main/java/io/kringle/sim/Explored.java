@@ -3,7 +3,7 @@ package io.kringle.sim;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.store.engine.SimulatedDisk;
+import io.kringle.storage.SimulatedDisk;
 import java.util.List;
 
 /** Which layers an exploration is of, and what faults may do to them. */

@@ -3,7 +3,7 @@ package io.kringle.testing;
 import io.kringle.node.Identity;
 import io.kringle.ring.Id;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.store.engine.SimulatedDisk;
+import io.kringle.storage.SimulatedDisk;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 

@@ -14,7 +14,7 @@ import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.wire.KryoCodec;
-import io.kringle.store.engine.SimulatedDisk;
+import io.kringle.storage.SimulatedDisk;
 import io.kringle.testkit.Simulation;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;

@@ -54,11 +54,23 @@ final class ArchitectureTest {
     layers.put("replication", List.of("api", "ring", "routing"));
     layers.put("store", List.of("api", "ring", "routing", "replication"));
     layers.put("pubsub", List.of("api", "ring", "routing", "replication"));
-    layers.put("services", List.of("api", "ring", "routing", "replication"));
+    layers.put("storage", List.of("api", "ring", "routing", "replication"));
+    layers.put("calls", List.of("api", "ring", "routing", "replication"));
+    layers.put("tasks", List.of("api", "ring", "routing", "replication"));
     layers.put("http", List.of("api"));
     layers.put(
-        "node", List.of("api", "ring", "routing", "replication", "store", "pubsub", "services"));
-    layers.put("testing", List.of("api", "ring", "testkit", "replication", "store", "node"));
+        "node",
+        List.of(
+            "api",
+            "ring",
+            "routing",
+            "replication",
+            "store",
+            "pubsub",
+            "storage",
+            "calls",
+            "tasks"));
+    layers.put("testing", List.of("api", "ring", "testkit", "replication", "storage", "node"));
     layers.put("sim", allBut(layers, "http"));
     layers.put("cli", List.of("api", "ring", "http", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
@@ -104,9 +116,10 @@ final class ArchitectureTest {
               "io.kringle.replication..",
               "io.kringle.store..",
               "io.kringle.pubsub..",
-              "io.kringle.services..")
+              "io.kringle.calls..",
+              "io.kringle.tasks..")
           .and()
-          .resideOutsideOfPackages("io.kringle.ring.tcp..", "io.kringle.store.engine..")
+          .resideOutsideOfPackages("io.kringle.ring.tcp..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty..", "akka..", "org.rocksdb..");
@@ -156,7 +169,7 @@ final class ArchitectureTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"replication", "pubsub", "services"})
+  @ValueSource(strings = {"replication", "pubsub", "tasks"})
   void internalsAreUsedInTheirOwnLayerOnly(String layer) {
     assertThat(KRINGLE.containPackage("io.kringle." + layer + ".internal")).isTrue();
     internalsStayIn(layer).check(KRINGLE);
@@ -178,7 +191,7 @@ final class ArchitectureTest {
         .that()
         .areNotAssignableTo(World.class)
         .and()
-        .haveNameNotMatching("io.kringle.services.internal.shard.(Shard|Schedules)([$].*)?")
+        .haveNameNotMatching("io.kringle.tasks.internal.shard.(Shard|Schedules)([$].*)?")
         .should()
         .callMethod(World.class, "wallClock")
         .check(KRINGLE);

@@ -9,7 +9,7 @@ import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.Explored;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.overlay.OverlayNode;
-import io.kringle.store.engine.SimulatedDisk;
+import io.kringle.storage.SimulatedDisk;
 import java.util.List;
 
 /** Ring and routing alone, and lookups in them. */

@@ -1,11 +1,11 @@
 package io.kringle.sim.services;
 
+import io.kringle.calls.IdempotencyStore;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
-import io.kringle.services.IdempotencyStore;
-import io.kringle.services.TaskQueues.Run;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.stack.StackNode;
+import io.kringle.tasks.TaskQueues.Run;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;

@@ -6,7 +6,7 @@ import io.kringle.sim.ExploreRing;
 import io.kringle.sim.ExploreStage;
 import io.kringle.sim.faults.Fault;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.store.engine.SimulatedDisk;
+import io.kringle.storage.SimulatedDisk;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -13,7 +13,7 @@ import io.kringle.sim.DirectoryCopy;
 import io.kringle.sim.ExploreProcess;
 import io.kringle.sim.Explored;
 import io.kringle.sim.WorldFilter;
-import io.kringle.store.engine.SimulatedDisk;
+import io.kringle.storage.SimulatedDisk;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.kringle.sim.stack;
 
 import io.kringle.RecoveryConsent;
+import io.kringle.calls.IdempotencyStore;
 import io.kringle.node.NodeStack;
 import io.kringle.node.StackConfig;
 import io.kringle.pubsub.Broadcasting;
@@ -23,11 +24,10 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.services.IdempotencyStore;
-import io.kringle.services.TaskQueues;
 import io.kringle.sim.ExploredNode;
 import io.kringle.sim.WorldFilter;
 import io.kringle.store.KeyValues;
+import io.kringle.tasks.TaskQueues;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

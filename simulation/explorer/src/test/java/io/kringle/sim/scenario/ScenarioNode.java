@@ -12,7 +12,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.store.engine.SimulatedDisk;
+import io.kringle.storage.SimulatedDisk;
 import io.kringle.testkit.CheckedWorld;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;

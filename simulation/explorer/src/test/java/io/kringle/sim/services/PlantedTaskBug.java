@@ -1,5 +1,6 @@
 package io.kringle.sim.services;
 
+import io.kringle.calls.IdempotencyMessage;
 import io.kringle.replication.ItemCollections;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
@@ -10,11 +11,10 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.UnknownFields;
 import io.kringle.ring.World;
-import io.kringle.services.messages.IdempotencyMessage;
-import io.kringle.services.messages.TaskItem;
-import io.kringle.services.messages.TaskMessage;
 import io.kringle.sim.ForwardingCollections;
 import io.kringle.sim.WorldFilter;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;

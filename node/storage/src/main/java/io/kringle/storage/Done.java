@@ -1,0 +1,16 @@
+package io.kringle.storage;
+
+import io.kringle.ring.Result;
+
+/** The successful outcome of an operation that returns no value. */
+final class Done {
+  static final Result<Void> RESULT = success();
+
+  private Done() {}
+
+  // Justification: Void has no instance, null is the only thing that a Result<Void> can hold.
+  @SuppressWarnings("NullAway")
+  private static Result<Void> success() {
+    return Result.ok(null);
+  }
+}

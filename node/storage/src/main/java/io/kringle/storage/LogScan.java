@@ -1,0 +1,128 @@
+package io.kringle.storage;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import java.util.zip.CRC32C;
+
+/**
+ * Distinguishes a write-ahead log that a crash has cut off in the middle of a record from a damaged
+ * one: in a damaged log, later records can still be read behind an unreadable one. RocksDB itself
+ * skips the rest of a block (32 KiB) at the first record with a wrong checksum.
+ *
+ * <p>The format is that of RocksDB's {@code db/log_format.h}: blocks of records, each with a masked
+ * CRC-32C of its type and content, a length of two bytes and a type of one, and no record across
+ * two blocks.
+ */
+final class LogScan {
+  private static final int BLOCK = 32 * 1024;
+  private static final int HEADER = 7;
+  private static final int LENGTH_AT = 4;
+  private static final int TYPE_AT = 6;
+  private static final int MASK_DELTA = 0xa282ead8;
+  private static final int MASK_ROTATION = 17;
+
+  private final ByteBuffer log;
+  private final CRC32C checksum = new CRC32C();
+
+  private LogScan(byte[] log) {
+    this.log = ByteBuffer.wrap(log).order(ByteOrder.LITTLE_ENDIAN);
+  }
+
+  /**
+   * What was found.
+   *
+   * @param isTorn whether the last log ends in the middle of a record
+   * @param damage where a log is damaged, in words; empty if none is
+   */
+  record Finding(boolean isTorn, Optional<String> damage) {}
+
+  /** Looks at all write-ahead logs of a directory. */
+  static Finding look(Path directory) throws IOException {
+    List<Path> logs = logs(directory);
+    boolean isTorn = false;
+    for (Path each : logs) {
+      LogScan scan = new LogScan(Files.readAllBytes(each));
+      int bad = scan.firstBad();
+      boolean isLast = each.equals(logs.get(logs.size() - 1));
+      isTorn = bad < scan.log.limit();
+      if (isTorn && (!isLast || scan.hasRecordAfter(bad))) {
+        String place = "%s cannot be read from byte %d on".formatted(each.getFileName(), bad);
+        return new Finding(false, Optional.of(place));
+      }
+    }
+    return new Finding(isTorn, Optional.empty());
+  }
+
+  /** The write-ahead logs of a directory, from the oldest on. */
+  static List<Path> logs(Path directory) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files
+          .filter(file -> file.getFileName().toString().matches("\\d+\\.log"))
+          .sorted()
+          .toList();
+    }
+  }
+
+  /** Where the first record begins that is not whole; the end if all are. */
+  private int firstBad() {
+    int at = 0;
+    while (at < log.limit()) {
+      int leftInBlock = BLOCK - at % BLOCK;
+      if (leftInBlock < HEADER) {
+        at += leftInBlock;
+      } else if (isRecord(at)) {
+        at += HEADER + length(at);
+      } else {
+        return isZero(at) ? log.limit() : at;
+      }
+    }
+    return log.limit();
+  }
+
+  /** Space that was set aside for the log, and has not been written to. */
+  private boolean isZero(int from) {
+    for (int at = from; at < log.limit(); at++) {
+      if (log.get(at) != 0) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Where the next record begins is not known in the same block, and is the start of any other. */
+  private boolean hasRecordAfter(int bad) {
+    int nextBlock = bad - bad % BLOCK + BLOCK;
+    for (int at = bad + 1; at < Math.min(nextBlock, log.limit()); at++) {
+      if (isRecord(at)) {
+        return true;
+      }
+    }
+    for (int at = nextBlock; at < log.limit(); at += BLOCK) {
+      if (isRecord(at)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private int length(int at) {
+    return Short.toUnsignedInt(log.getShort(at + LENGTH_AT));
+  }
+
+  private boolean isRecord(int at) {
+    int room = Math.min(log.limit() - at, BLOCK - at % BLOCK) - HEADER;
+    if (room < 0 || length(at) > room || log.get(at + TYPE_AT) == 0) {
+      return false;
+    }
+    checksum.reset();
+    checksum.update(log.array(), at + TYPE_AT, 1 + length(at));
+    int plain = (int) checksum.getValue();
+    return log.getInt(at) == Integer.rotateLeft(plain, MASK_ROTATION) + MASK_DELTA;
+  }
+}

@@ -1,0 +1,182 @@
+package io.kringle.storage;
+
+import io.kringle.ring.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The entries of logs in memory: pages of entries that follow each other, so that the next entry of
+ * a log takes no way down a tree, and no object of its own.
+ *
+ * <p>Invariant: no page is empty.
+ */
+final class LogTable implements MemoryTable {
+  private final NavigableMap<Place, Page> pages = new TreeMap<>();
+
+  /** Where the last look-up ended: the next one mostly ends there, too. */
+  private @Nullable Place latestPlace;
+
+  private @Nullable Page latest;
+  private long heapBytes;
+
+  /** An entry by its arc and index; or a page, with the number of the page as its index. */
+  private record Place(long arc, long index) implements Comparable<Place> {
+    static Place of(Bytes key) {
+      return new Place(Keys.arcOf(key), Keys.indexOf(key));
+    }
+
+    /** The first place that is not before a bound, which may be one that is just after a key. */
+    static Place from(Bytes bound) {
+      Place place = of(bound);
+      return bound.size() > Keys.LOG_BYTES ? new Place(place.arc, place.index + 1) : place;
+    }
+
+    Place page() {
+      return new Place(arc, index >>> Page.BITS);
+    }
+
+    int inPage() {
+      return (int) index & (Page.SIZE - 1);
+    }
+
+    @Override
+    public int compareTo(Place other) {
+      int arcs = Long.compareUnsigned(arc, other.arc);
+      return arcs == 0 ? Long.compareUnsigned(index, other.index) : arcs;
+    }
+  }
+
+  private static final class Page {
+    static final int BITS = 7;
+    static final int SIZE = 1 << BITS;
+
+    final @Nullable Bytes[] entries;
+    int count;
+
+    Page() {
+      this.entries = new Bytes[SIZE];
+    }
+
+    Page(Page other) {
+      this.entries = other.entries.clone();
+      this.count = other.count;
+    }
+
+    /** Returns the change in heap usage. */
+    long set(int at, @Nullable Bytes entry) {
+      Bytes previous = entries[at];
+      count += (entry == null ? 0 : 1) - (previous == null ? 0 : 1);
+      entries[at] = entry;
+      return (entry == null ? 0 : HeapUsage.ofLogEntry(entry))
+          - (previous == null ? 0 : HeapUsage.ofLogEntry(previous));
+    }
+  }
+
+  /** An entry that is looked at. */
+  private record Entry(long arc, long index, Bytes value) implements Row {
+    @Override
+    public Bytes key() {
+      return Keys.log(arc, index);
+    }
+  }
+
+  private @Nullable Page find(Place page) {
+    if (!page.equals(latestPlace)) {
+      latestPlace = page;
+      latest = pages.get(page);
+    }
+    return latest;
+  }
+
+  @Override
+  public LogTable copy() {
+    LogTable copy = new LogTable();
+    pages.forEach((place, page) -> copy.pages.put(place, new Page(page)));
+    copy.heapBytes = heapBytes;
+    return copy;
+  }
+
+  @Override
+  public Optional<Bytes> get(Bytes key) {
+    Place place = Place.of(key);
+    Page page = find(place.page());
+    return page == null ? Optional.empty() : Optional.ofNullable(page.entries[place.inPage()]);
+  }
+
+  @Override
+  public void put(Bytes key, Bytes value) {
+    Place place = Place.of(key);
+    Page page = find(place.page());
+    if (page == null) {
+      page = new Page();
+      pages.put(place.page(), page);
+      latest = page;
+    }
+    heapBytes += page.set(place.inPage(), value);
+  }
+
+  @Override
+  public void remove(Bytes key) {
+    Place place = Place.of(key);
+    Page page = find(place.page());
+    if (page != null) {
+      heapBytes += page.set(place.inPage(), null);
+      if (page.count == 0) {
+        pages.remove(place.page());
+        latest = null;
+      }
+    }
+  }
+
+  @Override
+  public void remove(Span span) {
+    List<Bytes> keys = new ArrayList<>();
+    visit(span, row -> keys.add(row.key()));
+    keys.forEach(this::remove);
+  }
+
+  @Override
+  public void visit(Span span, RowVisitor visitor) {
+    if (span.isEmpty()) {
+      return;
+    }
+    Place from = Place.from(span.from());
+    Place to = Place.from(span.to());
+    for (Map.Entry<Place, Page> each :
+        pages.subMap(from.page(), true, to.page(), true).entrySet()) {
+      Place at = each.getKey();
+      int first = at.equals(from.page()) ? from.inPage() : 0;
+      int end = at.equals(to.page()) ? to.inPage() : Page.SIZE;
+      for (int i = first; i < end; i++) {
+        Bytes entry = each.getValue().entries[i];
+        if (entry != null && !visitor.see(new Entry(at.arc, (at.index << Page.BITS) + i, entry))) {
+          return;
+        }
+      }
+    }
+  }
+
+  @Override
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  @Override
+  public List<Bytes> keys() {
+    List<Bytes> keys = new ArrayList<>();
+    pages.forEach(
+        (at, page) -> {
+          for (int i = 0; i < Page.SIZE; i++) {
+            if (page.entries[i] != null) {
+              keys.add(Keys.log(at.arc, (at.index << Page.BITS) + i));
+            }
+          }
+        });
+    return keys;
+  }
+}

@@ -1,0 +1,26 @@
+package io.kringle.storage;
+
+import io.kringle.replication.ArcStorage;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/** {@link MemoryStorage} as a storage engine. */
+public final class MemoryStorageProvider implements StorageProvider {
+  /** The name for the setting. */
+  public static final String NAME = "memory";
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public boolean isPersistent() {
+    return false;
+  }
+
+  @Override
+  public ArcStorage open(Optional<Path> directory, StorageOptions options) {
+    return new MemoryStorage(options.step(), options.memoryLimitBytes());
+  }
+}

@@ -1,0 +1,64 @@
+package io.kringle.storage;
+
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reads the records of an arc, clockwise, from tables that are ordered by id. */
+final class RecordScan {
+  /** The records of a table, as they are at some moment. */
+  @FunctionalInterface
+  interface Rows {
+    /** Shows the rows of a span to a visitor, in order of their keys, until it has seen enough. */
+    void visit(Span span, RowVisitor visitor);
+  }
+
+  private RecordScan() {}
+
+  /** Reads records as {@link ArcStorage#scan} does. */
+  static List<StoredRecord> scan(Rows rows, Arc arc, Optional<RecordKey> after, int maxBytes) {
+    List<StoredRecord> records = new ArrayList<>();
+    ByteBudget budget = new ByteBudget(maxBytes);
+    for (Span span : remaining(arc, after)) {
+      if (budget.isSpent() && !records.isEmpty()) {
+        break;
+      }
+      rows.visit(
+          span,
+          row -> {
+            Bytes record = row.value();
+            boolean fits = budget.spend(row.key().size() + record.size());
+            if (fits || records.isEmpty()) {
+              RecordKey place = Keys.recordKey(row.key());
+              records.add(new StoredRecord(place.id(), place.key(), record));
+            }
+            return fits;
+          });
+    }
+    return records;
+  }
+
+  /**
+   * The spans of an arc that follow a place: the rest of the span that holds it, and the spans
+   * after that one.
+   */
+  private static List<Span> remaining(Arc arc, Optional<RecordKey> after) {
+    List<Span> spans = Keys.records(arc);
+    if (after.isEmpty()) {
+      return spans;
+    }
+    if (!arc.contains(after.get().id())) {
+      return List.of();
+    }
+    Bytes place = Keys.record(after.get().id(), after.get().key());
+    boolean pastTheFirst = Keys.ORDER.compare(place, spans.get(0).from()) < 0;
+    List<Span> left = new ArrayList<>(spans.subList(pastTheFirst ? 1 : 0, spans.size()));
+    left.set(0, left.get(0).after(place));
+    return left;
+  }
+}

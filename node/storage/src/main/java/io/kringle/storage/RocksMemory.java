@@ -1,0 +1,33 @@
+package io.kringle.storage;
+
+import static io.kringle.ring.SettingRules.require;
+
+/**
+ * How much memory RocksDB takes.
+ *
+ * @param cacheBytes blocks of files that were read and may be read again; 1 MiB to 1 TiB
+ * @param memtableBytes changes that are gathered before they are written as a file; 1 MiB to 1 GiB.
+ *     The log and the records have two such memtables each
+ */
+public record RocksMemory(long cacheBytes, long memtableBytes) {
+  private static final long LEAST = 1L << 20;
+  private static final long MAX_CACHE = 1L << 40;
+  private static final long MAX_MEMTABLE = 1L << 30;
+
+  /** As in {@code reference.conf}: several nodes fit on one machine. */
+  public static final RocksMemory DEFAULT = new RocksMemory(32L << 20, 16L << 20);
+
+  /** Checks the ranges. */
+  public RocksMemory {
+    require(
+        cacheBytes >= LEAST && cacheBytes <= MAX_CACHE,
+        "cache",
+        "must be between 1 MiB and 1 TiB",
+        cacheBytes);
+    require(
+        memtableBytes >= LEAST && memtableBytes <= MAX_MEMTABLE,
+        "memtable",
+        "must be between 1 MiB and 1 GiB",
+        memtableBytes);
+  }
+}

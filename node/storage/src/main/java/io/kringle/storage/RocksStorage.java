@@ -1,0 +1,346 @@
+package io.kringle.storage;
+
+import io.kringle.Durability;
+import io.kringle.replication.StorageSpace;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.WALRecoveryMode;
+
+/**
+ * A storage in a directory, kept by RocksDB.
+ *
+ * <p>The first write that fails ends all writing: what the disk holds after that is not known, so
+ * every later commit fails with {@code UNAVAILABLE} and the same message, and {@link #fault} tells
+ * it. A read that fails throws {@link UncheckedIOException}. Opening it again is the way back.
+ *
+ * <p>Called by one thread at a time; only {@link #fault} and {@link #syncs()} by any. With {@link
+ * Durability#FSYNC} it has a thread of its own, which waits for the disk. A commit may take long
+ * when RocksDB cannot flush as fast as it is written to.
+ */
+public final class RocksStorage extends TableStorage {
+  /** The free space is measured again after this many bytes were written, or this much time. */
+  private static final long MEASURE_BYTES = 1 << 20;
+
+  private static final long MEASURE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** A compaction that leaves less than the reserve divided by this is cancelled. */
+  private static final int CRITICAL_DIVISOR = 8;
+
+  private final Path directory;
+  private final RocksTables tables;
+  private final RecordCache records = new RecordCache();
+  private final RocksReclaimer reclaimer;
+  private final long reserveBytes;
+  private final Executor step;
+  private final Optional<ExecutorService> syncThread;
+  private final Optional<GroupSync> syncs;
+  private final AtomicLong syncCount = new AtomicLong();
+
+  /** Set once, by the node's thread or the one that syncs. */
+  private volatile Optional<String> fault = Optional.empty();
+
+  private boolean closed;
+  private long durableSequence;
+  private long freeBytes;
+  private long measuredAt = System.nanoTime() - MEASURE_NANOS;
+  private long measuredAtBytes;
+
+  private RocksStorage(Path directory, RocksTables tables, StorageOptions options) {
+    this.directory = directory;
+    this.tables = tables;
+    this.reserveBytes = options.reserveBytes();
+    long criticalBytes = reserveBytes / CRITICAL_DIVISOR;
+    this.reclaimer =
+        new RocksReclaimer(tables, () -> directory.toFile().getUsableSpace() < criticalBytes);
+    this.step = options.step();
+    this.durableSequence = tables.sequence();
+    this.syncThread =
+        options.durability() == Durability.FSYNC ? Optional.of(newSyncThread()) : Optional.empty();
+    this.syncs = syncThread.map(thread -> new GroupSync(thread, step, this::sync));
+  }
+
+  /**
+   * Opens the storage in a directory, or creates it.
+   *
+   * @param directory for this storage alone; created if it is missing
+   * @throws DamagedStorageException if something that was written cannot be read any more; nothing
+   *     is changed then. A last batch that is not whole is left out, and is no damage.
+   * @throws IOException if another process or storage has it open, or it cannot be read or written;
+   *     the message names the directory
+   */
+  public static RocksStorage open(Path directory, StorageOptions options) throws IOException {
+    try {
+      // Of RocksDB's modes this is the one that takes a cut at the end, and nothing else.
+      RocksTables tables =
+          RocksTables.open(directory, options, WALRecoveryMode.TolerateCorruptedTailRecords);
+      return new RocksStorage(directory, tables, options);
+    } catch (DamagedStorageException garbled) {
+      if (garbled.isOnlyTorn()) {
+        return openBeforeDamage(directory, options);
+      }
+      throw garbled;
+    }
+  }
+
+  /**
+   * Opens a damaged storage as of the moment before the first batch that cannot be read; what came
+   * after that is dropped for good.
+   *
+   * @throws DamagedStorageException if there is no such moment
+   * @throws IOException as {@link #open}
+   */
+  public static RocksStorage openBeforeDamage(Path directory, StorageOptions options)
+      throws IOException {
+    RocksTables tables = RocksTables.open(directory, options, WALRecoveryMode.PointInTimeRecovery);
+    return new RocksStorage(directory, tables, options);
+  }
+
+  /**
+   * What metadata can still be read of a damaged storage, which is left as it is. Some of it may be
+   * old.
+   *
+   * @return empty if nothing can be read
+   */
+  public static Optional<List<Meta>> remainingMetas(Path directory) {
+    try (RocksTables remains = RocksTables.openRemains(directory)) {
+      List<Meta> metas = new ArrayList<>();
+      remains.visit(
+          Table.META, Keys.metas(), row -> metas.add(new Meta(Keys.arcOf(row.key()), row.value())));
+      return Optional.of(metas);
+    } catch (IOException | RocksDBException unreadable) {
+      return Optional.empty();
+    }
+  }
+
+  private static ExecutorService newSyncThread() {
+    return Executors.newSingleThreadExecutor(
+        task -> {
+          Thread thread = new Thread(task, "kringle-sync");
+          thread.setDaemon(true);
+          return thread;
+        });
+  }
+
+  @Override
+  public void commit(Batch batch, Consumer<Result<Void>> durable) {
+    Result<Void> written = write(batch);
+    if (!written.isOk()) {
+      durable.accept(written);
+      return;
+    }
+    long sequence = tables.sequence();
+    Consumer<Result<Void>> told =
+        result -> {
+          if (result.isOk()) {
+            durableSequence = Math.max(durableSequence, sequence);
+          }
+          durable.accept(result);
+        };
+    syncs.ifPresentOrElse(
+        group -> group.await(told), () -> step.execute(() -> told.accept(written)));
+  }
+
+  @Override
+  public void commitReplayable(Batch batch, Consumer<Result<Void>> told) {
+    Result<Void> written = write(batch);
+    if (written.isOk()) {
+      step.execute(() -> told.accept(written));
+    } else {
+      told.accept(written);
+    }
+  }
+
+  private Result<Void> write(Batch batch) {
+    checkOpen();
+    List<Change> changes = ((ChangeBatch) batch).take();
+    Result<Void> written = unlessFaulty(() -> tables.write(changes));
+    if (written.isOk()) {
+      records.written(changes);
+      reclaimer.written(changes);
+    }
+    return written;
+  }
+
+  @Override
+  public long sequence() {
+    return durableSequence;
+  }
+
+  /** How often it had the disk confirm what was written. By any thread. */
+  public long syncs() {
+    return syncCount.get();
+  }
+
+  private Result<Void> sync() {
+    syncCount.incrementAndGet();
+    return unlessFaulty(tables::sync);
+  }
+
+  private Result<Void> unlessFaulty(Write write) {
+    try {
+      if (fault.isEmpty()) {
+        write.run();
+      }
+    } catch (RocksDBException e) {
+      remember(e);
+    }
+    return fault
+        .<Result<Void>>map(message -> Result.failed(Failure.Kind.UNAVAILABLE, message))
+        .orElse(Done.RESULT);
+  }
+
+  /** The first fault is the one that is kept. */
+  private synchronized void remember(RocksDBException e) {
+    if (fault.isEmpty()) {
+      fault = Optional.of("storage: " + directory + ": " + e.getMessage());
+    }
+  }
+
+  @Override
+  public StorageSpace space() {
+    long now = System.nanoTime();
+    if (tables.writtenBytes() - measuredAtBytes >= MEASURE_BYTES
+        || now - measuredAt >= MEASURE_NANOS) {
+      freeBytes = directory.toFile().getUsableSpace();
+      measuredAt = now;
+      measuredAtBytes = tables.writtenBytes();
+    }
+    StorageSpace space = new StorageSpace.Disk(fault.isPresent() ? 0 : freeBytes, reserveBytes);
+    if (fault.isEmpty() && !closed) {
+      reclaimer.check(space.isLow());
+    }
+    return space;
+  }
+
+  @Override
+  public View view() {
+    checkOpen();
+    RocksTables.Moment moment = tables.moment();
+    return new View() {
+      @Override
+      public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
+        return RecordScan.scan(
+            (span, visitor) -> visit(moment, span, visitor), arc, after, maxBytes);
+      }
+
+      @Override
+      public void close() {
+        if (!closed) {
+          moment.close();
+        }
+      }
+    };
+  }
+
+  private void visit(RocksTables.Moment moment, Span span, RowVisitor visitor) {
+    checkOpen();
+    try {
+      if (!span.isEmpty()) {
+        tables.visit(Table.RECORDS, moment, span, visitor);
+      }
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+  }
+
+  @Override
+  Optional<Bytes> get(Table table, Bytes key) {
+    checkOpen();
+    try {
+      return table == Table.RECORDS ? record(key) : tables.get(table, key);
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private Optional<Bytes> record(Bytes key) throws RocksDBException {
+    Optional<Bytes> known = records.find(key);
+    if (known.isEmpty()) {
+      known = tables.get(Table.RECORDS, key);
+      known.ifPresent(record -> records.read(key, record));
+    }
+    return known;
+  }
+
+  @Override
+  void visit(Table table, Span span, RowVisitor visitor) {
+    checkOpen();
+    if (span.isEmpty()) {
+      return;
+    }
+    try {
+      tables.visit(table, span, visitor);
+    } catch (RocksDBException e) {
+      throw unreadable(e);
+    }
+  }
+
+  private UncheckedIOException unreadable(RocksDBException e) {
+    remember(e);
+    String what = "storage directory " + directory + " cannot be read: " + e.getMessage();
+    return new UncheckedIOException(
+        RocksDamage.isDamage(e)
+            ? new DamagedStorageException(what, e, false)
+            : new IOException(what, e));
+  }
+
+  private void checkOpen() {
+    if (closed) {
+      throw new IllegalStateException("storage directory " + directory + " is closed");
+    }
+  }
+
+  /**
+   * {@inheritDoc} Their callbacks are handed to the node before this returns. May be called more
+   * than once.
+   */
+  @Override
+  public void close() {
+    if (!closed) {
+      closed = true;
+      syncThread.ifPresent(RocksStorage::finish);
+      reclaimer.close();
+      tables.close();
+    }
+  }
+
+  /**
+   * Waits, however long, for the syncs under way: closing the database beneath them would crash the
+   * process.
+   */
+  private static void finish(ExecutorService thread) {
+    thread.shutdown();
+    boolean interrupted = false;
+    boolean ended = false;
+    while (!ended) {
+      try {
+        ended = thread.awaitTermination(Long.MAX_VALUE, TimeUnit.NANOSECONDS);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  /** A change to what is on disk. */
+  private interface Write {
+    void run() throws RocksDBException;
+  }
+}

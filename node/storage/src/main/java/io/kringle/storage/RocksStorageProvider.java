@@ -1,0 +1,44 @@
+package io.kringle.storage;
+
+import io.kringle.replication.ArcStorage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/** {@link RocksStorage} as a storage engine. */
+public final class RocksStorageProvider implements StorageProvider {
+  /** The name for the setting. */
+  public static final String NAME = "rocksdb";
+
+  @Override
+  public String name() {
+    return NAME;
+  }
+
+  @Override
+  public boolean isPersistent() {
+    return true;
+  }
+
+  @Override
+  public ArcStorage open(Optional<Path> directory, StorageOptions options) throws IOException {
+    return RocksStorage.open(directory.orElseThrow(), options);
+  }
+
+  @Override
+  public ArcStorage openBeforeDamage(Path directory, StorageOptions options) throws IOException {
+    return RocksStorage.openBeforeDamage(directory, options);
+  }
+
+  /** The write-ahead logs. */
+  @Override
+  public List<Path> filesToRepair(Path directory) throws IOException {
+    return LogScan.logs(directory);
+  }
+
+  @Override
+  public Optional<List<ArcStorage.Meta>> remainingMetas(Path directory) {
+    return RocksStorage.remainingMetas(directory);
+  }
+}

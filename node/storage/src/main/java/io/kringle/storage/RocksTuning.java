@@ -1,0 +1,130 @@
+package io.kringle.storage;
+
+import io.kringle.Durability;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Properties;
+import org.rocksdb.BlockBasedTableConfig;
+import org.rocksdb.BloomFilter;
+import org.rocksdb.Cache;
+import org.rocksdb.ColumnFamilyOptions;
+import org.rocksdb.CompressionType;
+import org.rocksdb.ConfigOptions;
+import org.rocksdb.DBOptions;
+import org.rocksdb.IndexType;
+import org.rocksdb.InfoLogLevel;
+import org.rocksdb.LRUCache;
+import org.rocksdb.WALRecoveryMode;
+import org.rocksdb.WriteOptions;
+
+/** RocksDB's settings: what {@link RocksMemory} says, and constants. */
+final class RocksTuning implements AutoCloseable {
+  private static final long META_MEMTABLE_BYTES = 1L << 20;
+  private static final int MEMTABLES = 2;
+  private static final double BLOOM_BITS_PER_KEY = 10;
+
+  /**
+   * How many full memtables the write-ahead logs have room for: those of the log and the records.
+   * The metadata changes rarely; without this bound its memtable would hold old write-ahead logs
+   * for ever.
+   */
+  private static final int MEMTABLES_IN_WAL = 2 * MEMTABLES;
+
+  /**
+   * The size of the first level, and of the input of one compaction, in memtables. A compaction
+   * writes its output before it deletes its input; at RocksDB's default of 1.6 GB it would not fit
+   * into the reserve of a full disk.
+   */
+  private static final int MEMTABLES_PER_COMPACTION = 4;
+
+  private static final long INFO_LOG_BYTES = 1L << 20;
+  private static final int INFO_LOG_FILES = 2;
+  private static final int OPEN_FILES = 512;
+
+  private final List<AutoCloseable> handles = new ArrayList<>();
+  private final long memtableBytes;
+  private final Cache cache;
+  private final BloomFilter filter = keep(new BloomFilter(BLOOM_BITS_PER_KEY));
+
+  final DBOptions database;
+  final WriteOptions write;
+
+  /**
+   * Settings for one database.
+   *
+   * @param damage how much of a damaged write-ahead log is read
+   */
+  RocksTuning(Durability durability, RocksMemory memory, WALRecoveryMode damage) {
+    memtableBytes = memory.memtableBytes();
+    cache = keep(new LRUCache(memory.cacheBytes()));
+    boolean withoutWal = durability == Durability.MEMORY;
+    database =
+        keep(withVerifiedLogs())
+            .setCreateIfMissing(true)
+            .setCreateMissingColumnFamilies(true)
+            .setWalRecoveryMode(damage)
+            .setMaxTotalWalSize(MEMTABLES_IN_WAL * memtableBytes)
+            // Without a write-ahead log it is this that keeps batches whole across the tables.
+            .setAtomicFlush(withoutWal)
+            .setMaxOpenFiles(OPEN_FILES)
+            .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
+            .setMaxLogFileSize(INFO_LOG_BYTES)
+            .setKeepLogFileNum(INFO_LOG_FILES)
+            .setStatsDumpPeriodSec(0);
+    write = keep(new WriteOptions()).setDisableWAL(withoutWal);
+  }
+
+  /**
+   * Each write-ahead log says where the one before it ended, so that one which is missing or too
+   * short is noticed. The Java API has no method for this option.
+   */
+  private DBOptions withVerifiedLogs() {
+    Properties option = new Properties();
+    option.setProperty("track_and_verify_wals", "true");
+    DBOptions options = DBOptions.getDBOptionsFromProps(keep(new ConfigOptions()), option);
+    if (options == null) {
+      throw new IllegalStateException("RocksDB does not know " + option);
+    }
+    return options;
+  }
+
+  ColumnFamilyOptions table(Table table) {
+    return keep(new ColumnFamilyOptions())
+        .setWriteBufferSize(table == Table.META ? META_MEMTABLE_BYTES : memtableBytes)
+        .setMaxWriteBufferNumber(MEMTABLES)
+        .setTargetFileSizeBase(memtableBytes)
+        .setMaxBytesForLevelBase(MEMTABLES_PER_COMPACTION * memtableBytes)
+        .setMaxCompactionBytes(MEMTABLES_PER_COMPACTION * memtableBytes)
+        .setCompressionType(CompressionType.LZ4_COMPRESSION)
+        .setTableFormatConfig(format(table));
+  }
+
+  /**
+   * Indexes and filters are divided into small blocks. A whole one grows with its file, and once it
+   * is too large for the cache, it is read from the file anew for each record that is read.
+   *
+   * <p>The log is only ever walked, so a filter would be of no use to it.
+   */
+  private BlockBasedTableConfig format(Table table) {
+    BlockBasedTableConfig format =
+        new BlockBasedTableConfig()
+            .setBlockCache(cache)
+            .setIndexType(IndexType.kTwoLevelIndexSearch)
+            .setPartitionFilters(true)
+            .setCacheIndexAndFilterBlocks(true)
+            .setPinTopLevelIndexAndFilter(true)
+            .setPinL0FilterAndIndexBlocksInCache(true);
+    return table == Table.LOG ? format : format.setFilterPolicy(filter);
+  }
+
+  private <T extends AutoCloseable> T keep(T handle) {
+    handles.add(handle);
+    return handle;
+  }
+
+  /** Only after the database that uses them is closed. */
+  @Override
+  public void close() {
+    Handles.close(handles);
+  }
+}

@@ -1,0 +1,103 @@
+package io.kringle.storage;
+
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.ArcStorage.RecordKey;
+import io.kringle.replication.ArcStorage.StoredRecord;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+
+/** The ordered tables of a storage that is in memory. Called by one thread at a time. */
+final class Tables {
+  private final Map<Table, MemoryTable> rows = new EnumMap<>(Table.class);
+  private long sequence;
+
+  Tables() {
+    for (Table table : Table.values()) {
+      rows.put(table, table == Table.LOG ? new LogTable() : new TreeTable());
+    }
+  }
+
+  /** The same rows, to go their own way from here on. */
+  Tables copy() {
+    Tables copy = new Tables();
+    rows.forEach((table, its) -> copy.rows.put(table, its.copy()));
+    copy.sequence = sequence;
+    return copy;
+  }
+
+  /** The records as they are now: a copy, so for little data only. */
+  ArcStorage.View viewOfRecords() {
+    MemoryTable then = rows(Table.RECORDS).copy();
+    return new ArcStorage.View() {
+      @Override
+      public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
+        return RecordScan.scan(then::visit, arc, after, maxBytes);
+      }
+
+      @Override
+      public void close() {}
+    };
+  }
+
+  /** The place of some record; empty if there is none. */
+  Optional<Bytes> anyRecord(RandomGenerator random) {
+    List<Bytes> places = rows(Table.RECORDS).keys();
+    return places.isEmpty()
+        ? Optional.empty()
+        : Optional.of(places.get(random.nextInt(places.size())));
+  }
+
+  /** Returns the estimated heap usage of all rows, in bytes. */
+  long heapBytes() {
+    return rows(Table.META).heapBytes()
+        + rows(Table.LOG).heapBytes()
+        + rows(Table.RECORDS).heapBytes();
+  }
+
+  /** How many batches led here. */
+  long sequence() {
+    return sequence;
+  }
+
+  /** Makes the changes of a batch. */
+  void commit(List<Change> changes) {
+    sequence++;
+    apply(changes);
+  }
+
+  void apply(List<Change> changes) {
+    changes.forEach(this::apply);
+  }
+
+  private void apply(Change change) {
+    MemoryTable changed = rows(change.table());
+    if (change instanceof Change.Put put) {
+      changed.put(put.key(), put.value());
+    } else if (change instanceof Change.Remove remove) {
+      changed.remove(remove.key());
+    } else if (change instanceof Change.RemoveSpan remove) {
+      changed.remove(remove.span());
+    }
+  }
+
+  Optional<Bytes> get(Table table, Bytes key) {
+    return rows(table).get(key);
+  }
+
+  void visit(Table table, Span span, RowVisitor visitor) {
+    rows(table).visit(span, visitor);
+  }
+
+  private MemoryTable rows(Table table) {
+    MemoryTable its = rows.get(table);
+    if (its == null) {
+      throw new AssertionError("every table has rows: " + table);
+    }
+    return its;
+  }
+}

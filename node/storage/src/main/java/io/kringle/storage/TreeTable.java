@@ -1,0 +1,129 @@
+package io.kringle.storage;
+
+import io.kringle.ring.Bytes;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A tree of rows in the order of their keys, and a hash index beside it, as a way down the tree
+ * compares a dozen keys. The index is made when a row is looked up for the first time; a table that
+ * is only walked has none.
+ *
+ * <p>Invariant: an index has the cells of the tree.
+ */
+final class TreeTable implements MemoryTable {
+  private final NavigableMap<Bytes, Cell> inOrder = new TreeMap<>(Keys.ORDER);
+  private @Nullable Map<Bytes, Cell> index;
+  private long heapBytes;
+
+  /** A row, whose value changes in its place. */
+  private static final class Cell implements Row {
+    private final Bytes key;
+    private Bytes value;
+
+    Cell(Bytes key, Bytes value) {
+      this.key = key;
+      this.value = value;
+    }
+
+    @Override
+    public Bytes key() {
+      return key;
+    }
+
+    @Override
+    public Bytes value() {
+      return value;
+    }
+  }
+
+  @Override
+  public TreeTable copy() {
+    TreeTable copy = new TreeTable();
+    // Between maps of one order nothing is compared.
+    copy.inOrder.putAll(inOrder);
+    copy.inOrder.replaceAll((key, cell) -> new Cell(key, cell.value));
+    copy.heapBytes = heapBytes;
+    return copy;
+  }
+
+  @Override
+  public Optional<Bytes> get(Bytes key) {
+    Map<Bytes, Cell> cells = index;
+    if (cells == null) {
+      cells = new HashMap<>(inOrder);
+      index = cells;
+    }
+    return Optional.ofNullable(cells.get(key)).map(Cell::value);
+  }
+
+  @Override
+  public void put(Bytes key, Bytes value) {
+    Cell known = index == null ? null : index.get(key);
+    heapBytes += HeapUsage.ofRow(key, value);
+    if (known != null) {
+      release(known);
+      known.value = value;
+      return;
+    }
+    Cell cell = new Cell(key, value);
+    release(inOrder.put(key, cell));
+    if (index != null) {
+      index.put(key, cell);
+    }
+  }
+
+  @Override
+  public void remove(Bytes key) {
+    if (index == null || index.remove(key) != null) {
+      release(inOrder.remove(key));
+    }
+  }
+
+  @Override
+  public void remove(Span span) {
+    Iterator<Cell> cells = inOrder.subMap(span.from(), span.to()).values().iterator();
+    while (cells.hasNext()) {
+      Cell cell = cells.next();
+      if (index != null) {
+        index.remove(cell.key);
+      }
+      release(cell);
+      cells.remove();
+    }
+  }
+
+  private void release(@Nullable Cell cell) {
+    if (cell != null) {
+      heapBytes -= HeapUsage.ofRow(cell.key, cell.value);
+    }
+  }
+
+  @Override
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  @Override
+  public void visit(Span span, RowVisitor visitor) {
+    if (span.isEmpty()) {
+      return;
+    }
+    for (Cell cell : inOrder.subMap(span.from(), span.to()).values()) {
+      if (!visitor.see(cell)) {
+        return;
+      }
+    }
+  }
+
+  @Override
+  public List<Bytes> keys() {
+    return List.copyOf(inOrder.keySet());
+  }
+}

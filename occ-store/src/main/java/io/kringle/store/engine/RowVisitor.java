@@ -1,8 +1,0 @@
-package io.kringle.store.engine;
-
-/** Is shown rows in order of their keys. */
-@FunctionalInterface
-interface RowVisitor {
-  /** Looks at a row; returns whether the next one is to be shown. */
-  boolean see(Row row);
-}

@@ -1,0 +1,165 @@
+package io.kringle.calls;
+
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Result;
+import io.kringle.ring.Timer;
+import java.time.Duration;
+import java.util.function.Consumer;
+
+/**
+ * One request that this node is to handle once: it asks the leader of its key whether it may, shows
+ * that it lives while it does, and has the answer remembered before it is given.
+ */
+public final class IdempotentRequest {
+  private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(1);
+  private static final Duration PAUSE = Duration.ofMillis(50);
+
+  /** So long at least the node tries to have an answer remembered: the next caller needs it. */
+  private static final Duration TO_REMEMBER = Duration.ofSeconds(10);
+
+  /** So long a withdrawn token is known, lest a late question with it takes the request again. */
+  private static final Duration KEEP_WITHDRAWN = Duration.ofMinutes(1);
+
+  private final CollectionContext node;
+  private final Id collection;
+  private final IdempotencyMessage.Begin begin;
+  private final Consumer<Consumer<Result<Bytes>>> handler;
+  private final Consumer<Result<Bytes>> done;
+  private long until;
+  private Timer sign = () -> {};
+  private boolean isHandled;
+
+  /** A request that has not begun. */
+  public IdempotentRequest(
+      CollectionContext node,
+      String key,
+      String name,
+      IdempotencyStore.Memory memory,
+      Consumer<Consumer<Result<Bytes>>> handler,
+      Consumer<Result<Bytes>> done) {
+    this.node = node;
+    this.collection = IdempotencyStore.KIND.collection(key);
+    this.begin =
+        new IdempotencyMessage.Begin(
+            Id.ofKey(name).toString(),
+            node.world().random().nextLong(),
+            memory.isIdempotent(),
+            memory.keep().toMillis());
+    this.handler = handler;
+    this.done = done;
+    this.until = node.world().now() + memory.within().toNanos();
+  }
+
+  private Duration left() {
+    return Duration.ofNanos(Math.max(1, until - node.world().now()));
+  }
+
+  /** Asks whether the request may be handled here. */
+  public void begin() {
+    node.collections().longPoll(collection, begin, left(), this::mayBegin);
+  }
+
+  private void mayBegin(Result<Message> result) {
+    if (!(result instanceof Result.Ok<Message> ok)) {
+      done.accept(result.then(none -> unknown("")));
+    } else if (ok.value() instanceof IdempotencyMessage.Go) {
+      handle();
+    } else if (ok.value() instanceof IdempotencyMessage.Known known) {
+      done.accept(given(known.given()));
+    } else if (ok.value() instanceof IdempotencyMessage.UnderWay && node.world().now() < until) {
+      begin();
+    } else if (ok.value() instanceof IdempotencyMessage.UnderWay) {
+      done.accept(unknown("the request is still being handled"));
+    } else if (ok.value() instanceof IdempotencyMessage.NotNow notNow) {
+      done.accept(Result.failed(notNow.kind(), notNow.reason()));
+    } else {
+      done.accept(unknown("the node that handled the request was lost"));
+    }
+  }
+
+  private static Result<Bytes> unknown(String reason) {
+    return Result.failed(Failure.Kind.OUTCOME_UNKNOWN, reason);
+  }
+
+  private static Result<Bytes> given(IdempotencyMessage.Given given) {
+    return given.isOk() ? Result.ok(given.answer()) : Result.failed(given.kind(), given.reason());
+  }
+
+  private void handle() {
+    sign = node.world().after(SIGN_OF_LIFE, this::showLife);
+    handler.accept(
+        result -> {
+          isHandled = true;
+          sign.cancel();
+          until = Math.max(until, node.world().now() + TO_REMEMBER.toNanos());
+          remember(end(result), result);
+        });
+  }
+
+  private IdempotencyMessage.End end(Result<Bytes> result) {
+    boolean isWithdrawn = result.fold(answer -> false, this::mayBeHandledAnew);
+    long keep = isWithdrawn ? KEEP_WITHDRAWN.toMillis() : begin.keepMillis();
+    return new IdempotencyMessage.End(
+        begin.request(), begin.token(), toRemember(result), keep, isWithdrawn);
+  }
+
+  private boolean mayBeHandledAnew(Failure failure) {
+    return switch (failure.kind()) {
+      case UNAVAILABLE, OVERLOADED -> true;
+      case OUTCOME_UNKNOWN -> begin.isIdempotent();
+      default -> false;
+    };
+  }
+
+  private void showLife() {
+    node.collections()
+        .request(
+            collection,
+            begin,
+            SIGN_OF_LIFE.multipliedBy(2),
+            answer -> {
+              if (!isHandled) {
+                sign = node.world().after(SIGN_OF_LIFE, this::showLife);
+              }
+            });
+  }
+
+  private static IdempotencyMessage.Given toRemember(Result<Bytes> result) {
+    return result.fold(
+        answer ->
+            answer.size() <= IdempotencyStore.MAX_REPLY_BYTES
+                ? new IdempotencyMessage.Given(true, answer, Failure.Kind.REFUSED, "")
+                : failed(
+                    Failure.Kind.OUTCOME_UNKNOWN,
+                    "it was handled; its answer has " + answer.size() + " bytes, and is not kept"),
+        failure -> failed(failure.kind(), failure.message()));
+  }
+
+  private static IdempotencyMessage.Given failed(Failure.Kind kind, String reason) {
+    return new IdempotencyMessage.Given(false, Bytes.EMPTY, kind, reason);
+  }
+
+  /** The caller gets the answer that is remembered; a large one as it is, from here only. */
+  private void remember(IdempotencyMessage.End end, Result<Bytes> result) {
+    node.collections()
+        .request(
+            collection,
+            end,
+            left(),
+            noted -> {
+              if (noted instanceof Result.Ok<Message> ok
+                  && ok.value() instanceof IdempotencyMessage.Known known) {
+                boolean isMine = known.given().equals(end.given());
+                done.accept(isMine ? result : given(known.given()));
+              } else if (node.world().now() < until) {
+                node.world().after(PAUSE, () -> remember(end, result));
+              } else {
+                done.accept(unknown("the answer may not be remembered"));
+              }
+            });
+  }
+}

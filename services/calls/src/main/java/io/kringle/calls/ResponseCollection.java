@@ -1,0 +1,288 @@
+package io.kringle.calls;
+
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.collection.LedCollections;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+
+/**
+ * What is remembered of the requests with one key, at the leader of that key, for one term.
+ *
+ * <p>Invariants: a request has one token at a time, and its answer counts only with that; once
+ * there is an answer, it does not change.
+ */
+public final class ResponseCollection implements LedCollections.Led {
+  /** So many requests of one key are remembered; the oldest answers make room for others. */
+  static final int MAX_SIZE = 1_000;
+
+  private static final String REQUEST = "q";
+  private static final String ANSWER = "a";
+
+  private final CollectionContext node;
+  private final Id collection;
+  private final ItemCollections.LeaderTerm term;
+  private final CollectionView items;
+
+  /** All requests, those that are forgotten first before the others. */
+  private final Map<String, IdempotencyMessage.Remembered> requests = new LinkedHashMap<>();
+
+  /** When the nodes that handle requests were last heard of. */
+  private final Map<String, Long> heardAt = new HashMap<>();
+
+  private final Map<String, List<Consumer<Message>>> waiting = new HashMap<>();
+
+  /** What the items say. */
+  public ResponseCollection(
+      CollectionContext node, Id collection, ItemCollections.LeaderTerm term) {
+    this.node = node;
+    this.collection = collection;
+    this.term = term;
+    this.items = new CollectionView(node, collection);
+    items.from(IdempotencyMessage.Remembered.class, REQUEST, REQUEST, Integer.MAX_VALUE).stream()
+        .sorted(
+            Comparator.comparingLong(
+                (CollectionView.Found<IdempotencyMessage.Remembered> found) ->
+                    found.item().until()))
+        .forEach(found -> requests.put(found.key().substring(1), found.item()));
+    requests.forEach(
+        (request, known) -> {
+          if (!known.isOver()) {
+            heardAt.put(request, node.world().now());
+          }
+        });
+  }
+
+  @Override
+  public Id collection() {
+    return collection;
+  }
+
+  @Override
+  public ItemCollections.LeaderTerm term() {
+    return term;
+  }
+
+  /** Whether all that is known here is in the items too. */
+  @Override
+  public boolean isIdle() {
+    return heardAt.isEmpty() && waiting.isEmpty() && items.isSettled();
+  }
+
+  /** An expired reply counts for a while longer, until a checkpoint has passed its deadline. */
+  @Override
+  public boolean hasDeadline() {
+    long persisted = now() - ItemCollections.MAX_CLOCK_LOSS.toMillis();
+    return requests.values().stream().anyMatch(known -> known.until() >= persisted);
+  }
+
+  /** Answers a question, now or later. */
+  public void asked(IdempotencyMessage question, Consumer<Message> answer) {
+    if (question instanceof IdempotencyMessage.Begin begin) {
+      begin(begin, answer);
+    } else if (question instanceof IdempotencyMessage.End end) {
+      end(end, answer);
+    }
+  }
+
+  private void begin(IdempotencyMessage.Begin begin, Consumer<Message> answer) {
+    IdempotencyMessage.Remembered known = requests.get(begin.request());
+    if (known == null
+        || isOld(begin.request(), known)
+        || (known.isWithdrawn() && known.token() != begin.token())) {
+      take(begin, answer);
+    } else if (known.isOver()) {
+      tell(begin.request(), answer);
+    } else if (known.token() == begin.token()) {
+      heardAt.put(begin.request(), node.world().now());
+      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Go()));
+    } else if (isLost(begin.request())) {
+      if (begin.isIdempotent()) {
+        take(begin, answer);
+      } else {
+        items.whenDecided(() -> answer.accept(new IdempotencyMessage.Lost()));
+      }
+    } else {
+      hold(begin.request(), answer);
+    }
+  }
+
+  private boolean isLost(String request) {
+    long now = node.world().now();
+    return now - heardAt.getOrDefault(request, now) > CollectionContext.LEASE.toNanos();
+  }
+
+  private boolean isOld(String request, IdempotencyMessage.Remembered known) {
+    return known.until() < now() && (known.isOver() || isLost(request));
+  }
+
+  private long now() {
+    return node.collections().time(collection);
+  }
+
+  /** The node handles the request from now on. */
+  private void take(IdempotencyMessage.Begin begin, Consumer<Message> answer) {
+    CollectionView.WriteBatch draft = items.draft();
+    int more = requests.containsKey(begin.request()) ? 0 : 1;
+    Set<String> forgotten = forget(draft, MAX_SIZE - more);
+    if (requests.size() - forgotten.size() + more > MAX_SIZE) {
+      answer.accept(
+          new IdempotencyMessage.NotNow(
+              Failure.Kind.OVERLOADED, MAX_SIZE + " requests with this key are being handled"));
+      return;
+    }
+    UnknownFields unknown =
+        Optional.ofNullable(requests.get(begin.request()))
+            .map(IdempotencyMessage.Remembered::unknown)
+            .orElse(UnknownFields.NONE);
+    IdempotencyMessage.Remembered taken =
+        new IdempotencyMessage.Remembered(
+            begin.token(), false, now() + begin.keepMillis(), false, unknown);
+    draft.put(REQUEST + begin.request(), taken);
+    draft.markAddsData();
+    Optional<Failure> refusal = items.change(draft);
+    if (refusal.isPresent()) {
+      answer.accept(new IdempotencyMessage.NotNow(refusal.get().kind(), refusal.get().message()));
+    } else {
+      forget(forgotten);
+      requests.put(begin.request(), taken);
+      heardAt.put(begin.request(), node.world().now());
+      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Go()));
+    }
+  }
+
+  /**
+   * What is old goes. While more than so many stay, withdrawn requests do, then the oldest answers.
+   */
+  private Set<String> forget(CollectionView.WriteBatch draft, int max) {
+    Set<String> forgotten = new LinkedHashSet<>();
+    pick(forgotten, 0, this::isOld);
+    pick(forgotten, max, (request, known) -> known.isWithdrawn());
+    pick(forgotten, max, (request, known) -> known.isOver());
+    for (String request : forgotten) {
+      draft.remove(REQUEST + request);
+      draft.remove(ANSWER + request);
+    }
+    return forgotten;
+  }
+
+  private void pick(
+      Set<String> picked, int staying, BiPredicate<String, IdempotencyMessage.Remembered> mayGo) {
+    for (Map.Entry<String, IdempotencyMessage.Remembered> each : requests.entrySet()) {
+      if (requests.size() - picked.size() <= staying) {
+        return;
+      }
+      if (mayGo.test(each.getKey(), each.getValue())) {
+        picked.add(each.getKey());
+      }
+    }
+  }
+
+  /** Removes answers that are old. Called now and again. */
+  public void tidy() {
+    CollectionView.WriteBatch draft = items.draft();
+    Set<String> forgotten = forget(draft, MAX_SIZE);
+    if (!forgotten.isEmpty() && items.change(draft).isEmpty()) {
+      forget(forgotten);
+    }
+  }
+
+  private void forget(Set<String> forgotten) {
+    forgotten.forEach(requests::remove);
+    forgotten.forEach(heardAt::remove);
+  }
+
+  private void tell(String request, Consumer<Message> answer) {
+    Message known =
+        items
+            .find(IdempotencyMessage.Answer.class, ANSWER + request)
+            .<Message>map(found -> new IdempotencyMessage.Known(found.given()))
+            .orElseGet(IdempotencyMessage.Lost::new);
+    items.whenDecided(() -> answer.accept(known));
+  }
+
+  private void hold(String request, Consumer<Message> answer) {
+    waiting.computeIfAbsent(request, none -> new ArrayList<>()).add(answer);
+    node.world()
+        .after(
+            CollectionContext.HOLD,
+            () -> {
+              List<Consumer<Message>> still = waiting.get(request);
+              if (still != null && still.remove(answer)) {
+                if (still.isEmpty()) {
+                  waiting.remove(request);
+                }
+                answer.accept(new IdempotencyMessage.UnderWay());
+              }
+            });
+  }
+
+  private void end(IdempotencyMessage.End end, Consumer<Message> answer) {
+    IdempotencyMessage.Remembered known = requests.get(end.request());
+    if (end.isWithdrawn() && (known == null || known.isOver() || known.token() != end.token())) {
+      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Known(end.given())));
+    } else if (known == null) {
+      answer.accept(new IdempotencyMessage.Lost());
+    } else if (known.isOver()) {
+      tell(end.request(), answer);
+    } else if (known.token() != end.token()) {
+      hold(end.request(), answer);
+    } else {
+      keep(end, known, answer);
+    }
+  }
+
+  private void keep(
+      IdempotencyMessage.End end, IdempotencyMessage.Remembered known, Consumer<Message> answer) {
+    // An older node does not say for how long: then it counts from the beginning.
+    long until = end.keepMillis() == 0 ? known.until() : now() + end.keepMillis();
+    IdempotencyMessage.Remembered over =
+        new IdempotencyMessage.Remembered(
+            known.token(), true, until, end.isWithdrawn(), known.unknown());
+    CollectionView.WriteBatch draft = items.draft();
+    draft.put(REQUEST + end.request(), over);
+    if (!end.isWithdrawn()) {
+      draft.put(ANSWER + end.request(), new IdempotencyMessage.Answer(end.given()));
+    }
+    Optional<Failure> refusal = items.change(draft);
+    if (refusal.isPresent()) {
+      answer.accept(new IdempotencyMessage.NotNow(refusal.get().kind(), refusal.get().message()));
+      return;
+    }
+    requests.remove(end.request());
+    requests.put(end.request(), over);
+    heardAt.remove(end.request());
+    Message noted = new IdempotencyMessage.Known(end.given());
+    Message toOthers = end.isWithdrawn() ? new IdempotencyMessage.UnderWay() : noted;
+    List<Consumer<Message>> others =
+        Optional.ofNullable(waiting.remove(end.request())).orElse(List.of());
+    items.whenDecided(
+        () -> {
+          answer.accept(noted);
+          others.forEach(each -> each.accept(toOthers));
+        });
+  }
+
+  /** Nodes ask the next leader, or this one again. */
+  @Override
+  public void end() {
+    waiting
+        .values()
+        .forEach(all -> all.forEach(each -> each.accept(new IdempotencyMessage.UnderWay())));
+    waiting.clear();
+  }
+}

@@ -1,5 +1,0 @@
-/** Nodes that enqueue tasks, or ask about them. */
-@NullMarked
-package io.kringle.services.internal.origin;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,5 +1,0 @@
-/** What the nodes of a queue say to each other, and what its item collections hold. */
-@NullMarked
-package io.kringle.services.messages;
-
-import org.jspecify.annotations.NullMarked;

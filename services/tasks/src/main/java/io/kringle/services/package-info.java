@@ -1,5 +1,0 @@
-/** Task queues: work that is kept until it is done, given up or cancelled. */
-@NullMarked
-package io.kringle.services;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,121 @@
+package io.kringle.tasks.internal;
+
+import io.kringle.DurationText;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+
+/** The times of a schedule, in milliseconds of the clock that they go by. */
+public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, CronRecurrence {
+  /** The first time after this one, which is one itself if there was one; 0: there is none. */
+  long next(long after);
+
+  /** Whether they are times of day, rather than times of the arc's clock. */
+  boolean isByDate();
+
+  /**
+   * Reads what is written as in {@link io.kringle.Schedule#times}.
+   *
+   * @return {@code INVALID}, and what is wrong with it
+   */
+  static Result<Recurrence> parse(String text) {
+    String trimmed = text.strip();
+    if (trimmed.startsWith(Every.WORD)) {
+      return every(trimmed.substring(Every.WORD.length()));
+    }
+    if (trimmed.startsWith(Once.WORD)) {
+      return once(trimmed.substring(Once.WORD.length()));
+    }
+    int last = trimmed.lastIndexOf(' ');
+    return last < 0
+        ? invalid("'" + text + "' is neither 'every 15m' nor a line of cron with a time zone")
+        : cron(trimmed.substring(0, last), trimmed.substring(last + 1));
+  }
+
+  private static Result<Recurrence> every(String period) {
+    return DurationText.parse(period)
+        .filter(time -> time.compareTo(Every.SHORTEST) >= 0 && time.compareTo(Every.LONGEST) <= 0)
+        .<Result<Recurrence>>map(time -> Result.ok(new Every(time.toMillis())))
+        .orElseGet(
+            () ->
+                invalid(
+                    "every is followed by a time from 1s to 3650d, such as 90s or 2h, not '"
+                        + period
+                        + "'"));
+  }
+
+  private static Result<Recurrence> once(String time) {
+    try {
+      Instant at = Instant.parse(time);
+      return at.isAfter(Once.LATEST)
+          ? invalid("'" + time + "' is after " + Once.LATEST)
+          : Result.ok(new Once(at.plus(Once.ROUNDING_UP).toEpochMilli()));
+    } catch (DateTimeException | ArithmeticException wrong) {
+      return invalid("once is followed by a time such as 2030-01-01T00:00:00Z, not '" + time + "'");
+    }
+  }
+
+  private static Result<Recurrence> cron(String line, String zone) {
+    ZoneId known;
+    try {
+      known = ZoneId.of(zone);
+    } catch (DateTimeException unknown) {
+      return invalid(
+          "there is no time zone '" + zone + "'; one is written as Europe/Berlin or UTC");
+    }
+    try {
+      return Result.ok(new CronRecurrence(CronExpression.parse(line), known));
+    } catch (IllegalArgumentException wrong) {
+      return invalid("'" + line + "' is not a valid cron expression: " + wrong.getMessage());
+    }
+  }
+
+  private static Result<Recurrence> invalid(String reason) {
+    return Result.failed(Failure.Kind.INVALID, reason);
+  }
+
+  /**
+   * Each time that so much has passed.
+   *
+   * @param period in milliseconds
+   */
+  record Every(long period) implements Recurrence {
+    private static final String WORD = "every ";
+    private static final Duration SHORTEST = Duration.ofSeconds(1);
+    private static final Duration LONGEST = Duration.ofDays(3_650);
+
+    @Override
+    public long next(long after) {
+      return after + period;
+    }
+
+    @Override
+    public boolean isByDate() {
+      return false;
+    }
+  }
+
+  /**
+   * One time of day.
+   *
+   * @param time in milliseconds since 1970
+   */
+  record Once(long time) implements Recurrence {
+    private static final String WORD = "once ";
+    private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");
+    private static final Duration ROUNDING_UP = Duration.ofMillis(1).minusNanos(1);
+
+    @Override
+    public long next(long after) {
+      return time > after ? time : 0;
+    }
+
+    @Override
+    public boolean isByDate() {
+      return true;
+    }
+  }
+}

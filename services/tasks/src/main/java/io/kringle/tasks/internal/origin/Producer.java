@@ -1,0 +1,144 @@
+package io.kringle.tasks.internal.origin;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.TaskOptions;
+import io.kringle.TaskRequest;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import io.kringle.ring.UnknownFields;
+import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.messages.TaskMessage;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/** Adds the tasks of this node to queues; at most {@value #MAX_SIZE} at a time. */
+public final class Producer {
+  private static final int MAX_SIZE = 65_536;
+
+  /** Above this number of producers, the idle ones are dropped. */
+  private static final int MAX_IDLE_PRODUCERS = 1_024;
+
+  /** Shards count whole milliseconds, and no task may be early by a part of one. */
+  private static final Duration ROUNDING_UP = Duration.ofMillis(1).minusNanos(1);
+
+  private final CollectionContext node;
+  private final ShardClient requests;
+  private final Map<String, QueueProducer> producers = new HashMap<>();
+  private int inFlight;
+
+  /** No tasks yet. */
+  public Producer(CollectionContext node, ShardClient requests) {
+    this.node = node;
+    this.requests = requests;
+  }
+
+  /** Adds a task; the caller has checked the name and the size. */
+  public void add(
+      String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done) {
+    if (hasCapacity(1, done)) {
+      submit(queue, body, options, new Submission(), done);
+    }
+  }
+
+  /** Adds tasks in order; the caller has checked the name. A task that is too large fails alone. */
+  public void addAll(
+      String queue,
+      List<TaskRequest<Bytes>> tasks,
+      Consumer<Result<List<Result<EnqueuedTask>>>> done) {
+    if (!hasCapacity(tasks.size(), done)) {
+      return;
+    }
+    SortedMap<Integer, Result<EnqueuedTask>> results = new TreeMap<>();
+    Runnable complete = () -> done.accept(Result.ok(List.copyOf(results.values())));
+    Submission submission = new Submission();
+    for (int i = 0; i < tasks.size(); i++) {
+      int index = i;
+      Bytes body = tasks.get(i).task();
+      Optional<Failure> tooLarge = checkSize(body);
+      if (tooLarge.isPresent()) {
+        results.put(index, Result.failed(tooLarge.get()));
+        continue;
+      }
+      submit(
+          queue,
+          body,
+          tasks.get(i).options(),
+          submission,
+          result -> {
+            results.put(index, result);
+            if (results.size() == tasks.size()) {
+              complete.run();
+            }
+          });
+    }
+    if (results.size() == tasks.size()) {
+      node.world().after(Duration.ZERO, complete);
+    }
+  }
+
+  /** Returns the failure for a body that exceeds the maximum. */
+  public static Optional<Failure> checkSize(Bytes body) {
+    return body.size() <= TaskQueues.MAX_BODY_BYTES
+        ? Optional.empty()
+        : Optional.of(
+            Failure.of(
+                Failure.Kind.TOO_LARGE,
+                "a task has " + body.size() + " bytes, more than " + TaskQueues.MAX_BODY_BYTES));
+  }
+
+  /** Fails the call if its tasks would exceed the maximum. */
+  private <T> boolean hasCapacity(int count, Consumer<Result<T>> done) {
+    if (inFlight + count <= MAX_SIZE) {
+      return true;
+    }
+    Result<T> overloaded =
+        Result.failed(Failure.Kind.OVERLOADED, MAX_SIZE + " tasks are being enqueued here");
+    node.world().after(Duration.ZERO, () -> done.accept(overloaded));
+    return false;
+  }
+
+  private void submit(
+      String queue,
+      Bytes body,
+      TaskOptions options,
+      Submission submission,
+      Consumer<Result<EnqueuedTask>> done) {
+    inFlight++;
+    TaskMessage.NewTask task = task(body, options);
+    Consumer<Result<EnqueuedTask>> ended =
+        result -> {
+          inFlight--;
+          done.accept(result);
+        };
+    if (producers.size() > MAX_IDLE_PRODUCERS) {
+      producers.values().removeIf(QueueProducer::isIdle);
+    }
+    producers
+        .computeIfAbsent(queue, none -> new QueueProducer(node, requests, queue))
+        .add(new QueueProducer.Pending(task, submission, ended));
+  }
+
+  /** A task as it is told to its shard. */
+  public static TaskMessage.NewTask task(Bytes body, TaskOptions options) {
+    return new TaskMessage.NewTask(
+        body,
+        options.unique(),
+        options.tenant(),
+        options.priority(),
+        options.maxAttempts(),
+        options.delay().plus(ROUNDING_UP).toMillis(),
+        options.at().map(time -> time.plus(ROUNDING_UP).toEpochMilli()).orElse(0L),
+        options.expireAfter().map(time -> Math.max(1, time.toMillis())).orElse(0L),
+        options.timeout().toMillis(),
+        options.lane().orElse(""),
+        UnknownFields.NONE);
+  }
+}

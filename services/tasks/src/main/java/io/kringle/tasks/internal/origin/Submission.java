@@ -1,0 +1,29 @@
+package io.kringle.tasks.internal.origin;
+
+import io.kringle.ring.Failure;
+import java.util.Optional;
+
+/**
+ * The tasks of one call. After one of them has failed, no later one is sent to its partition: it
+ * would overtake the retry of the failed one.
+ */
+final class Submission {
+  private Optional<Failure> abort = Optional.empty();
+
+  void failed(Failure cause) {
+    if (abort.isEmpty()) {
+      // An unsent task was certainly not added, whatever became of the failed one.
+      Failure.Kind kind =
+          cause.kind() == Failure.Kind.OVERLOADED ? cause.kind() : Failure.Kind.UNAVAILABLE;
+      abort =
+          Optional.of(
+              Failure.of(
+                  kind, "not added, because another task of the batch failed: " + cause.message()));
+    }
+  }
+
+  /** Returns the failure for tasks that have not been sent; empty if they may be sent. */
+  Optional<Failure> abort() {
+    return abort;
+  }
+}

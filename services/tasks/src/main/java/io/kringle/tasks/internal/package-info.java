@@ -1,0 +1,5 @@
+/** What the parts of this layer share. */
+@NullMarked
+package io.kringle.tasks.internal;
+
+import org.jspecify.annotations.NullMarked;

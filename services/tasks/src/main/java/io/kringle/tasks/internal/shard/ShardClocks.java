@@ -1,0 +1,74 @@
+package io.kringle.tasks.internal.shard;
+
+import io.kringle.replication.ItemCollections;
+import io.kringle.ring.Id;
+import io.kringle.tasks.messages.TaskItem;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/**
+ * The clocks of the shards that this node leads or has led, the last {@value #MAX_SIZE}. A shard
+ * counts by the clock of its arc; but merged arcs go on from the earlier time of both, which may be
+ * hours back. The shard then stays ahead of its arc by as much, or its tasks would be due no more.
+ *
+ * <p>Invariant: from one change of a shard to the next its time does not fall, and rises by no more
+ * than has passed. So a new term goes on from the time of the last change, or from the time that
+ * this node has counted to since that very change.
+ */
+public final class ShardClocks {
+  private static final int MAX_SIZE = 4_096;
+
+  private final ItemCollections collections;
+  private final Map<Id, Clock> latest = new LinkedHashMap<>();
+
+  /** No shard was led yet. */
+  public ShardClocks(ItemCollections collections) {
+    this.collections = collections;
+  }
+
+  /** The clock for a new term of a shard, on which this tally lies. */
+  Clock begin(Id collection, TaskItem.Tally stored) {
+    Clock before = latest.remove(collection);
+    long reached = before != null && before.stored.equals(stored) ? before.reached : stored.time();
+    Clock clock = new Clock(collection, stored, reached);
+    latest.put(collection, clock);
+    if (latest.size() > MAX_SIZE) {
+      latest.remove(latest.keySet().iterator().next());
+    }
+    return clock;
+  }
+
+  /** The time of one shard in one term, in milliseconds. */
+  final class Clock {
+    private final Id collection;
+    private final long ahead;
+    private TaskItem.Tally stored;
+    private long reached;
+
+    private Clock(Id collection, TaskItem.Tally stored, long reached) {
+      this.collection = collection;
+      this.stored = stored;
+      this.reached = reached;
+      this.ahead = Math.max(stored.ahead(), reached - collections.time(collection));
+    }
+
+    long now() {
+      reached = Math.max(reached, collections.time(collection) + ahead);
+      return reached;
+    }
+
+    /** A tally as it is to go along with a change. */
+    TaskItem.Tally stamp(TaskItem.Tally tally) {
+      return tally.at(now(), ahead);
+    }
+
+    /** The tally on the collection, or on its way there. */
+    TaskItem.Tally stored() {
+      return stored;
+    }
+
+    void store(TaskItem.Tally tally) {
+      stored = tally;
+    }
+  }
+}

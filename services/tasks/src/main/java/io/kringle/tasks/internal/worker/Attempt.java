@@ -1,0 +1,89 @@
+package io.kringle.tasks.internal.worker;
+
+import io.kringle.ring.Timer;
+import io.kringle.ring.World;
+import io.kringle.tasks.TaskQueues;
+import java.util.function.BiConsumer;
+
+/**
+ * An attempt that this node was handed: it waits until there is room for it, is made, and is over.
+ * Its time counts from when it begins.
+ */
+final class Attempt {
+  final TaskQueues.Run run;
+  private final World world;
+  private final QueueWorker work;
+  private final BiConsumer<TaskQueues.Outcome, Long> ended;
+  private State state = State.WAITING;
+  private long begunAt;
+  private Timer timer = () -> {};
+
+  private enum State {
+    WAITING,
+    RUNNING,
+    OVER
+  }
+
+  /**
+   * One that has not begun.
+   *
+   * @param ended is given what came of it and how many microseconds it took, unless it is revoked
+   */
+  Attempt(
+      World world,
+      QueueWorker work,
+      TaskQueues.Run run,
+      BiConsumer<TaskQueues.Outcome, Long> ended) {
+    this.world = world;
+    this.work = work;
+    this.run = run;
+    this.ended = ended;
+  }
+
+  /** It is for another node, and costs no attempt. */
+  void giveBack() {
+    end(new TaskQueues.Outcome.Returned());
+  }
+
+  void begin() {
+    state = State.RUNNING;
+    begunAt = world.clock();
+    timer = world.after(run.within(), this::timeUp);
+    work.performer.perform(run, this::end);
+  }
+
+  /** It counts as failed; what it still does is its own affair. */
+  private void timeUp() {
+    work.performer.revoked(run);
+    end(new TaskQueues.Outcome.Failed("it took longer than " + run.within().toMillis() + " ms"));
+  }
+
+  private void end(TaskQueues.Outcome outcome) {
+    if (state != State.OVER) {
+      long micros = state == State.RUNNING ? (world.clock() - begunAt) / 1_000 : 0;
+      leave();
+      ended.accept(outcome, micros);
+    }
+  }
+
+  /** The task is no longer this attempt's. */
+  void revoke() {
+    if (state == State.RUNNING) {
+      work.performer.revoked(run);
+    }
+    if (state != State.OVER) {
+      leave();
+    }
+  }
+
+  private void leave() {
+    boolean hasBegun = state == State.RUNNING;
+    state = State.OVER;
+    timer.cancel();
+    work.left(this, hasBegun);
+  }
+
+  boolean isOver() {
+    return state == State.OVER;
+  }
+}

@@ -1,0 +1,37 @@
+package io.kringle.tasks.protocol;
+
+import io.kringle.QueueLimits;
+import io.kringle.ring.UnknownFields;
+import io.kringle.tasks.messages.TaskItem;
+import java.time.Duration;
+import java.util.Optional;
+
+/** The limits of a queue, as callers and as leaders have them. */
+final class QueueLimitsConverter {
+  private static final int ANY = Integer.MAX_VALUE;
+
+  private QueueLimitsConverter() {}
+
+  /** As leaders have them; empty: there are none. */
+  static Optional<TaskItem.Limits> inner(QueueLimits limits) {
+    return limits.equals(QueueLimits.NONE)
+        ? Optional.empty()
+        : Optional.of(
+            new TaskItem.Limits(
+                limits.running().orElse(ANY),
+                limits.rate().map(QueueLimits.Rate::count).orElse(ANY),
+                limits.rate().map(rate -> rate.period().toMillis()).orElse(0L),
+                UnknownFields.NONE));
+  }
+
+  /** As callers have them. */
+  static QueueLimits outer(TaskItem.Limits limits) {
+    QueueLimits running =
+        limits.maxRunning() == ANY
+            ? QueueLimits.NONE
+            : QueueLimits.NONE.withMaxRunning(limits.maxRunning());
+    return limits.maxBegun() == ANY
+        ? running
+        : running.withRate(limits.maxBegun(), Duration.ofMillis(limits.per()));
+  }
+}

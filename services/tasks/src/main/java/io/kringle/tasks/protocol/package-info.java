@@ -1,0 +1,5 @@
+/** The face of this layer. */
+@NullMarked
+package io.kringle.tasks.protocol;
+
+import org.jspecify.annotations.NullMarked;

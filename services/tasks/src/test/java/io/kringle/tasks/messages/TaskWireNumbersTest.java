@@ -1,0 +1,39 @@
+package io.kringle.tasks.messages;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.calls.CallWireNumbers;
+import io.kringle.calls.IdempotencyMessage;
+import io.kringle.ring.Schema;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Each message and item of the queues has a number of this layer. */
+class TaskWireNumbersTest {
+  /** They are parts of others. */
+  private static final List<Class<?>> PARTS =
+      List.of(
+          TaskMessage.NewTask.class,
+          TaskMessage.Accepted.class,
+          TaskMessage.Handed.class,
+          TaskMessage.Finished.class,
+          TaskMessage.Described.class,
+          TaskMessage.KnownSchedule.class,
+          TaskItem.Starts.class,
+          IdempotencyMessage.Given.class);
+
+  @Test
+  void everyMessageHasANumberOfThisLayer() {
+    Schema schema = new Schema();
+    TaskWireNumbers.register(schema);
+    CallWireNumbers.register(schema);
+    Set<Class<?>> expected = new LinkedHashSet<>(PARTS);
+    expected.addAll(List.of(TaskMessage.class.getPermittedSubclasses()));
+    expected.addAll(List.of(TaskItem.class.getPermittedSubclasses()));
+    expected.addAll(List.of(IdempotencyMessage.class.getPermittedSubclasses()));
+    assertThat(new LinkedHashSet<Class<?>>(schema.types().values())).isEqualTo(expected);
+    assertThat(schema.types().keySet()).allMatch(number -> number >= 350 && number < 450);
+  }
+}

@@ -1,0 +1,198 @@
+package io.kringle.tasks.protocol;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.TaskOptions;
+import io.kringle.calls.CallWireNumbers;
+import io.kringle.calls.RingIdempotencyStore;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Inbound;
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
+import io.kringle.ring.RingListener;
+import io.kringle.ring.RingView;
+import io.kringle.ring.Schema;
+import io.kringle.ring.World;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.messages.TaskWireNumbers;
+import io.kringle.testkit.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Simulated nodes with task queues, over item collections that are taken for granted. */
+final class Cluster {
+  static final String QUEUE = "mail";
+  static final KryoCodec CODEC = codec();
+
+  final Simulation simulation;
+  final FakeCollections.Shared collections;
+  final List<Node> nodes = new ArrayList<>();
+
+  Cluster(long seed, int size) {
+    simulation = new Simulation(seed, message -> message);
+    collections = new FakeCollections.Shared(seed);
+    for (int i = 0; i < size; i++) {
+      Node node = new Node(i);
+      nodes.add(node);
+      node.start();
+    }
+  }
+
+  static KryoCodec codec() {
+    Schema schema = new Schema();
+    TaskWireNumbers.register(schema);
+    CallWireNumbers.register(schema);
+    return new KryoCodec(schema);
+  }
+
+  /** One node, over all of its lives. */
+  final class Node {
+    final Peer peer;
+    Tasks tasks;
+    RingIdempotencyStore replies;
+    World world;
+    boolean isUp;
+    private FakeCollections mine;
+
+    Node(int number) {
+      peer = new Peer(Id.ofKey("node " + number), new Endpoint("10.0.0.1", 1 + number), number);
+    }
+
+    void start() {
+      simulation.start(
+          peer,
+          bare -> {
+            world = bare;
+            mine = new FakeCollections(bare, CODEC, collections);
+            tasks = new Tasks(bare, CODEC, new Alone(peer), mine);
+            replies =
+                new RingIdempotencyStore(new CollectionContext(bare, CODEC, new Alone(peer), mine));
+            mine.register(RingIdempotencyStore.KIND, replies);
+            return new Deaf();
+          });
+      collections.started(mine);
+      isUp = true;
+    }
+
+    void kill() {
+      isUp = false;
+      simulation.kill(peer.id());
+      collections.killed(mine);
+    }
+
+    Answer<EnqueuedTask> enqueue(String body, TaskOptions options) {
+      return call(done -> tasks.enqueue(QUEUE, Bytes.utf8(body), options, done));
+    }
+
+    <T> Answer<T> call(Consumer<Consumer<Result<T>>> what) {
+      Answer<T> answer = new Answer<>();
+      world.after(Duration.ZERO, () -> what.accept(answer));
+      return answer;
+    }
+
+    TaskQueues.Work work(int concurrency, TaskQueues.Performer performer) {
+      return tasks.work(QUEUE, concurrency, performer);
+    }
+  }
+
+  /** All of its messages go by the item collections. */
+  private static final class Deaf implements Inbound {
+    @Override
+    public void received(Peer from, Message message) {}
+
+    @Override
+    public void unreachable(Peer peer, String reason) {}
+
+    @Override
+    public void contactFailed(Endpoint endpoint, String reason) {}
+  }
+
+  private record Alone(Peer self) implements RingView {
+    @Override
+    public LeafSet leafSet() {
+      return LeafSet.alone(self, 2);
+    }
+
+    @Override
+    public boolean isActive() {
+      return true;
+    }
+
+    @Override
+    public Optional<Peer> find(Id id) {
+      return leafSet().find(id);
+    }
+
+    @Override
+    public boolean isFailed(Id peer) {
+      return false;
+    }
+
+    @Override
+    public void suspect(Peer peer) {}
+
+    @Override
+    public void listen(RingListener listener) {}
+  }
+
+  /** One answer, at most. */
+  static final class Answer<T> implements Consumer<Result<T>> {
+    private Optional<Result<T>> result = Optional.empty();
+
+    @Override
+    public void accept(Result<T> answer) {
+      if (result.isPresent()) {
+        throw new IllegalStateException("answered twice");
+      }
+      result = Optional.of(answer);
+    }
+
+    boolean isThere() {
+      return result.isPresent();
+    }
+
+    Result<T> result() {
+      return result.orElseThrow();
+    }
+
+    T value() {
+      return result
+          .orElseThrow()
+          .fold(
+              value -> value,
+              failure -> {
+                throw new AssertionError(failure);
+              });
+    }
+
+    Optional<T> ifOk() {
+      return result.flatMap(each -> each.fold(Optional::of, failure -> Optional.empty()));
+    }
+  }
+
+  <T> T await(Answer<T> answer) {
+    run(answer::isThere, Duration.ofSeconds(30));
+    return answer.value();
+  }
+
+  boolean run(BooleanSupplier until, Duration limit) {
+    return simulation.runUntil(until, limit);
+  }
+
+  void run(Duration duration) {
+    simulation.run(duration);
+  }
+
+  List<Node> live() {
+    return nodes.stream().filter(node -> node.isUp).toList();
+  }
+}

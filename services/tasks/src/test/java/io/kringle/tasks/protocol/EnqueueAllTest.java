@@ -1,0 +1,47 @@
+package io.kringle.tasks.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.TaskOptions;
+import io.kringle.TaskRequest;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Result;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Batches that take several requests, some of which are refused. */
+class EnqueueAllTest {
+  @ParameterizedTest
+  @ValueSource(longs = {1, 2, 3})
+  void aBatchKeepsItsOrderWhenFailedTasksAreRetried(long seed) {
+    QueueFixture story = new QueueFixture(seed, 4);
+    story.cluster.collections.refusals = 0.5;
+    List<TaskRequest<Bytes>> left =
+        IntStream.range(0, 2_000)
+            .mapToObj(i -> new TaskRequest<>(Bytes.utf8("" + i), TaskOptions.DEFAULT))
+            .toList();
+    while (!left.isEmpty()) {
+      List<TaskRequest<Bytes>> sent = left;
+      List<Result<EnqueuedTask>> results =
+          story.cluster.await(
+              story
+                  .node(0)
+                  .call(done -> story.node(0).tasks.enqueueAll(Cluster.QUEUE, sent, done)));
+      left =
+          IntStream.range(0, sent.size())
+              .filter(i -> !results.get(i).isOk())
+              .mapToObj(sent::get)
+              .toList();
+    }
+    assertThat(story.cluster.collections.refused).isPositive();
+    story.cluster.collections.refusals = 0;
+
+    story.work(1, 100, QueueFixture::succeed);
+    story.awaitRuns(2_000);
+    assertThat(story.runs.stream().map(run -> run.body().toUtf8()).toList())
+        .isEqualTo(IntStream.range(0, 2_000).mapToObj(i -> "" + i).toList());
+  }
+}

@@ -1,0 +1,78 @@
+package io.kringle.tasks.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.TaskOptions;
+import io.kringle.ring.Bytes;
+import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TaskQueues.Outcome;
+import io.kringle.tasks.TaskQueues.Run;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Function;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** Tasks of the largest size, many at a time: no message and no change has room for all. */
+final class LargeTasksTest {
+  private static final int COUNT = 60;
+  private static final Bytes RESULT = Bytes.of(new byte[TaskQueues.MAX_RESULT_BYTES]);
+
+  private final QueueFixture story = new QueueFixture(7, 4);
+
+  @BeforeEach
+  void enqueue() {
+    String body = "x".repeat(TaskQueues.MAX_BODY_BYTES);
+    for (int i = 0; i < COUNT; i++) {
+      story.enqueue(body, TaskOptions.DEFAULT.maxAttempts(2).expireAfter("1h"));
+    }
+  }
+
+  private void work(int node, Function<Run, Optional<Outcome>> how) {
+    story.work(node, 400, how);
+  }
+
+  private long open() {
+    Cluster.Node node = story.node(0);
+    return story
+        .cluster
+        .await(node.<io.kringle.QueueStatus>call(done -> node.tasks.status(Cluster.QUEUE, done)))
+        .waiting();
+  }
+
+  @Test
+  void allAreRunAndHaveTheirResults() {
+    work(1, run -> Optional.of(new Outcome.Done(Optional.of(RESULT))));
+    story.awaitRuns(COUNT);
+    story.cluster.run(Duration.ofSeconds(5));
+    assertThat(story.runs).hasSize(COUNT);
+    assertThat(open()).isZero();
+  }
+
+  @Test
+  void allFailTogetherAndAreDead() {
+    work(1, QueueFixture::fail);
+    story.awaitRuns(2 * COUNT);
+    story.cluster.run(Duration.ofSeconds(5));
+    assertThat(story.runs).hasSize(2 * COUNT);
+    assertThat(open()).isZero();
+  }
+
+  @Test
+  void whatALostNodeRanIsRunElsewhere() {
+    work(1, run -> Optional.empty());
+    story.awaitRuns(COUNT);
+    story.node(1).kill();
+    work(2, QueueFixture::succeed);
+    story.awaitRuns(2 * COUNT);
+  }
+
+  @Test
+  void allExpireTogether() {
+    story.cluster.run(Duration.ofHours(2));
+    work(1, QueueFixture::succeed);
+    story.cluster.run(Duration.ofSeconds(20));
+    assertThat(story.runs).isEmpty();
+    assertThat(open()).isZero();
+  }
+}

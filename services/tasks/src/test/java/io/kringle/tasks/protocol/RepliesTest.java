@@ -1,0 +1,245 @@
+package io.kringle.tasks.protocol;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.TaskOptions;
+import io.kringle.calls.IdempotencyMessage;
+import io.kringle.calls.IdempotencyStore;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+
+/** Requests are handled once, whichever nodes they come to. */
+final class RepliesTest {
+  private static final Duration MINUTE = Duration.ofMinutes(1);
+  private static final IdempotencyStore.Memory MEMORY = memory(false);
+
+  private Cluster cluster = new Cluster(1, 4);
+
+  /** At which nodes each request was handled. */
+  private final Map<String, List<Integer>> handled = new HashMap<>();
+
+  private static IdempotencyStore.Memory memory(boolean isIdempotent) {
+    return new IdempotencyStore.Memory(Duration.ofHours(1), isIdempotent, Duration.ofSeconds(30));
+  }
+
+  /** Brings a request to a node, which takes so long to handle it. */
+  private Cluster.Answer<Bytes> bring(
+      String request, int number, Duration takes, IdempotencyStore.Memory memory) {
+    Cluster.Node node = cluster.nodes.get(number);
+    return node.call(
+        done ->
+            node.replies.once(
+                "photo",
+                request,
+                memory,
+                give -> {
+                  handled.computeIfAbsent(request, none -> new ArrayList<>()).add(number);
+                  node.world.after(takes, () -> give.accept(Result.ok(Bytes.utf8("by " + number))));
+                },
+                done));
+  }
+
+  private Cluster.Answer<Bytes> bring(String request, int number) {
+    return bring(request, number, Duration.ofMillis(100), MEMORY);
+  }
+
+  private static Failure.Kind kind(Cluster.Answer<Bytes> answer) {
+    return answer.result().fold(ok -> Failure.Kind.INVALID, Failure::kind);
+  }
+
+  @Test
+  void whoeverBringsItAgainGetsTheSameAnswer() {
+    Cluster.Answer<Bytes> first = bring("a", 1);
+    Cluster.Answer<Bytes> meanwhile = bring("a", 2);
+    Cluster.Answer<Bytes> sameNode = bring("a", 1);
+    cluster.run(Duration.ofSeconds(3));
+    Cluster.Answer<Bytes> later = bring("a", 3);
+    cluster.run(Duration.ofSeconds(3));
+    assertThat(handled.get("a")).hasSize(1);
+    assertThat(List.of(first, meanwhile, sameNode, later))
+        .extracting(answer -> answer.value().toUtf8())
+        .containsOnly("by " + handled.get("a").get(0));
+    bring("b", 3);
+    cluster.run(Duration.ofSeconds(1));
+    assertThat(handled).containsKey("b");
+  }
+
+  @Test
+  void anAnswerOutlivesEveryProcess() {
+    Cluster.Answer<Bytes> first = bring("a", 1);
+    cluster.run(Duration.ofSeconds(3));
+    cluster.live().forEach(Cluster.Node::kill);
+    cluster.nodes.forEach(Cluster.Node::start);
+    assertThat(cluster.await(bring("a", 2))).isEqualTo(first.value());
+    assertThat(handled.get("a")).hasSize(1);
+  }
+
+  @Test
+  void ofALostNodesRequestTheOutcomeIsUnknown() {
+    bring("a", 1, MINUTE, MEMORY);
+    cluster.run(Duration.ofSeconds(1));
+    cluster.nodes.get(1).kill();
+    Cluster.Answer<Bytes> again = bring("a", 2);
+    cluster.run(Duration.ofSeconds(20));
+    assertThat(kind(again)).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
+    assertThat(handled.get("a")).hasSize(1);
+  }
+
+  @Test
+  void anIdempotentRequestIsHandledAgain() {
+    bring("a", 1, MINUTE, memory(true));
+    cluster.run(Duration.ofSeconds(1));
+    cluster.nodes.get(1).kill();
+    Cluster.Answer<Bytes> again = bring("a", 2, Duration.ZERO, memory(true));
+    assertThat(cluster.await(again).toUtf8()).isEqualTo("by 2");
+    assertThat(handled.get("a")).containsExactly(1, 2);
+  }
+
+  @Test
+  void aLongRequestIsWaitedFor() {
+    bring("a", 1, Duration.ofSeconds(20), MEMORY);
+    Cluster.Answer<Bytes> other = bring("a", 2);
+    cluster.run(Duration.ofSeconds(25));
+    assertThat(other.value().toUtf8()).isEqualTo("by 1");
+  }
+
+  /** The time counts from the answer, however long that took. */
+  @Test
+  void anAnswerIsRememberedForAsLongAsWasSaid() {
+    IdempotencyStore.Memory brief =
+        new IdempotencyStore.Memory(Duration.ofSeconds(10), false, Duration.ofSeconds(30));
+    bring("a", 1, Duration.ofSeconds(20), brief);
+    cluster.run(Duration.ofSeconds(27));
+    assertThat(cluster.await(bring("a", 2, Duration.ZERO, brief)).toUtf8()).isEqualTo("by 1");
+    assertThat(handled.get("a")).containsExactly(1);
+  }
+
+  @Test
+  void anAnswerIsForgottenInTime() {
+    bring("a", 1);
+    cluster.run(Duration.ofHours(1).plusMinutes(1));
+    bring("a", 2);
+    cluster.run(MINUTE);
+    assertThat(handled.get("a")).containsExactly(1, 2);
+  }
+
+  /** Brings a request to a node that refuses it a second later. */
+  private Cluster.Answer<Bytes> refuse(String request) {
+    Cluster.Node node = cluster.nodes.get(1);
+    Result<Bytes> refusal = Result.failed(Failure.Kind.OVERLOADED, "no room");
+    return node.call(
+        done ->
+            node.replies.once(
+                "photo",
+                request,
+                MEMORY,
+                give -> node.world.after(Duration.ofSeconds(1), () -> give.accept(refusal)),
+                done));
+  }
+
+  @Test
+  void aRefusedRequestIsHandledByTheNodeThatWaitedForIt() {
+    cluster.collections.duplicates = 0.5;
+    Cluster.Answer<Bytes> refused = refuse("a");
+    cluster.run(Duration.ofMillis(500));
+    assertThat(cluster.await(bring("a", 2)).toUtf8()).isEqualTo("by 2");
+    assertThat(kind(refused)).isEqualTo(Failure.Kind.OVERLOADED);
+  }
+
+  @Test
+  void anAnswerIsRememberedThoughItsCallerHasGivenUp() {
+    bring("a", 1, Duration.ofSeconds(40), MEMORY);
+    cluster.run(Duration.ofSeconds(39));
+    cluster.collections.refusals = 1;
+    cluster.run(Duration.ofSeconds(2));
+    cluster.collections.refusals = 0;
+    assertThat(cluster.await(bring("a", 2)).toUtf8()).isEqualTo("by 1");
+  }
+
+  @Test
+  void aThousandAnswersOutlastRefusalsAndTidying() {
+    cluster.await(bring("first", 1));
+    cluster.run(Duration.ofSeconds(1));
+    for (int i = 0; i < 998; i++) {
+      bring("request " + i, 1);
+      cluster.run(Duration.ofMillis(5));
+    }
+    refuse("refused");
+    cluster.run(Duration.ofSeconds(3));
+    cluster.await(bring("last", 1));
+    cluster.collections.findAll();
+    assertThat(cluster.await(bring("first", 2)).toUtf8()).isEqualTo("by 1");
+  }
+
+  /** Forty requests, each brought to three nodes, while nodes die and others lead. */
+  @Test
+  void noneIsHandledTwice() {
+    for (int seed = 1; seed <= 50; seed++) {
+      cluster = new Cluster(seed, 4);
+      handled.clear();
+      cluster.collections.duplicates = 0.1;
+      cluster.collections.refusals = 0.1;
+      SplittableRandom random = new SplittableRandom(seed);
+      Map<String, List<Cluster.Answer<Bytes>>> answers = new HashMap<>();
+      for (int i = 0; i < 120; i++) {
+        String request = "request " + i / 3;
+        int at = random.nextInt(4);
+        if (cluster.nodes.get(at).isUp) {
+          answers
+              .computeIfAbsent(request, none -> new ArrayList<>())
+              .add(bring(request, at, Duration.ofMillis(random.nextInt(300)), MEMORY));
+        }
+        cluster.run(Duration.ofMillis(random.nextInt(100)));
+        int dice = random.nextInt(20);
+        if (dice == 0) {
+          cluster.collections.moveSome();
+        } else if (dice == 1 && cluster.live().size() > 1) {
+          cluster.live().get(0).kill();
+        } else if (dice == 2) {
+          cluster.nodes.stream()
+              .filter(node -> !node.isUp)
+              .findFirst()
+              .ifPresent(Cluster.Node::start);
+        }
+      }
+      cluster.run(MINUTE);
+      assertThat(handled.values()).as("seed %d", seed).allMatch(nodes -> nodes.size() == 1);
+      answers.forEach(
+          (request, each) ->
+              assertThat(each.stream().flatMap(answer -> answer.ifOk().stream()).distinct())
+                  .as(request)
+                  .hasSizeLessThanOrEqualTo(1));
+    }
+  }
+
+  @Test
+  void aKeyNamedLikeAQueueDoesNotShareItsCollection() {
+    Cluster.Node node = cluster.nodes.get(0);
+    cluster.await(node.enqueue("task", TaskOptions.DEFAULT));
+    IdempotencyStore.Memory brief = new IdempotencyStore.Memory(MINUTE, false, MINUTE);
+    for (int shard = 0; shard < 2; shard++) {
+      String key = "queue/" + shard + "/" + Cluster.QUEUE;
+      Consumer<Consumer<Result<Bytes>>> handler = give -> give.accept(Result.ok(Bytes.utf8("x")));
+      cluster.await(node.<Bytes>call(done -> node.replies.once(key, "a", brief, handler, done)));
+    }
+
+    cluster.run(MINUTE.multipliedBy(2));
+    cluster.collections.findAll();
+    cluster.run(Duration.ofSeconds(1));
+
+    // The handler of queues would leave an expired reply on a shared collection for good.
+    assertThat(cluster.collections.everything())
+        .extracting(item -> Cluster.CODEC.decode(item.array()))
+        .isNotEmpty()
+        .noneMatch(IdempotencyMessage.class::isInstance);
+  }
+}
