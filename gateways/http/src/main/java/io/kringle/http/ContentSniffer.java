@@ -1,5 +1,7 @@
 package io.kringle.http;
 
+import io.kringle.http.model.Utf8;
+
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;

@@ -1,5 +1,7 @@
 package io.kringle.http;
 
+import io.kringle.http.model.Utf8;
+
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.CallContext;
 import io.kringle.StoreChange;

@@ -7,6 +7,8 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.Utf8;
 import io.kringle.http.server.Response;
 import java.io.IOException;
 import java.util.Base64;
@@ -53,8 +55,8 @@ final class Json {
     throw new Problem.Refusal(400, "the body is not a JSON object");
   }
 
-  static Response response(int status, JsonNode json) {
-    return Response.of(status, ContentType.JSON, bytes(json));
+  static Response response(int status, Object json) {
+    return Response.of(status, ContentType.JSON, HttpJson.write(json));
   }
 
   /** Adds a value: as {@code value} if it is UTF-8, else in Base64 as {@code base64}. */

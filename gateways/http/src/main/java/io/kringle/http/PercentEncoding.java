@@ -1,5 +1,7 @@
 package io.kringle.http;
 
+import io.kringle.http.model.Utf8;
+
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 

@@ -1,6 +1,7 @@
 package io.kringle.http;
 
 import io.kringle.Kringle;
+import io.kringle.http.model.RingJson;
 import io.kringle.http.server.Response;
 import java.time.Duration;
 import java.util.concurrent.CompletionStage;
@@ -22,18 +23,19 @@ final class RingResource {
 
   /** This node alone. */
   CompletionStage<Response> describe(Request request) {
-    return node.describe().thenApply(self -> Json.response(200, RingJson.node(self)));
+    return node.describe().thenApply(self -> Json.response(200, RingJson.Node.of(self)));
   }
 
   /** All nodes and all arcs. */
   CompletionStage<Response> nodes(Request request) {
     return request
         .after(node.nodes(walkTimeout))
-        .thenApply(ring -> Json.response(200, RingJson.ring(ring)));
+        .thenApply(ring -> Json.response(200, RingJson.Ring.of(ring)));
   }
 
   /** The nodes that keep a key. */
   CompletionStage<Response> locate(Request request, String key) {
-    return node.locate(key).thenApply(location -> Json.response(200, RingJson.location(location)));
+    return node.locate(key)
+        .thenApply(location -> Json.response(200, RingJson.Location.of(location)));
   }
 }

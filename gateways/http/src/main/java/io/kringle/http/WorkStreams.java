@@ -1,5 +1,7 @@
 package io.kringle.http;
 
+import io.kringle.http.model.Utf8;
+
 import io.kringle.CallContext;
 import io.kringle.KringleQueue;
 import io.kringle.KringleServices;

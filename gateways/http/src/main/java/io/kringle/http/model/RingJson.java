@@ -1,0 +1,177 @@
+package io.kringle.http.model;
+
+import io.kringle.ArcRecovery;
+import io.kringle.KeyLocation;
+import io.kringle.NodeInfo;
+import io.kringle.RingNodes;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/** The JSON documents that describe nodes, arcs and health. */
+public final class RingJson {
+  private RingJson() {}
+
+  /** The response of {@code GET /v1/ring/nodes}. */
+  public record Ring(List<Node> nodes, List<Replica> arcs, boolean partial) {
+    /** Converts from the Java API. */
+    public static Ring of(RingNodes ring) {
+      return new Ring(
+          ring.nodes().stream().map(Node::of).toList(), replicas(ring.arcs()), ring.partial());
+    }
+  }
+
+  /** The response of {@code GET /v1/ring}. */
+  public record Node(
+      String id,
+      String endpoint,
+      Optional<String> ringId,
+      boolean active,
+      Range arc,
+      Leaves leafSet,
+      List<Replica> arcs) {
+    /** Converts from the Java API. */
+    public static Node of(NodeInfo node) {
+      return new Node(
+          node.id(),
+          node.endpoint(),
+          node.ringId(),
+          node.active(),
+          new Range(node.from(), node.to(), Optional.empty()),
+          new Leaves(node.clockwise(), node.counterClockwise()),
+          replicas(node.arcs()));
+    }
+  }
+
+  /** A range of ids, with its number if it is a replicated arc. */
+  public record Range(String from, String to, Optional<String> number) {}
+
+  /** The leaf set of a node. */
+  public record Leaves(List<NodeInfo.Member> clockwise, List<NodeInfo.Member> counterClockwise) {}
+
+  /** A member of an arc's group, with its lag if the leader knows it. */
+  public record Member(String id, String endpoint, OptionalLong lag) {}
+
+  /** One node's view of an arc; {@code leader} is a node id. */
+  public record Replica(
+      String from,
+      String to,
+      String number,
+      long term,
+      Optional<String> leader,
+      List<Member> members,
+      List<Member> learners,
+      long records,
+      long applied,
+      String health,
+      List<String> problems) {
+    private static Replica of(NodeInfo.Replica arc) {
+      return new Replica(
+          arc.from(),
+          arc.to(),
+          arc.number(),
+          arc.term(),
+          arc.leader(),
+          withLag(arc, arc.members()),
+          withLag(arc, arc.learners()),
+          arc.records(),
+          arc.applied(),
+          arc.health(),
+          arc.problems());
+    }
+  }
+
+  /** The response of {@code GET /v1/locate}. */
+  public record Location(
+      String key,
+      String id,
+      Range arc,
+      long term,
+      Optional<NodeInfo.Member> leader,
+      List<Member> members,
+      List<Member> learners,
+      String health,
+      List<String> problems,
+      OptionalInt hops) {
+    /** Converts from the Java API. */
+    public static Location of(KeyLocation location) {
+      NodeInfo.Replica arc = location.replica();
+      return new Location(
+          location.key(),
+          location.id(),
+          new Range(arc.from(), arc.to(), Optional.of(arc.number())),
+          arc.term(),
+          arc.members().stream()
+              .filter(member -> arc.leader().equals(Optional.of(member.id())))
+              .findFirst(),
+          withLag(arc, arc.members()),
+          withLag(arc, arc.learners()),
+          arc.health(),
+          arc.problems(),
+          location.hops());
+    }
+  }
+
+  /** The request of {@code POST /v1/arcs/{arc}/recover}. */
+  public record RecoveryRequest(boolean acceptDataLoss, boolean acceptIncomplete) {}
+
+  /** The response of {@code POST /v1/arcs/{arc}/recover}. */
+  public record Recovery(
+      String number,
+      String from,
+      String to,
+      long term,
+      long records,
+      long lastIndex,
+      long lastTerm,
+      boolean caughtUp,
+      List<MemberState> members,
+      List<String> obstacles,
+      boolean recovered) {
+    /** Converts from the Java API. */
+    public static Recovery of(ArcRecovery recovery) {
+      NodeInfo.Replica arc = recovery.arc();
+      List<MemberState> members =
+          recovery.members().stream()
+              .map(each -> new MemberState(each.node().id(), each.node().endpoint(), each.state()))
+              .toList();
+      return new Recovery(
+          arc.number(),
+          arc.from(),
+          arc.to(),
+          arc.term(),
+          arc.records(),
+          recovery.lastIndex(),
+          recovery.lastTerm(),
+          recovery.caughtUp(),
+          members,
+          recovery.obstacles(),
+          recovery.recovered());
+    }
+  }
+
+  /** A member of an arc that is being recovered. */
+  public record MemberState(String id, String endpoint, String state) {}
+
+  /** The request of {@code POST /v1/leave}; {@code timeout} is a duration such as {@code 10m}. */
+  public record LeaveRequest(boolean force, Optional<String> timeout) {}
+
+  /** The response of the health endpoints. Only a monitor gets the problems and warnings. */
+  public record Probe(
+      String status,
+      boolean live,
+      boolean ready,
+      Optional<List<String>> problems,
+      Optional<List<String>> warnings) {}
+
+  private static List<Replica> replicas(List<NodeInfo.Replica> arcs) {
+    return arcs.stream().map(Replica::of).toList();
+  }
+
+  private static List<Member> withLag(NodeInfo.Replica arc, List<NodeInfo.Member> members) {
+    return members.stream()
+        .map(each -> new Member(each.id(), each.endpoint(), arc.lagOf(each.id())))
+        .toList();
+  }
+}

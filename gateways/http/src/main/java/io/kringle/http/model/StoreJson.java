@@ -1,0 +1,47 @@
+package io.kringle.http.model;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+import java.util.List;
+import java.util.Optional;
+
+/** The JSON documents of the key-value store. */
+public final class StoreJson {
+  private StoreJson() {}
+
+  /** A record in a scan, or the data of a {@code put} or {@code deleted} event of a watch. */
+  public record Entry(
+      String key, long version, Optional<String> contentType, @JsonUnwrapped JsonBytes content) {}
+
+  /** The response of {@code GET /v1/kv}; {@code next} is the cursor of the next page. */
+  public record Page(List<Entry> records, Optional<String> next) {}
+
+  /** The request of {@code POST /v1/kv:batch}. */
+  public record Batch(List<Operation> operations) {}
+
+  /** An operation of a batch. One of {@code get}, {@code put} and {@code delete} holds the key. */
+  public record Operation(
+      Optional<String> get,
+      Optional<String> put,
+      Optional<String> delete,
+      Optional<String> value,
+      Optional<String> base64,
+      Optional<String> ttl,
+      Optional<String> contentType,
+      Optional<Long> ifVersion,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ifAbsent,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean ifPresent) {}
+
+  /** The response of {@code POST /v1/kv:batch}, in the order of the operations. */
+  public record Results(List<Result> results) {}
+
+  /** The result of an operation; {@code type} and {@code detail} describe a failure. */
+  public record Result(
+      String key,
+      int status,
+      Optional<Long> version,
+      Optional<String> contentType,
+      @JsonUnwrapped JsonBytes content,
+      Optional<String> type,
+      Optional<String> detail) {}
+}

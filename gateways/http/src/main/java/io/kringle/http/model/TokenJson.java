@@ -1,0 +1,37 @@
+package io.kringle.http.model;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** The JSON documents of {@code /v1/tokens}. */
+public final class TokenJson {
+  private TokenJson() {}
+
+  /** The request to create a token; {@code expires} is a duration such as {@code 90d}. */
+  public record Creation(
+      String name,
+      List<String> roles,
+      Optional<List<String>> keys,
+      Optional<List<String>> topics,
+      Optional<String> expires) {}
+
+  /** A token. Only the response to its creation has the secret, in {@code token}. */
+  public record Description(
+      String id,
+      String name,
+      List<String> roles,
+      List<String> keys,
+      List<String> topics,
+      Instant created,
+      Optional<Instant> expires,
+      Optional<String> token) {
+    @Override
+    public String toString() {
+      return "token " + id;
+    }
+  }
+
+  /** A page of tokens; {@code next} is the cursor of the next page. */
+  public record Page(List<Description> tokens, Optional<String> next) {}
+}

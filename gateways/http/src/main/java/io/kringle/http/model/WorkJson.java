@@ -1,0 +1,23 @@
+package io.kringle.http.model;
+
+import com.fasterxml.jackson.annotation.JsonUnwrapped;
+
+/** The data of the events that a client receives when it serves calls or runs tasks. */
+public final class WorkJson {
+  private WorkJson() {}
+
+  /** The first event; {@code answers} is the path to which the client posts its results. */
+  public record Serving(String answers) {}
+
+  /** A {@code request} event: a service call to handle. */
+  public record Call(
+      String key,
+      String request,
+      String caller,
+      long timeoutMillis,
+      @JsonUnwrapped JsonBytes content) {}
+
+  /** A {@code task} event: an attempt to run. */
+  public record Attempt(
+      String task, int attempt, int maxAttempts, @JsonUnwrapped JsonBytes content) {}
+}

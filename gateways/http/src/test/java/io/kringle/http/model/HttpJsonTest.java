@@ -1,0 +1,64 @@
+package io.kringle.http.model;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.BroadcastReach;
+import io.kringle.EnqueuedTask;
+import io.kringle.LeaveProgress;
+import io.kringle.PublishResult;
+import io.kringle.QueueLimits;
+import io.kringle.QueueStatus;
+import io.kringle.Retention;
+import java.io.IOException;
+import java.util.Locale;
+import org.junit.jupiter.api.Test;
+
+/** A client reads what the gateway writes, under the documented field names. */
+final class HttpJsonTest {
+  private static void assertRoundTrip(String json, Class<?> type) throws IOException {
+    byte[] bytes = json.replace('\'', '"').getBytes(UTF_8);
+    assertThat(HttpJson.MAPPER.readTree(HttpJson.write(HttpJson.read(bytes, type))))
+        .isEqualTo(HttpJson.MAPPER.readTree(bytes));
+  }
+
+  @Test
+  void recordsOfTheJavaApiAreBoundDirectly() throws IOException {
+    assertRoundTrip(
+        "{'queue':'q','partitions':1,'waiting':2,'running':3,'dead':4,'nodes':5,'oldestMillis':6,"
+            + "'paused':true,'reason':'','limits':{'running':7,'rate':'"
+            + QueueLimits.Rate.parse("5/1s")
+            + "'}}",
+        QueueStatus.class);
+    assertRoundTrip("{'id':'a','new':true}", EnqueuedTask.class);
+    assertRoundTrip("{'items':10,'bytes':1048576,'ageMillis':60000}", Retention.class);
+    assertRoundTrip("{'sequence':1,'subscribers':2}", PublishResult.class);
+    assertRoundTrip("{'nodes':1,'exact':true,'depth':2}", BroadcastReach.class);
+    for (LeaveProgress.State state : LeaveProgress.State.values()) {
+      String name = state.name().toLowerCase(Locale.ROOT).replace('_', '-');
+      assertRoundTrip(
+          "{'state':'"
+              + name
+              + "','initialArcs':3,'arcs':2,'leading':1,'obstacles':[],'detail':''}",
+          LeaveProgress.class);
+    }
+  }
+
+  @Test
+  void unwrappedFieldsAreInlined() throws IOException {
+    assertRoundTrip(
+        "{'schedule':'s','times':'t','paused':true,'added':1,'skipped':2,'reason':'',"
+            + "'next':'2026-12-24T18:00:00Z','queue':'q'}",
+        TaskJson.QueueSchedule.class);
+    assertRoundTrip("{'key':'k','version':1,'value':'text'}", StoreJson.Entry.class);
+    assertRoundTrip("{'key':'k','version':1,'base64':'/w=='}", StoreJson.Entry.class);
+    assertRoundTrip("{'key':'k','version':1}", StoreJson.Entry.class);
+  }
+
+  @Test
+  void absentFieldsAreOmitted() throws IOException {
+    assertRoundTrip(
+        "{'operations':[{'get':'k'},{'delete':'l','ifPresent':true}]}", StoreJson.Batch.class);
+    assertRoundTrip("{'id':'a','endpoint':'b'}", RingJson.Member.class);
+  }
+}
