@@ -53,7 +53,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
         CommandJson.MAPPER
             .createObjectNode()
             .put("acceptDataLoss", accepted)
-            .put("halfFilled", halfFilled);
+            .put("acceptIncomplete", halfFilled);
     HttpRequest request =
         http.request("/v1/arcs/" + HttpNode.segment(arc) + "/recover")
             .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
@@ -74,7 +74,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
     text.append("last     entry ")
         .append(found.path("lastIndex").asLong())
         .append(" of term ")
-        .append(found.path("lastEpoch").asLong())
+        .append(found.path("lastTerm").asLong())
         .append('\n');
     String first = "members  ";
     for (JsonNode member : found.path("members")) {
@@ -101,7 +101,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
       return text.toString();
     }
     String records =
-        found.path("filled").asBoolean()
+        found.path("caughtUp").asBoolean()
             ? ""
             : " The records of this replica are not complete: --half-filled goes on with those"
                 + " that are here.";

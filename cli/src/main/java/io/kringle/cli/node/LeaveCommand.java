@@ -59,7 +59,7 @@ final class LeaveCommand implements Callable<Integer> {
         CommandJson.MAPPER
             .createObjectNode()
             .put("force", force)
-            .put("within", within.toMillis() + "ms");
+            .put("timeout", within.toMillis() + "ms");
     HttpRequest request =
         http.request("/v1/leave")
             .header("Content-Type", "application/json")
@@ -73,7 +73,7 @@ final class LeaveCommand implements Callable<Integer> {
   }
 
   private int follow(HttpNode http, JsonNode begun) throws InterruptedException {
-    int all = Math.max(1, begun.path("arcsAtFirst").asInt());
+    int all = Math.max(1, begun.path("initialArcs").asInt());
     Progress progress = Progress.of("arcs given away", all);
     JsonNode now = begun;
     while (now.path("state").asText().equals("draining")) {

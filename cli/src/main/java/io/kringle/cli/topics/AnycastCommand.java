@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             + " if no subscriber takes it.",
     mixinStandardHelpOptions = true)
 final class AnycastCommand implements Callable<Integer> {
-  private static final List<String> ORDERS = List.of("near", "random", "in-turn");
+  private static final List<String> ORDERS = List.of("near", "random", "round-robin");
 
   @Mixin private final NodeAddress node = new NodeAddress();
 
@@ -44,7 +44,7 @@ final class AnycastCommand implements Callable<Integer> {
   @Option(
       names = "--order",
       paramLabel = "ORDER",
-      description = "Which are asked first: near (and idle; the default), random, or in-turn.")
+      description = "Which are asked first: near (and idle; the default), random, or round-robin.")
   private String order = "near";
 
   @Option(
@@ -71,7 +71,8 @@ final class AnycastCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("topic", topic);
     if (!ORDERS.contains(order)) {
-      throw CommandFailure.usage("--order must be near, random or in-turn, was '" + order + "'");
+      throw CommandFailure.usage(
+          "--order must be near, random or round-robin, was '" + order + "'");
     }
     acceptors.ifPresent(count -> ArgumentChecks.atLeast(1, "--acceptors", count));
     HttpNode http = node.connect();

@@ -128,11 +128,7 @@ class RingPictureTest {
                 + ", \"learners\": [{\"id\": \"ee\", \"endpoint\": \"b:2\"}]}");
     JsonNode found =
         CommandJson.MAPPER.readTree(
-            "{"
-                + bounds
-                + ", \"records\": 10, \"lastIndex\": 5, \"lastEpoch\": 3,"
-                + members
-                + "}");
+            "{" + bounds + ", \"records\": 10, \"lastIndex\": 5, \"lastTerm\": 3," + members + "}");
 
     String text = LocateCommand.text("a\nkey", place) + "\n" + ArcRecoverCommand.text(found) + "\n";
 

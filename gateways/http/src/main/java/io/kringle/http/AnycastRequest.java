@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The options in the query of an anycast: {@code order=near|random|in-turn}, {@code timeout=2s},
- * {@code idempotent}, {@code acceptors=3}.
+ * The options in the query of an anycast: {@code order=near|random|round-robin}, {@code
+ * timeout=2s}, {@code idempotent}, {@code acceptors=3}.
  *
  * @param acceptors how many subscribers are to take the message; empty: one, and the answer is its
  *     reply
@@ -35,9 +35,10 @@ record AnycastRequest(AnycastOptions options, OptionalInt acceptors) {
     return switch (text) {
       case "near" -> AnycastOptions.Order.NEAR_AND_IDLE;
       case "random" -> AnycastOptions.Order.RANDOM;
-      case "in-turn" -> AnycastOptions.Order.ROUND_ROBIN;
+      case "round-robin" -> AnycastOptions.Order.ROUND_ROBIN;
       default ->
-          throw new Problem.Refusal(400, "order is near, random or in-turn, not '" + text + "'");
+          throw new Problem.Refusal(
+              400, "order is near, random or round-robin, not '" + text + "'");
     };
   }
 

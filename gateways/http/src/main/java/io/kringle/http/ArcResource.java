@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
  * arc's group is lost for good.
  */
 final class ArcResource {
-  private static final List<String> CONSENTS = List.of("acceptDataLoss", "halfFilled");
+  private static final List<String> CONSENTS = List.of("acceptDataLoss", "acceptIncomplete");
 
   private final Kringle node;
   private final BodyReader bodies;
@@ -46,7 +46,7 @@ final class ArcResource {
     if (!json.path("acceptDataLoss").asBoolean()) {
       return RecoveryConsent.DRY_RUN;
     }
-    return json.path("halfFilled").asBoolean()
+    return json.path("acceptIncomplete").asBoolean()
         ? RecoveryConsent.LOSE_RECORDS
         : RecoveryConsent.LOSE_WRITES;
   }
@@ -57,7 +57,8 @@ final class ArcResource {
     }
     String reason =
         found.obstacles().isEmpty()
-            ? "this replica does not have all records; halfFilled lets it go on with those it has"
+            ? "this replica does not have all records; acceptIncomplete lets it go on with those it"
+                + " has"
             : String.join("; ", found.obstacles());
     return Problem.of(409, reason).response();
   }
@@ -69,8 +70,8 @@ final class ArcResource {
         .put("term", found.arc().term())
         .put("records", found.arc().records())
         .put("lastIndex", found.lastIndex())
-        .put("lastEpoch", found.lastTerm())
-        .put("filled", found.caughtUp());
+        .put("lastTerm", found.lastTerm())
+        .put("caughtUp", found.caughtUp());
     ArrayNode members = json.putArray("members");
     for (ArcRecovery.Member member : found.members()) {
       members

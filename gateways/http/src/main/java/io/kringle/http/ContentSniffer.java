@@ -1,10 +1,9 @@
 package io.kringle.http;
 
-import io.kringle.http.model.Utf8;
-
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
+import io.kringle.http.model.Utf8;
 import io.kringle.http.server.Response;
 import java.io.IOException;
 import java.util.Optional;

@@ -1,11 +1,10 @@
 package io.kringle.http;
 
-import io.kringle.http.model.Utf8;
-
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.CallContext;
 import io.kringle.StoreChange;
 import io.kringle.TaskContext;
+import io.kringle.http.model.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -97,7 +96,7 @@ final class EventText {
                 .put("key", call.key())
                 .put("request", call.id())
                 .put("caller", call.caller())
-                .put("withinMillis", millisTo(until)));
+                .put("timeoutMillis", millisTo(until)));
   }
 
   /** A task that the client is to run; as above. */

@@ -40,7 +40,7 @@ final class LeaveResource {
     JsonNode json = Json.parse(body);
     for (Map.Entry<String, JsonNode> field : json.properties()) {
       boolean isForce = field.getKey().equals("force") && field.getValue().isBoolean();
-      boolean isWithin = field.getKey().equals("within") && field.getValue().isTextual();
+      boolean isWithin = field.getKey().equals("timeout") && field.getValue().isTextual();
       if (!isForce && !isWithin) {
         throw new Problem.Refusal(
             400,
@@ -52,8 +52,8 @@ final class LeaveResource {
   }
 
   private static Duration within(JsonNode json) {
-    return json.has("within")
-        ? DurationText.parse(json.path("within").asText())
+    return json.has("timeout")
+        ? DurationText.parse(json.path("timeout").asText())
             .filter(given -> !given.isZero() && !given.isNegative())
             .orElseThrow(
                 () ->
@@ -65,7 +65,7 @@ final class LeaveResource {
     ObjectNode json =
         Json.object()
             .put("state", now.state().name().toLowerCase(Locale.ROOT).replace('_', '-'))
-            .put("arcsAtFirst", now.initialArcs())
+            .put("initialArcs", now.initialArcs())
             .put("arcs", now.arcs())
             .put("leading", now.leading())
             .put("detail", now.detail());

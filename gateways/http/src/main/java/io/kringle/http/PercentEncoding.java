@@ -1,7 +1,6 @@
 package io.kringle.http;
 
 import io.kringle.http.model.Utf8;
-
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 

@@ -69,7 +69,7 @@ final class RouteTable {
                   "from",
                   "durable",
                   "group",
-                  "within",
+                  "ack-timeout",
                   "max-attempts",
                   "retry-delay",
                   "acknowledge",

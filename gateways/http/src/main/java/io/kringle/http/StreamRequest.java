@@ -37,7 +37,7 @@ record StreamRequest(
       throw new Problem.Refusal(
           400, "acknowledge needs a place to move: name a durable subscription or a group");
     }
-    for (String ofGroup : List.of("within", "max-attempts", "retry-delay")) {
+    for (String ofGroup : List.of("ack-timeout", "max-attempts", "retry-delay")) {
       if (query.text(ofGroup).isPresent() && group.isEmpty()) {
         throw new Problem.Refusal(
             400, ofGroup + " is for members of a group, and the query names none");
@@ -71,7 +71,7 @@ record StreamRequest(
     GroupOptions here =
         usual.from(start).concurrency(Math.min(usual.concurrency(), config.eventBuffer()));
     Optional<Duration> within =
-        query.time("within", GroupOptions.MIN_ACK_TIMEOUT, GroupOptions.MAX_ACK_TIMEOUT);
+        query.time("ack-timeout", GroupOptions.MIN_ACK_TIMEOUT, GroupOptions.MAX_ACK_TIMEOUT);
     Optional<Duration> pause =
         query.time("retry-delay", GroupOptions.MIN_RETRY_DELAY, GroupOptions.MAX_RETRY_DELAY);
     return here.ackTimeout(within.orElse(usual.ackTimeout()))

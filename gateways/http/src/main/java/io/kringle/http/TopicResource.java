@@ -1,12 +1,11 @@
 package io.kringle.http;
 
-import io.kringle.http.model.Utf8;
-
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.KringleTopics;
 import io.kringle.ManycastReplies;
 import io.kringle.Retention;
+import io.kringle.http.model.Utf8;
 import io.kringle.http.server.Response;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

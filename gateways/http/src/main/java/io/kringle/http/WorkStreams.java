@@ -1,7 +1,5 @@
 package io.kringle.http;
 
-import io.kringle.http.model.Utf8;
-
 import io.kringle.CallContext;
 import io.kringle.KringleQueue;
 import io.kringle.KringleServices;
@@ -12,6 +10,7 @@ import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
 import io.kringle.UnfinishedException;
 import io.kringle.http.access.Role;
+import io.kringle.http.model.Utf8;
 import io.kringle.http.server.Response;
 import io.kringle.spi.ClientFailureException;
 import io.kringle.spi.GatewaySettings;

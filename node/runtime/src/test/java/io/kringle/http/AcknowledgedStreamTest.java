@@ -167,7 +167,7 @@ class AcknowledgedStreamTest {
   @Test
   void whatAMemberOfAGroupDoesNotAcknowledgeGoesToAnother()
       throws IOException, InterruptedException {
-    String path = "/v1/topics/jobs?group=crew&acknowledge&within=1s";
+    String path = "/v1/topics/jobs?group=crew&acknowledge&ack-timeout=1s";
     try (Stream first = new Stream(at(path))) {
       publish("jobs", "one", "two");
       assertThat(first.next()).isEqualTo("1 one");
@@ -185,7 +185,7 @@ class AcknowledgedStreamTest {
       throws IOException, InterruptedException {
     // The pause outlasts the way to the client, by which its time ends later than the group's.
     String path =
-        "/v1/topics/poison?group=crew&acknowledge&within=1500ms&max-attempts=2&retry-delay=1s";
+        "/v1/topics/poison?group=crew&acknowledge&ack-timeout=1500ms&max-attempts=2&retry-delay=1s";
     try (Stream only = new Stream(at(path))) {
       publish("poison", "bad");
       assertThat(only.next()).isEqualTo("1 bad");
@@ -200,8 +200,8 @@ class AcknowledgedStreamTest {
   @ParameterizedTest
   @CsvSource({
     "GET, ?acknowledge, 400",
-    "GET, ?group=g&acknowledge&within=soon, 400",
-    "GET, ?group=g&acknowledge&within=1ms, 400",
+    "GET, ?group=g&acknowledge&ack-timeout=soon, 400",
+    "GET, ?group=g&acknowledge&ack-timeout=1ms, 400",
     "GET, /streams/x/ack, 405",
     "POST, /streams/x/ack, 400",
     "POST, /streams/x/ack?message=1&upto=1, 400",

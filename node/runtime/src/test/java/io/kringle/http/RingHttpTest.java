@@ -68,7 +68,7 @@ final class RingHttpTest extends GatewayTest {
         "/v1/topics/t?durable=%ff",
         "/v1/topics/t?group=%ff",
         "/v1/topics/t?accept=everything",
-        "/v1/topics/t?within=5s",
+        "/v1/topics/t?ack-timeout=5s",
         "/v1/topics/t?durable=a&acknowledge=maybe",
         "/v1/topics/%ff",
         "/v1/topics/t/durable/%ff",
@@ -217,7 +217,7 @@ final class RingHttpTest extends GatewayTest {
     assertThat(json(get("/v1/leave")).path("state").asText()).isEqualTo("not-leaving");
     HttpResponse<String> refused = send(at("/v1/leave").POST(BodyPublishers.noBody()));
     assertProblem(refused, 409);
-    for (String body : List.of("{\"force\": 1}", "{\"within\": \"0s\"}", "{\"forced\": true}")) {
+    for (String body : List.of("{\"force\": 1}", "{\"timeout\": \"0s\"}", "{\"forced\": true}")) {
       assertProblem(send(at("/v1/leave").POST(BodyPublishers.ofString(body))), 400);
     }
     assertThat(json(delete("/v1/leave")).path("state").asText()).isEqualTo("not-leaving");

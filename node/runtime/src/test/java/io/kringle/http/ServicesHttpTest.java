@@ -123,7 +123,7 @@ final class ServicesHttpTest {
       JsonNode request = worker.next();
       assertThat(request.path("key").asText()).isEqualTo("some key");
       assertThat(request.path("value").asText()).isEqualTo("hello");
-      assertThat(request.path("withinMillis").asLong()).isBetween(1L, 5_000L);
+      assertThat(request.path("timeoutMillis").asLong()).isBetween(1L, 5_000L);
       assertThat(worker.answer(request, "", "HELLO")).isEqualTo(204);
       assertThat(answer(asked).body()).isEqualTo("HELLO");
       assertThat(worker.answer(request, "", "HELLO")).as("a second answer").isEqualTo(404);

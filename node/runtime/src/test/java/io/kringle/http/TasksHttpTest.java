@@ -110,7 +110,7 @@ final class TasksHttpTest extends GatewayTest {
         "PUT /v1/queues/q/schedules/s?every=1h&timeout=0s",
         "PUT /v1/topics/t/retention?age=0s",
         "PUT /v1/kv/k?ttl=0s",
-        "GET /v1/topics/t?group=g&within=0s",
+        "GET /v1/topics/t?group=g&ack-timeout=0s",
         "GET /v1/topics/t?group=g&retry-delay=0s",
         "GET /v1/services/s?deduplicate=0s",
       })

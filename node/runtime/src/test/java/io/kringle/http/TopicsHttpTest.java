@@ -116,7 +116,7 @@ final class TopicsHttpTest extends GatewayTest {
 
     HttpResponse<String> response =
         send(
-            at("/v1/topics/crew/anycast?acceptors=5&order=in-turn&timeout=8s&idempotent")
+            at("/v1/topics/crew/anycast?acceptors=5&order=round-robin&timeout=8s&idempotent")
                 .POST(BodyPublishers.ofString("job")));
 
     assertThat(response.statusCode()).isEqualTo(200);
