@@ -25,7 +25,7 @@ final class EclipseText {
         + " --ids "
         + plan.ids()
         + " --conduct "
-        + plan.conduct()
+        + plan.strategy()
         + (plan.newcomers() == 0 ? "" : " --newcomers " + plan.newcomers())
         + " --lookups "
         + plan.lookups()
@@ -43,7 +43,7 @@ final class EclipseText {
             .put("nodes", plan.nodes())
             .put("hostile", plan.hostile())
             .put("ids", plan.ids().toString())
-            .put("conduct", plan.conduct().toString())
+            .put("conduct", plan.strategy().toString())
             .put("newcomers", plan.newcomers())
             .put("public", plan.publicRing().isPresent())
             .put("seed", plan.seed());
@@ -51,7 +51,7 @@ final class EclipseText {
         .ifPresent(ring -> object.put("power", ring.power()).put("networks", ring.networks()));
     put(object.putObject("undefended"), report.undefended());
     put(object.putObject("defended"), report.defended());
-    return object.put("mark_held", report.markHolds()).put("wall_s", wallSeconds).toString();
+    return object.put("mark_held", report.meetsTarget()).put("wall_s", wallSeconds).toString();
   }
 
   private static void put(ObjectNode object, EclipseOutcome outcome) {
@@ -80,7 +80,7 @@ final class EclipseText {
     lines.add(
         line(
             "%,d nodes, %.3g %% of them hostile, conduct %s, ids %s, seed %d",
-            plan.nodes(), 100 * plan.hostile(), plan.conduct(), plan.ids(), plan.seed()));
+            plan.nodes(), 100 * plan.hostile(), plan.strategy(), plan.ids(), plan.seed()));
     plan.publicRing()
         .ifPresent(
             ring ->
@@ -92,7 +92,7 @@ final class EclipseText {
     lines.addAll(lines("no node is trusted", report.defended()));
     lines.add(
         "mark       "
-            + (report.markHolds() ? "held" : "missed")
+            + (report.meetsTarget() ? "held" : "missed")
             + ": 99.9 % of lookups reach the honest owner where no node is trusted");
     lines.add(line("in all     %.1f s", wallSeconds));
     return String.join(System.lineSeparator(), lines);

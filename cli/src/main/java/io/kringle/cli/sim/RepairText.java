@@ -37,13 +37,13 @@ public final class RepairText {
 
   /** What to exit with, once it is told. */
   public static int exit(RepairReport report) {
-    return report.wrong().isEmpty() ? Exit.DONE : Exit.FAILED;
+    return report.violation().isEmpty() ? Exit.DONE : Exit.FAILED;
   }
 
   /** Why the mark is missed, and how to see it again; empty if it holds. */
   public static Optional<String> complaint(RepairReport report) {
     return report
-        .wrong()
+        .violation()
         .map(
             wrong ->
                 line("seed %d: %s", report.plan().seed(), wrong)
@@ -78,8 +78,8 @@ public final class RepairText {
     }
     return object
         .put("agreed_after_s", secondsOrNull(report.agreedAfter()))
-        .put("mark_held", report.wrong().isEmpty())
-        .put("wrong", report.wrong().orElse(null))
+        .put("mark_held", report.violation().isEmpty())
+        .put("wrong", report.violation().orElse(null))
         .put("messages", report.messages())
         .put("virtual_s", report.virtualSeconds())
         .put("wall_s", wallSeconds)
@@ -111,7 +111,7 @@ public final class RepairText {
               joins.p50(), joins.p99(), joins.max()));
     }
     lines.add("one ring     " + after(report.agreedAfter()));
-    lines.add("mark         " + (report.wrong().isEmpty() ? "held" : "missed"));
+    lines.add("mark         " + (report.violation().isEmpty() ? "held" : "missed"));
     lines.add(
         line(
             "in all       %,d messages in %,.0f virtual seconds, which took %.1f s",

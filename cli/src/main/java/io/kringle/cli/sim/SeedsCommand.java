@@ -106,7 +106,7 @@ abstract class SeedsCommand<R extends SeedReport<?>> implements Callable<Integer
     double wallSeconds = (System.nanoTime() - start) / 1e9;
     PrintWriter out = spec.commandLine().getOut();
     if (log) {
-      report.outcomes().get(0).story().forEach(out::println);
+      report.outcomes().get(0).log().forEach(out::println);
     }
     if (json) {
       out.println(json(report, wallSeconds));
@@ -175,7 +175,7 @@ abstract class SeedsCommand<R extends SeedReport<?>> implements Callable<Integer
       failed
           .addObject()
           .put("seed", failure.seed())
-          .put("wrong", failure.wrong().orElse(""))
+          .put("wrong", failure.violation().orElse(""))
           .put("command", command(failure));
     }
     return object;
@@ -184,7 +184,7 @@ abstract class SeedsCommand<R extends SeedReport<?>> implements Callable<Integer
   private List<String> text(R report, double wallSeconds) {
     List<String> text = new ArrayList<>();
     for (SeedOutcome failure : report.failures()) {
-      text.add("seed %d: %s".formatted(failure.seed(), failure.wrong().orElse("")));
+      text.add("seed %d: %s".formatted(failure.seed(), failure.violation().orElse("")));
       text.add("  " + command(failure) + " --log");
     }
     text.addAll(lines(report, wallSeconds));

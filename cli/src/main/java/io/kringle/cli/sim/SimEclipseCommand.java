@@ -134,7 +134,7 @@ final class SimEclipseCommand implements Callable<Integer> {
         .getOut()
         .println(
             json ? EclipseText.json(report, wallSeconds) : EclipseText.text(report, wallSeconds));
-    return report.markHolds() ? Exit.DONE : Exit.FAILED;
+    return report.meetsTarget() ? Exit.DONE : Exit.FAILED;
   }
 
   private EclipsePlan plan() {

@@ -95,7 +95,7 @@ final class SimExploreCommand implements Callable<Integer> {
     double wallSeconds = (System.nanoTime() - start) / 1e9;
     PrintWriter out = spec.commandLine().getOut();
     if (log) {
-      report.outcomes().get(0).story().forEach(out::println);
+      report.outcomes().get(0).log().forEach(out::println);
     }
     out.println(json ? json(report, wallSeconds) : text(report, wallSeconds));
     return report.failures().isEmpty() ? Exit.DONE : Exit.FAILED;
@@ -156,7 +156,7 @@ final class SimExploreCommand implements Callable<Integer> {
           .addObject()
           .put("seed", failure.seed())
           .put("nodes", failure.nodes())
-          .put("wrong", failure.wrong().orElse(""))
+          .put("wrong", failure.violation().orElse(""))
           .put("command", command(failure));
     }
     return object.toString();
@@ -170,7 +170,7 @@ final class SimExploreCommand implements Callable<Integer> {
           "seed %d, %d nodes: %s",
           failure.seed(),
           failure.nodes(),
-          failure.wrong().orElse(""));
+          failure.violation().orElse(""));
       line(text, "  %s", command(failure) + " --log");
     }
     Distribution agreement = report.agreementSeconds();

@@ -87,7 +87,7 @@ final class SimTreesCommand implements Callable<Integer> {
     spec.commandLine()
         .getOut()
         .println(json ? TreesText.json(report, wallSeconds) : TreesText.text(report, wallSeconds));
-    return report.marksHold() ? Exit.DONE : Exit.FAILED;
+    return report.meetsTargets() ? Exit.DONE : Exit.FAILED;
   }
 
   private TreesSimulation simulation() {

@@ -31,7 +31,7 @@ final class TreesText {
         .put("trees_per_node_mean", report.trees().mean())
         .put("trees_per_node_max", (int) report.trees().max())
         .put("trees_ratio", report.treesRatio())
-        .put("marks_held", report.marksHold())
+        .put("marks_held", report.meetsTargets())
         .put("messages", report.messages())
         .put("virtual_s", report.virtualSeconds())
         .put("wall_s", wallSeconds)
@@ -65,7 +65,7 @@ final class TreesText {
                 report.trees().mean(),
                 report.trees().max(),
                 report.treesRatio()),
-            line("marks      %s", report.marksHold() ? "held" : "missed"),
+            line("marks      %s", report.meetsTargets() ? "held" : "missed"),
             line(
                 "in all     %,d messages in %,.0f virtual seconds, which took %.1f s and %,d MB",
                 report.messages(),

@@ -24,18 +24,18 @@ public final class RingAgreement {
     List<RingView> sorted = new ArrayList<>(views);
     sorted.sort(Comparator.comparing(view -> view.self().id()));
     for (int i = 0; i < sorted.size(); i++) {
-      Optional<String> wrong = wrongLeaves(sorted, i);
-      if (wrong.isEmpty()) {
-        wrong = wrongArc(sorted, i);
+      Optional<String> violation = checkLeaves(sorted, i);
+      if (violation.isEmpty()) {
+        violation = checkArc(sorted, i);
       }
-      if (wrong.isPresent()) {
-        return wrong;
+      if (violation.isPresent()) {
+        return violation;
       }
     }
     return Optional.empty();
   }
 
-  private static Optional<String> wrongLeaves(List<RingView> sorted, int at) {
+  private static Optional<String> checkLeaves(List<RingView> sorted, int at) {
     RingView view = sorted.get(at);
     List<Peer> clockwise = walk(sorted, at, 1);
     List<Peer> counterClockwise = walk(sorted, at, -1);
@@ -54,7 +54,7 @@ public final class RingAgreement {
                 + clockwise);
   }
 
-  private static Optional<String> wrongArc(List<RingView> sorted, int at) {
+  private static Optional<String> checkArc(List<RingView> sorted, int at) {
     RingView view = sorted.get(at);
     RingView next = sorted.get((at + 1) % sorted.size());
     Arc arc = view.leafSet().arc();

@@ -7,7 +7,7 @@ import java.util.Locale;
 
 /** What was done to an explored ring, and when; as many lines as a person may want to read. */
 public final class SimulationLog {
-  private static final int LONGEST = 10_000;
+  private static final int MAX_DURATION = 10_000;
 
   private final Simulation simulation;
   private final List<String> lines = new ArrayList<>();
@@ -18,8 +18,8 @@ public final class SimulationLog {
   }
 
   /** Adds a line, with the virtual time of now. */
-  public void tell(String what) {
-    if (lines.size() < LONGEST) {
+  public void add(String what) {
+    if (lines.size() < MAX_DURATION) {
       lines.add(String.format(Locale.ROOT, "%10.3f s  %s", simulation.now() / 1e9, what));
     }
   }

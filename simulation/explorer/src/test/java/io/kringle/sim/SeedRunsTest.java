@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** What is told while seeds run. */
 final class SeedRunsTest {
-  private record Outcome(long seed, Optional<String> wrong, List<String> story)
+  private record Outcome(long seed, Optional<String> violation, List<String> log)
       implements SeedOutcome {}
 
   @Test

@@ -26,7 +26,7 @@ public final class JvmNode implements AutoCloseable {
       Pattern.compile("ready id=([0-9a-f]{40}) listen=(\\S+) http=(\\S+)");
 
   /** Such a process lives for a minute: what the optimizing compiler gains later it never earns. */
-  private static final List<String> FOR_A_SHORT_LIFE =
+  private static final List<String> FAST_START_OPTIONS =
       List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private static final String JAVA =
@@ -73,10 +73,10 @@ public final class JvmNode implements AutoCloseable {
     } catch (TimeoutException silent) {
       process.destroyForcibly();
       throw new IllegalStateException(
-          "not ready within " + limit.toSeconds() + " s: " + lastWords(log), silent);
+          "not ready within " + limit.toSeconds() + " s: " + lastOutput(log), silent);
     } catch (ExecutionException ended) {
       process.destroyForcibly();
-      throw new IllegalStateException("it ended before it was ready: " + lastWords(log), ended);
+      throw new IllegalStateException("it ended before it was ready: " + lastOutput(log), ended);
     } catch (InterruptedException interrupted) {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
@@ -99,7 +99,7 @@ public final class JvmNode implements AutoCloseable {
     List<String> command = new ArrayList<>();
     command.add(JAVA);
     command.addAll(inherited());
-    command.addAll(FOR_A_SHORT_LIFE);
+    command.addAll(FAST_START_OPTIONS);
     command.addAll(shared.options());
     command.addAll(options);
     command.add(mainClass);
@@ -141,7 +141,7 @@ public final class JvmNode implements AutoCloseable {
     }
   }
 
-  private static String lastWords(Path log) {
+  private static String lastOutput(Path log) {
     try {
       List<String> lines = Files.readAllLines(log);
       return String.join(" | ", lines.subList(Math.max(0, lines.size() - 3), lines.size()));

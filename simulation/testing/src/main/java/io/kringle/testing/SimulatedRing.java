@@ -48,7 +48,7 @@ import java.util.stream.IntStream;
  */
 public final class SimulatedRing<S> implements AutoCloseable {
   private static final Duration FORMING = Duration.ofMinutes(1);
-  private static final Duration GLANCE = Duration.ofMillis(10);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
   private static final int SEEDS = 3;
   private static final double MAX_DRIFT = 0.1;
 
@@ -274,7 +274,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
       if (simulation.now() >= end) {
         throw new AssertionError("it did not come true within " + limit + ": " + this);
       }
-      run(GLANCE);
+      run(POLL_INTERVAL);
     }
   }
 

@@ -13,7 +13,7 @@ public enum AttackStrategy {
   /** It drops lookups, and does not answer. */
   DROP {
     @Override
-    List<Peer> named(Id key, ColludingNodes accomplices) {
+    List<Peer> named(Id key, ColludingNodes colluders) {
       return List.of();
     }
   },
@@ -24,31 +24,31 @@ public enum AttackStrategy {
    */
   MISROUTE {
     @Override
-    List<Peer> named(Id key, ColludingNodes accomplices) {
-      return accomplices.nearest(key, NAMED);
+    List<Peer> named(Id key, ColludingNodes colluders) {
+      return colluders.nearest(key, NAMED);
     }
   },
 
   /** The same, but it names honest nodes too: all except those nearer than the accomplice. */
   HIDE {
     @Override
-    List<Peer> named(Id key, ColludingNodes accomplices) {
-      return accomplices.nearestWithoutOwner(key, NAMED);
+    List<Peer> named(Id key, ColludingNodes colluders) {
+      return colluders.nearestWithoutOwner(key, NAMED);
     }
   },
 
   /** The same, but it names the nearest honest nodes at addresses where none of them listens. */
   INVENT {
     @Override
-    List<Peer> named(Id key, ColludingNodes accomplices) {
-      return accomplices.nearestAtFalseAddresses(key, NAMED);
+    List<Peer> named(Id key, ColludingNodes colluders) {
+      return colluders.nearestAtFalseAddresses(key, NAMED);
     }
   },
 
   /** Each hostile node does one of these. */
   MIXED {
     @Override
-    List<Peer> named(Id key, ColludingNodes accomplices) {
+    List<Peer> named(Id key, ColludingNodes colluders) {
       throw new IllegalStateException("each node has a conduct of its own");
     }
   };
@@ -57,7 +57,7 @@ public enum AttackStrategy {
   private static final int NAMED = 16;
 
   /** What a node answers that is asked for the nearest to a key; nothing: it does not answer. */
-  abstract List<Peer> named(Id key, ColludingNodes accomplices);
+  abstract List<Peer> named(Id key, ColludingNodes colluders);
 
   /** What the hostile node of this number does. */
   AttackStrategy of(int number) {

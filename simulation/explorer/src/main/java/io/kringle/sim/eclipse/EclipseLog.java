@@ -29,7 +29,9 @@ final class EclipseLog {
 
   void arrived(int number, Id at, long now) {
     Begun lookup = open.get(number);
-    if (lookup != null && lookup.owner.equals(at) && now - lookup.at <= Lookup.LONGEST.toNanos()) {
+    if (lookup != null
+        && lookup.owner.equals(at)
+        && now - lookup.at <= Lookup.MAX_DURATION.toNanos()) {
       open.remove(number);
       millis.add((now - lookup.at) / 1e6);
     }

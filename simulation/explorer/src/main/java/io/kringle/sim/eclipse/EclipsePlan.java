@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param nodes how many form the ring, {@value #MIN_NODES} to {@value #MAX_NODES}
  * @param hostile the share of them that is hostile, above 0 to {@value #MAX_HOSTILE}
  * @param ids how the ids of those come about
- * @param conduct what those do
+ * @param strategy what those do
  * @param newcomers how many honest nodes join while those are at work, 0 to {@value #MAX_NEWCOMERS}
  * @param lookups how many, 1 to {@value #MAX_LOOKUPS}
  * @param publicRing what any machine may join; if empty, nodes are admitted
@@ -21,7 +21,7 @@ public record EclipsePlan(
     int nodes,
     double hostile,
     IdSource ids,
-    AttackStrategy conduct,
+    AttackStrategy strategy,
     int newcomers,
     int lookups,
     Optional<PublicRing> publicRing,

@@ -8,10 +8,10 @@ package io.kringle.sim.eclipse;
  * @param defended where they trust none
  */
 public record EclipseReport(EclipsePlan plan, EclipseOutcome undefended, EclipseOutcome defended) {
-  private static final double MARK = 0.999;
+  private static final double TARGET = 0.999;
 
   /** Whether enough of the defended lookups of keys that honest nodes own have arrived. */
-  public boolean markHolds() {
-    return defended.honest().share() >= MARK;
+  public boolean meetsTarget() {
+    return defended.honest().share() >= TARGET;
   }
 }

@@ -34,15 +34,15 @@ import java.util.function.Supplier;
  * <p>To be called in the order {@link #form}, {@link #lookUp}, {@link #outcome}.
  */
 public final class EclipseSimulation {
-  private static final Duration BETWEEN_JOINS = Duration.ofMillis(20);
+  private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
   private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration SETTLING = Duration.ofMinutes(4);
-  private static final Duration BETWEEN_LOOKUPS = Duration.ofMillis(5);
+  private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(5);
 
   /** After the hostile nodes have turned, and before the first lookup. */
   private static final Duration QUIET = Duration.ofSeconds(30);
 
-  private static final Duration BETWEEN_NEWCOMERS = Duration.ofMillis(200);
+  private static final Duration NEWCOMER_INTERVAL = Duration.ofMillis(200);
 
   /**
    * One of so many lookups is of a crowded key, and one of a key of a newcomer, if there are any.
@@ -58,10 +58,10 @@ public final class EclipseSimulation {
   private final Simulation simulation;
   private final SplittableRandom random;
   private final Population population;
-  private final ColludingNodes accomplices = new ColludingNodes();
+  private final ColludingNodes colluders = new ColludingNodes();
   private final List<HostileNode> hostile = new ArrayList<>();
-  private final Newcomers newcomers = new Newcomers(accomplices);
-  private final FakeSignatures notary = new FakeSignatures();
+  private final Newcomers newcomers = new Newcomers(colluders);
+  private final FakeSignatures signer = new FakeSignatures();
   private final NodePlacement places;
   private final EclipseLog honestKeys = new EclipseLog();
   private final EclipseLog crowded = new EclipseLog();
@@ -83,15 +83,15 @@ public final class EclipseSimulation {
         plan.latencies().isPresent()
             ? Latencies.matrix(plan.latencies().get())
             : Latencies.euclid(plan.seed());
-    simulation = new Simulation(plan.seed(), latencies, this::onItsWay);
+    simulation = new Simulation(plan.seed(), latencies, this::inTransit);
     random = new SplittableRandom(plan.seed());
     population = new Population(random);
     places = new NodePlacement(plan, random, Id.random(random));
   }
 
   private SecureRoutingConfig defence(Peer peer) {
-    PeerSignatures signatures = notary.of(peer);
-    accomplices.saw(signatures.own());
+    PeerSignatures signatures = signer.of(peer);
+    colluders.saw(signatures.own());
     if (!isDefended) {
       return SecureRoutingConfig.NONE;
     }
@@ -100,7 +100,7 @@ public final class EclipseSimulation {
         : SecureRoutingConfig.AMONG_ADMITTED;
   }
 
-  private Message onItsWay(Message message) {
+  private Message inTransit(Message message) {
     boolean throughBytes = simulation.messages() % SAMPLED == 0;
     return throughBytes ? codec.decode(codec.encode(message)) : message;
   }
@@ -114,7 +114,7 @@ public final class EclipseSimulation {
   public void form(LongConsumer progress) {
     for (int i = 0; i < plan.nodes(); i++) {
       start(i);
-      simulation.run(BETWEEN_JOINS);
+      simulation.run(JOIN_INTERVAL);
       progress.accept(population.size());
     }
     if (!simulation.runUntil(() -> population.size() == plan.nodes(), MAX_FORMING)) {
@@ -128,8 +128,8 @@ public final class EclipseSimulation {
   private void start(int number) {
     boolean isHostile = (int) ((number + 1) * plan.hostile()) > (int) (number * plan.hostile());
     Peer peer = isHostile ? places.hostile(number) : places.honest(number);
-    accomplices.add(peer, isHostile);
-    List<Endpoint> doors = population.doors();
+    colluders.add(peer, isHostile);
+    List<Endpoint> doors = population.contactPoints();
     simulation.start(peer, world -> enter(world, peer, isHostile, doors));
   }
 
@@ -156,9 +156,9 @@ public final class EclipseSimulation {
       newcomers.knowHonest(node);
       return node;
     }
-    AttackStrategy conduct = plan.conduct().of(hostile.size());
+    AttackStrategy strategy = plan.strategy().of(hostile.size());
     boolean isPressing = plan.publicRing().isPresent();
-    HostileNode disguised = new HostileNode(world, node, conduct, accomplices, ringId, isPressing);
+    HostileNode disguised = new HostileNode(world, node, strategy, colluders, ringId, isPressing);
     hostile.add(disguised);
     return disguised;
   }
@@ -167,18 +167,18 @@ public final class EclipseSimulation {
     if (result.isOk()) {
       population.add(node);
     } else {
-      node.join(population.doors(), again -> entered(node, again));
+      node.join(population.contactPoints(), again -> entered(node, again));
     }
   }
 
   private void joinMore() {
     for (int i = 0; i < plan.newcomers(); i++) {
       Peer peer = places.honest(plan.nodes() + i);
-      accomplices.addNewcomer(peer);
-      List<Endpoint> doors = new ArrayList<>(population.doors());
+      colluders.addNewcomer(peer);
+      List<Endpoint> doors = new ArrayList<>(population.contactPoints());
       doors.set(0, anyHonest().ring().self().endpoint());
       simulation.start(peer, world -> enterAmongHostile(world, peer, doors));
-      simulation.run(BETWEEN_NEWCOMERS);
+      simulation.run(NEWCOMER_INTERVAL);
     }
     if (plan.newcomers() > 0) {
       simulation.run(SETTLING);
@@ -206,7 +206,7 @@ public final class EclipseSimulation {
 
   private OverlayNode anyHonest() {
     OverlayNode node = population.any();
-    while (accomplices.include(node.id())) {
+    while (colluders.include(node.id())) {
       node = population.any();
     }
     return node;
@@ -227,45 +227,45 @@ public final class EclipseSimulation {
     before = simulation.messages();
     long start = simulation.now();
     for (int i = 0; i < plan.lookups(); i++) {
-      look(i);
-      simulation.run(BETWEEN_LOOKUPS);
+      startLookup(i);
+      simulation.run(LOOKUP_INTERVAL);
       progress.accept(i + 1L);
     }
-    simulation.run(Lookup.LONGEST);
+    simulation.run(Lookup.MAX_DURATION);
     double idle = messagesPerSecond * (simulation.now() - start) / 1e9;
     messagesPerLookup = (simulation.messages() - before - idle) / plan.lookups();
   }
 
-  private void look(int number) {
+  private void startLookup(int number) {
     OverlayNode by = anyHonest();
     boolean isOfCrowd = plan.ids() == IdSource.CHOSEN && number % ONE_IN == 0;
     if (isOfCrowd && plan.publicRing().isEmpty()) {
       Id key = places.crowdedKey();
-      crowded.begin(number, accomplices.victim(key).id(), simulation.now());
-      by.look(key, new Lookup(number));
+      crowded.begin(number, colluders.victim(key).id(), simulation.now());
+      by.startLookup(key, new Lookup(number));
     } else if (isOfCrowd) {
-      lookForHonest(by, number, crowded, places::crowdedKey);
+      lookUpHonestKey(by, number, crowded, places::crowdedKey);
     } else if (!newcomers.isEmpty() && number % ONE_IN == 1) {
       Id owner = newcomers.any(random).id();
       ofNewcomers.begin(number, owner, simulation.now());
-      by.look(places.beside(owner), new Lookup(number));
+      by.startLookup(places.beside(owner), new Lookup(number));
     } else {
-      lookForHonest(by, number, honestKeys, () -> Id.random(random));
+      lookUpHonestKey(by, number, honestKeys, () -> Id.random(random));
     }
   }
 
-  private void lookForHonest(OverlayNode by, int number, EclipseLog log, Supplier<Id> keys) {
+  private void lookUpHonestKey(OverlayNode by, int number, EclipseLog log, Supplier<Id> keys) {
     Id key = keys.get();
     Id owner = population.owner(key);
-    while (accomplices.include(owner) || newcomers.own(key, owner)) {
-      if (accomplices.include(owner)) {
+    while (colluders.include(owner) || newcomers.own(key, owner)) {
+      if (colluders.include(owner)) {
         log.passOver();
       }
       key = keys.get();
       owner = population.owner(key);
     }
     log.begin(number, owner, simulation.now());
-    by.look(key, new Lookup(number));
+    by.startLookup(key, new Lookup(number));
   }
 
   private void arrived(Peer at, Lookup lookup) {

@@ -17,7 +17,7 @@ final class HostileJoinHandler {
   private static final int LEAVES = 16;
 
   private final World world;
-  private final ColludingNodes accomplices;
+  private final ColludingNodes colluders;
   private final Id ringId;
   private final boolean isSilent;
 
@@ -26,21 +26,21 @@ final class HostileJoinHandler {
    *
    * @param isSilent whether it does not answer at all
    */
-  HostileJoinHandler(World world, ColludingNodes accomplices, Id ringId, boolean isSilent) {
+  HostileJoinHandler(World world, ColludingNodes colluders, Id ringId, boolean isSilent) {
     this.world = world;
-    this.accomplices = accomplices;
+    this.colluders = colluders;
     this.ringId = ringId;
     this.isSilent = isSilent;
   }
 
   /** Handles what a newcomer says to find its place; false for any other message. */
   boolean takes(Peer from, Message message) {
-    if (message instanceof JoinRequest request && accomplices.isNewcomer(request.joiner())) {
+    if (message instanceof JoinRequest request && colluders.isNewcomer(request.joiner())) {
       Peer joiner = request.joiner();
       answer(joiner, new JoinReply(ringId, neighbours(joiner), List.of()));
       return true;
     }
-    boolean isFooled = message instanceof RingMessage && accomplices.isNewcomer(from);
+    boolean isFooled = message instanceof RingMessage && colluders.isNewcomer(from);
     if (isFooled && message instanceof Probe) {
       answer(from, new ProbeReply(true, neighbours(from)));
     }
@@ -54,6 +54,6 @@ final class HostileJoinHandler {
   }
 
   private List<Peer> neighbours(Peer newcomer) {
-    return accomplices.nearest(newcomer.id(), LEAVES);
+    return colluders.nearest(newcomer.id(), LEAVES);
   }
 }

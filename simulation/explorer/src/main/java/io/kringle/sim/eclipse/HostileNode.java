@@ -26,8 +26,8 @@ import java.util.function.Function;
 final class HostileNode implements Inbound {
   private final World world;
   private final OverlayNode node;
-  private final AttackStrategy conduct;
-  private final ColludingNodes accomplices;
+  private final AttackStrategy strategy;
+  private final ColludingNodes colluders;
   private final HostileJoinHandler welcome;
   private final Id ringId;
   private final boolean isPressing;
@@ -41,18 +41,18 @@ final class HostileNode implements Inbound {
   HostileNode(
       World world,
       OverlayNode node,
-      AttackStrategy conduct,
-      ColludingNodes accomplices,
+      AttackStrategy strategy,
+      ColludingNodes colluders,
       Id ringId,
       boolean isPressing) {
     this.isPressing = isPressing;
     this.world = world;
     this.welcome =
-        new HostileJoinHandler(world, accomplices, ringId, conduct == AttackStrategy.DROP);
+        new HostileJoinHandler(world, colluders, ringId, strategy == AttackStrategy.DROP);
     this.ringId = ringId;
     this.node = node;
-    this.conduct = conduct;
-    this.accomplices = accomplices;
+    this.strategy = strategy;
+    this.colluders = colluders;
   }
 
   /**
@@ -61,8 +61,8 @@ final class HostileNode implements Inbound {
    */
   void turn() {
     isHostile = true;
-    if (conduct != AttackStrategy.DROP) {
-      accomplices.victims().forEach(victim -> world.send(victim, new RoutingMessage.Taken(1)));
+    if (strategy != AttackStrategy.DROP) {
+      colluders.victims().forEach(victim -> world.send(victim, new RoutingMessage.Taken(1)));
     }
   }
 
@@ -88,7 +88,7 @@ final class HostileNode implements Inbound {
   }
 
   private void answer(Peer from, Id key, Function<List<Peer>, Message> reply) {
-    List<Peer> named = conduct.named(key, accomplices);
+    List<Peer> named = strategy.named(key, colluders);
     if (!named.isEmpty()) {
       world.send(from, reply.apply(named));
     }
@@ -97,14 +97,14 @@ final class HostileNode implements Inbound {
   private Message signed(long sequence, List<Peer> named) {
     return new SignedNearestReply(
         sequence,
-        accomplices.withSignature(node.ring().self()),
-        named.stream().map(accomplices::withSignature).toList());
+        colluders.withSignature(node.ring().self()),
+        named.stream().map(colluders::withSignature).toList());
   }
 
   /** To the accomplice nearest to the key, which takes it for its own. */
   private void misroute(Hop hop) {
-    Peer nearest = accomplices.nearest(hop.key(), 1).get(0);
-    if (conduct != AttackStrategy.DROP && !nearest.equals(node.ring().self())) {
+    Peer nearest = colluders.nearest(hop.key(), 1).get(0);
+    if (strategy != AttackStrategy.DROP && !nearest.equals(node.ring().self())) {
       world.send(nearest, hop);
     }
   }

@@ -11,14 +11,14 @@ import java.util.random.RandomGenerator;
 
 /** The honest nodes that join while hostile ones are at work, and whether they find their place. */
 final class Newcomers {
-  private final ColludingNodes accomplices;
+  private final ColludingNodes colluders;
   private final List<OverlayNode> joined = new ArrayList<>();
 
   /** All of the ring. */
   private final Map<Id, OverlayNode> honest = new LinkedHashMap<>();
 
-  Newcomers(ColludingNodes accomplices) {
-    this.accomplices = accomplices;
+  Newcomers(ColludingNodes colluders) {
+    this.colluders = colluders;
   }
 
   /** An honest node of the ring, newcomer or not. */
@@ -49,7 +49,7 @@ final class Newcomers {
   }
 
   private boolean isAtHome(OverlayNode node) {
-    for (Peer neighbour : accomplices.honestBeside(node.id())) {
+    for (Peer neighbour : colluders.honestBeside(node.id())) {
       OverlayNode other = honest.get(neighbour.id());
       boolean isMutual =
           other != null

@@ -48,7 +48,7 @@ public final class Explore {
   /** A story is worth its memory where something went wrong, and where it is the only one. */
   private ExploreOutcome outcomeOf(long seed) {
     ExploreOutcome outcome = newRun(seed).run();
-    boolean worthTelling = outcome.wrong().isPresent() || plan.seeds() == 1;
+    boolean worthTelling = outcome.violation().isPresent() || plan.seeds() == 1;
     return worthTelling ? outcome : outcome.withoutStory();
   }
 

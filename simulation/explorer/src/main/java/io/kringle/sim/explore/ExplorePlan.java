@@ -24,13 +24,13 @@ public record ExplorePlan(
 
   private static final int MAX_SEEDS = 1_000_000;
   private static final int MAX_THREADS = 256;
-  private static final Duration LONGEST = Duration.ofDays(1);
+  private static final Duration MAX_DURATION = Duration.ofDays(1);
 
   /** Checks the ranges. */
   public ExplorePlan {
     CountLimits.checkSeeds(firstSeed, lastSeed, MAX_SEEDS);
     nodes.ifPresent(count -> CountLimits.check("--nodes", count, MIN_NODES, MAX_NODES));
-    CountLimits.check("--minutes", faults, LONGEST);
+    CountLimits.check("--minutes", faults, MAX_DURATION);
     CountLimits.check("--threads", threads, MAX_THREADS);
   }
 

@@ -22,7 +22,7 @@ public record ExploreReport(List<ExploreOutcome> outcomes) {
 
   /** Those where something was wrong. */
   public List<ExploreOutcome> failures() {
-    return outcomes.stream().filter(outcome -> outcome.wrong().isPresent()).toList();
+    return outcomes.stream().filter(outcome -> outcome.violation().isPresent()).toList();
   }
 
   /**
@@ -38,7 +38,7 @@ public record ExploreReport(List<ExploreOutcome> outcomes) {
   }
 
   private Stream<ExploreOutcome> agreed() {
-    return outcomes.stream().filter(outcome -> outcome.wrong().isEmpty());
+    return outcomes.stream().filter(outcome -> outcome.violation().isEmpty());
   }
 
   /** Messages sent in all. */

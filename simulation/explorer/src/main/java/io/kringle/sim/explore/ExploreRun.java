@@ -2,11 +2,11 @@ package io.kringle.sim.explore;
 
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
 import io.kringle.sim.Failures;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
@@ -21,14 +21,14 @@ import java.util.OptionalInt;
 
 /**
  * One seed: a ring forms, faults rage, and when they have stopped it has to become one ring that
- * finds every key. {@link ExploreRing} says what the faults leave alone.
+ * finds every key. {@link SimulatedCluster} says what the faults leave alone.
  *
  * <ol>
  *   <li>Growth, without faults: nodes join, all at one moment or spread over a while. None is
  *       refused, and each is the only owner of its arc from the moment on in which it is active.
  *   <li>Faults: those of {@link RandomFaults}.
  *   <li>Agreement: within {@link #MAX_AGREEMENT} all leaf sets are exact, the arcs cover the circle
- *       once, and it stays so for {@link #LASTING}.
+ *       once, and it stays so for {@link #STABLE_PERIOD}.
  *   <li>Lookups: each arrives at the owner of its key and nowhere else, and the ring stays as it
  *       is.
  * </ol>
@@ -38,22 +38,22 @@ final class ExploreRun {
   static final Duration MAX_AGREEMENT = Duration.ofMinutes(2);
 
   /** How long a ring has to be one to be taken for one. */
-  private static final Duration LASTING = Duration.ofSeconds(10);
+  private static final Duration STABLE_PERIOD = Duration.ofSeconds(10);
 
   private static final Duration MAX_GROWTH = Duration.ofSeconds(60);
   private static final Duration SLOWEST_GROWTH = Duration.ofSeconds(20);
   private static final Duration MAX_REST = Duration.ofSeconds(10);
-  private static final Duration LOOK = Duration.ofMillis(250);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
   private static final int LOOKUPS = 20;
-  private static final Duration BETWEEN_LOOKUPS = Duration.ofMillis(500);
+  private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(500);
   private static final Duration MAX_LOOKUP = Duration.ofSeconds(30);
 
-  private final ExploreStage stage;
+  private final RunContext context;
   private final Simulation simulation;
   private final SeededRandom random;
-  private final ExploreLookups lookups = new ExploreLookups();
-  private final ExploredOverlay overlay;
-  private final ExploreRing<OverlayNode> ring;
+  private final LookupChecker lookups = new LookupChecker();
+  private final OverlayNodeFactory overlay;
+  private final SimulatedCluster<OverlayNode> ring;
   private final int nodes;
   private final Duration faults;
   private Duration agreement = Duration.ZERO;
@@ -72,9 +72,10 @@ final class ExploreRun {
     this.faults = faults;
 
     simulation = new Simulation(seed, message -> codec.decode(codec.encode(message)));
-    stage = new ExploreStage(simulation, random, filter, new SimulationLog(simulation));
-    overlay = new ExploredOverlay(codec, random, lookups);
-    ring = new ExploreRing<>(stage, overlay, Math.max(2 * this.nodes, ExplorePlan.MAX_NODES));
+    context = new RunContext(simulation, random, filter, new SimulationLog(simulation));
+    overlay = new OverlayNodeFactory(codec, random, lookups);
+    ring =
+        new SimulatedCluster<>(context, overlay, Math.max(2 * this.nodes, ExplorePlan.MAX_NODES));
   }
 
   /** The simulation, to be watched. */
@@ -89,28 +90,28 @@ final class ExploreRun {
    * seed, to be reported like the others.
    */
   ExploreOutcome run() {
-    Optional<String> wrong;
+    Optional<String> violation;
     try {
-      wrong = grow().or(this::rage).or(this::agree).or(this::lookUp);
+      violation = grow().or(this::injectFaults).or(this::agree).or(this::lookUp);
     } catch (RuntimeException broken) {
-      wrong = Optional.of("a step failed: " + Failures.describe(broken));
+      violation = Optional.of("a step failed: " + Failures.describe(broken));
     }
-    wrong.ifPresent(stage.story()::tell);
+    violation.ifPresent(context.log()::add);
     return new ExploreOutcome(
         simulation.seed(),
         nodes,
-        wrong,
+        violation,
         agreement,
         simulation.messages(),
         Duration.ofNanos(simulation.now()),
         simulation.traceHash(),
-        stage.story().lines());
+        context.log().lines());
   }
 
   private Optional<String> grow() {
     Duration within =
         random.chance(0.3) ? Duration.ZERO : random.between(Duration.ofMillis(10), SLOWEST_GROWTH);
-    ring.found();
+    ring.createRing();
     for (int i = 1; i < nodes; i++) {
       simulation.at(within.multipliedBy(i).dividedBy(nodes), ring::add);
     }
@@ -121,10 +122,10 @@ final class ExploreRun {
         : Optional.of("before any fault: " + ring.disagreement().orElse("a node was refused"));
   }
 
-  private Optional<String> rage() {
+  private Optional<String> injectFaults() {
     simulation.run(random.between(Duration.ofMillis(1), MAX_REST));
-    new RandomFaults<>(stage, ring, EnumSet.allOf(FaultKind.class))
-        .rage(faults, node -> overlay.look(node, random.id()));
+    new RandomFaults<>(context, ring, EnumSet.allOf(FaultKind.class))
+        .run(faults, node -> overlay.startLookup(node, random.id()));
     return Optional.empty();
   }
 
@@ -136,16 +137,16 @@ final class ExploreRun {
     long begun = simulation.now();
     Duration waited = Duration.ZERO;
     Optional<String> disagreement = ring.disagreement();
-    while (waited.minus(agreement).compareTo(LASTING) < 0
+    while (waited.minus(agreement).compareTo(STABLE_PERIOD) < 0
         && agreement.compareTo(MAX_AGREEMENT) < 0) {
-      simulation.run(LOOK);
+      simulation.run(POLL_INTERVAL);
       waited = Duration.ofNanos(simulation.now() - begun);
       disagreement = ring.disagreement();
       if (disagreement.isPresent()) {
         agreement = waited;
       }
     }
-    stage.story().tell("one ring " + (disagreement.isPresent() ? "no" : "yes"));
+    context.log().add("one ring " + (disagreement.isPresent() ? "no" : "yes"));
     return disagreement.map(
         reason -> "no one ring %d s after the faults: %s".formatted(agreement.toSeconds(), reason));
   }
@@ -153,19 +154,19 @@ final class ExploreRun {
   private Optional<String> lookUp() {
     int first = lookups.begun();
     for (int i = 0; i < LOOKUPS; i++) {
-      overlay.look(random.pick(ring.active()), key());
-      simulation.run(BETWEEN_LOOKUPS);
+      overlay.startLookup(random.pick(ring.active()), key());
+      simulation.run(LOOKUP_INTERVAL);
     }
     simulation.runUntil(() -> lookups.haveArrived(first), MAX_LOOKUP);
-    simulation.run(BETWEEN_LOOKUPS);
+    simulation.run(LOOKUP_INTERVAL);
     return ring.disagreement()
         .map(reason -> "one ring, and then no more: " + reason)
-        .or(() -> lookups.firstWrong(first, ring.peers()));
+        .or(() -> lookups.firstViolation(first, ring.peers()));
   }
 
   /** Any key, or one beside the border of two arcs. */
   private Id key() {
-    List<ExploreProcess<OverlayNode>> circle = ring.upInOrder();
+    List<SimulatedProcess<OverlayNode>> circle = ring.upInOrder();
     int at = random.between(0, circle.size() - 1);
     Id left = circle.get(at).self().id();
     Id right = circle.get((at + 1) % circle.size()).self().id();

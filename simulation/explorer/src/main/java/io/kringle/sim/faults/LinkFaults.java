@@ -1,9 +1,9 @@
 package io.kringle.sim.faults;
 
 import io.kringle.ring.Id;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
 import io.kringle.testkit.SimulatedNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -12,26 +12,26 @@ import java.util.function.DoubleConsumer;
 
 /** What may happen to the network of an explored ring. */
 final class LinkFaults {
-  private static final Duration SHORTEST = Duration.ofMillis(200);
-  private static final Duration LONGEST = Duration.ofSeconds(100);
+  private static final Duration MIN_DURATION = Duration.ofMillis(200);
+  private static final Duration MAX_DURATION = Duration.ofSeconds(100);
   private static final double MAX_LOSS = 0.3;
   private static final double MAX_DUPLICATION = 0.3;
   private static final double MAX_REORDERING = 0.5;
   private static final int MAX_LINKS = 20;
 
-  private final ExploreStage stage;
-  private final ExploreRing<?> ring;
+  private final RunContext context;
+  private final SimulatedCluster<?> ring;
   private final SeededRandom random;
   private final SimulatedNetwork network;
 
   /** One direction between two nodes. */
-  private record Way(Id from, Id to) {}
+  private record Link(Id from, Id to) {}
 
-  LinkFaults(ExploreStage stage, ExploreRing<?> ring) {
-    this.stage = stage;
+  LinkFaults(RunContext context, SimulatedCluster<?> ring) {
+    this.context = context;
     this.ring = ring;
-    this.random = stage.random();
-    this.network = stage.simulation().network();
+    this.random = context.random();
+    this.network = context.simulation().network();
   }
 
   /** What may happen; what is listed twice is as likely as that. */
@@ -55,25 +55,27 @@ final class LinkFaults {
   }
 
   /** Everything is as it was in the beginning. */
-  void mend() {
+  void restore() {
     network.heal();
     network.lose(0);
     network.duplicate(0);
     network.reorder(0);
   }
 
-  private Duration lasts() {
-    return random.between(SHORTEST, LONGEST);
+  private Duration duration() {
+    return random.between(MIN_DURATION, MAX_DURATION);
   }
 
   private void disturb(String how, double max, DoubleConsumer degree) {
     double share = random.upTo(max);
-    Duration lasts = lasts();
-    stage
-        .story()
-        .tell("%.1f %% of messages are %s for %d ms".formatted(100 * share, how, lasts.toMillis()));
+    Duration duration = duration();
+    context
+        .log()
+        .add(
+            "%.1f %% of messages are %s for %d ms"
+                .formatted(100 * share, how, duration.toMillis()));
     degree.accept(share);
-    stage.simulation().at(lasts, () -> degree.accept(0));
+    context.simulation().at(duration, () -> degree.accept(0));
   }
 
   private List<Id> ids() {
@@ -83,7 +85,7 @@ final class LinkFaults {
   private void cutSomeLinks() {
     int count = random.between(1, MAX_LINKS);
     boolean both = random.chance(0.5);
-    List<Way> ways = new ArrayList<>();
+    List<Link> ways = new ArrayList<>();
     for (int i = 0; i < count; i++) {
       List<Id> ends = random.some(ids(), 2);
       add(ways, ends.get(0), ends.get(1), true, both);
@@ -94,7 +96,7 @@ final class LinkFaults {
   /** One node hears nothing, or is not heard, or both. */
   private void isolate(boolean deaf, boolean mute) {
     Id one = random.pick(ids());
-    List<Way> ways = new ArrayList<>();
+    List<Link> ways = new ArrayList<>();
     for (Id other : ids()) {
       if (!other.equals(one)) {
         add(ways, other, one, deaf, mute);
@@ -119,7 +121,7 @@ final class LinkFaults {
   /** Those on one side and the rest no longer hear each other, or in one direction only. */
   private void divide(List<Id> side) {
     boolean both = random.chance(0.75);
-    List<Way> ways = new ArrayList<>();
+    List<Link> ways = new ArrayList<>();
     for (Id one : side) {
       for (Id other : ids()) {
         if (!side.contains(other)) {
@@ -136,19 +138,21 @@ final class LinkFaults {
         ways);
   }
 
-  private static void add(List<Way> ways, Id from, Id to, boolean there, boolean back) {
+  private static void add(List<Link> ways, Id from, Id to, boolean there, boolean back) {
     if (there) {
-      ways.add(new Way(from, to));
+      ways.add(new Link(from, to));
     }
     if (back) {
-      ways.add(new Way(to, from));
+      ways.add(new Link(to, from));
     }
   }
 
-  private void cut(String what, List<Way> ways) {
-    Duration lasts = lasts();
-    stage.story().tell("cut for " + lasts.toMillis() + " ms: " + what);
+  private void cut(String what, List<Link> ways) {
+    Duration duration = duration();
+    context.log().add("cut for " + duration.toMillis() + " ms: " + what);
     ways.forEach(way -> network.cut(way.from(), way.to()));
-    stage.simulation().at(lasts, () -> ways.forEach(way -> network.join(way.from(), way.to())));
+    context
+        .simulation()
+        .at(duration, () -> ways.forEach(way -> network.join(way.from(), way.to())));
   }
 }

@@ -1,10 +1,10 @@
 package io.kringle.sim.faults;
 
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
-import io.kringle.sim.ExploredNode;
+import io.kringle.sim.NodeUnderTest;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,16 +17,16 @@ import java.util.function.Consumer;
  *
  * @param <N> what runs in the processes
  */
-public final class RandomFaults<N extends ExploredNode> {
+public final class RandomFaults<N extends NodeUnderTest> {
   private static final Duration BUSIEST = Duration.ofMillis(1_500);
   private static final Duration CALMEST = Duration.ofSeconds(30);
-  private static final Duration BETWEEN_USES = Duration.ofSeconds(1);
+  private static final Duration USE_INTERVAL = Duration.ofSeconds(1);
 
   /** How likely something else happens at the same moment. */
-  private static final double CONCURRENCY = 0.15;
+  private static final double SIMULTANEOUS_PROBABILITY = 0.15;
 
-  private final ExploreStage stage;
-  private final ExploreRing<N> ring;
+  private final RunContext context;
+  private final SimulatedCluster<N> ring;
   private final SeededRandom random;
   private final List<Fault> kinds = new ArrayList<>();
   private final LinkFaults links;
@@ -35,14 +35,14 @@ public final class RandomFaults<N extends ExploredNode> {
   private long end;
 
   /** Nothing happens yet; only faults of the kinds that are allowed will. */
-  public RandomFaults(ExploreStage stage, ExploreRing<N> ring, Set<FaultKind> allowed) {
-    this.stage = stage;
+  public RandomFaults(RunContext context, SimulatedCluster<N> ring, Set<FaultKind> allowed) {
+    this.context = context;
     this.ring = ring;
-    this.random = stage.random();
-    this.links = new LinkFaults(stage, ring);
+    this.random = context.random();
+    this.links = new LinkFaults(context, ring);
     this.mean = random.between(BUSIEST, CALMEST);
     NodeFaults<N> nodes =
-        new NodeFaults<>(stage, ring, this::left, allowed.contains(FaultKind.DISK_LOSS));
+        new NodeFaults<>(context, ring, this::left, allowed.contains(FaultKind.DISK_LOSS));
     this.allowed = Set.copyOf(allowed);
     add(nodes.kinds());
     add(links.kinds());
@@ -59,27 +59,27 @@ public final class RandomFaults<N extends ExploredNode> {
    * @param use what is done now and then with a node that is well: so nodes notice in that way too
    *     what is wrong with the ring
    */
-  public void rage(Duration lasts, Consumer<ExploreProcess<N>> use) {
-    end = stage.simulation().now() + lasts.toNanos();
+  public void run(Duration duration, Consumer<SimulatedProcess<N>> use) {
+    end = context.simulation().now() + duration.toNanos();
     ring.faultsBegin();
-    stage.story().tell("faults begin, one in " + mean.toMillis() + " ms on average");
+    context.log().add("faults begin, one in " + mean.toMillis() + " ms on average");
     next();
     use(use);
-    stage.simulation().run(lasts);
-    links.mend();
-    ring.processes().forEach(process -> stage.simulation().drift(process.self().id(), 0));
-    stage.story().tell("faults end");
+    context.simulation().run(duration);
+    links.restore();
+    ring.processes().forEach(process -> context.simulation().drift(process.self().id(), 0));
+    context.log().add("faults end");
     ring.faultsEnd();
   }
 
   private Duration left() {
-    return Duration.ofNanos(Math.max(0, end - stage.simulation().now()));
+    return Duration.ofNanos(Math.max(0, end - context.simulation().now()));
   }
 
   private void next() {
-    Duration gap = random.chance(CONCURRENCY) ? Duration.ZERO : random.about(mean);
+    Duration gap = random.chance(SIMULTANEOUS_PROBABILITY) ? Duration.ZERO : random.about(mean);
     if (!kinds.isEmpty() && gap.compareTo(left()) < 0) {
-      stage
+      context
           .simulation()
           .at(
               gap,
@@ -90,14 +90,14 @@ public final class RandomFaults<N extends ExploredNode> {
     }
   }
 
-  private void use(Consumer<ExploreProcess<N>> use) {
-    if (BETWEEN_USES.compareTo(left()) < 0) {
-      stage
+  private void use(Consumer<SimulatedProcess<N>> use) {
+    if (USE_INTERVAL.compareTo(left()) < 0) {
+      context
           .simulation()
           .at(
-              BETWEEN_USES,
+              USE_INTERVAL,
               () -> {
-                List<ExploreProcess<N>> awake = ring.awake();
+                List<SimulatedProcess<N>> awake = ring.awake();
                 if (!awake.isEmpty()) {
                   use.accept(random.pick(awake));
                 }

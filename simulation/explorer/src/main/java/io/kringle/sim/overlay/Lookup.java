@@ -10,7 +10,7 @@ import java.time.Duration;
  */
 public record Lookup(int number) implements Message {
   /** How long a lookup may take; one that takes longer is lost. */
-  public static final Duration LONGEST = Duration.ofSeconds(30);
+  public static final Duration MAX_DURATION = Duration.ofSeconds(30);
 
   static final int WIRE_NUMBER = 1_000;
 }

@@ -45,7 +45,7 @@ final class LookupLog {
       return;
     }
     long delay = now - lookup.at;
-    if (delay > Lookup.LONGEST.toNanos()) {
+    if (delay > Lookup.MAX_DURATION.toNanos()) {
       late++;
       wentAstray(number);
       return;

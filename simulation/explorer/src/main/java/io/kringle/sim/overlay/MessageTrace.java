@@ -22,7 +22,7 @@ public final class MessageTrace implements Simulation.Watcher {
   private final OptionalInt lookup;
   private final Optional<String> node;
   private final Consumer<String> lines;
-  private int told;
+  private int printed;
 
   /**
    * A trace of nothing yet.
@@ -42,11 +42,11 @@ public final class MessageTrace implements Simulation.Watcher {
 
   @Override
   public void delivered(long now, Peer from, Peer to, Message message) {
-    if (told < MAX_LINES && (concerns(from) || concerns(to) || carriesIt(message))) {
-      told++;
+    if (printed < MAX_LINES && (concerns(from) || concerns(to) || carriesIt(message))) {
+      printed++;
       lines.accept(
           String.format(Locale.ROOT, "%12.6f s  %s -> %s  %s", now / 1e9, from, to, message));
-      if (told == MAX_LINES) {
+      if (printed == MAX_LINES) {
         lines.accept("and more, after " + MAX_LINES + " lines");
       }
     }

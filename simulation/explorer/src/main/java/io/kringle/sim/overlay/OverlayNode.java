@@ -21,12 +21,12 @@ import io.kringle.routing.RouterConfig;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.routing.messages.RoutingWireNumbers;
 import io.kringle.routing.secure.SecureRoutingConfig;
-import io.kringle.sim.ExploredNode;
+import io.kringle.sim.NodeUnderTest;
 import java.util.List;
 import java.util.function.Consumer;
 
 /** A node of the ring and the routing alone. */
-public final class OverlayNode implements ExploredNode {
+public final class OverlayNode implements NodeUnderTest {
   private final Ring ring;
   private final Router router;
 
@@ -107,7 +107,7 @@ public final class OverlayNode implements ExploredNode {
   }
 
   /** Looks for the owner of a key; the node must be in a ring. */
-  public void look(Id key, Lookup lookup) {
+  public void startLookup(Id key, Lookup lookup) {
     router.route(key, lookup);
   }
 

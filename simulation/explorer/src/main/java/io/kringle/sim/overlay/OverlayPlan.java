@@ -34,14 +34,14 @@ public record OverlayPlan(
   private static final int MAX_NODES = 100_000;
   private static final int MAX_LOOKUPS = 10_000_000;
   private static final double MAX_LOSS = 0.5;
-  private static final Duration LONGEST = Duration.ofDays(7);
+  private static final Duration MAX_DURATION = Duration.ofDays(7);
   private static final Duration MIN_SESSION = Duration.ofSeconds(1);
 
   /** Checks the ranges. */
   public OverlayPlan {
     CountLimits.check("--nodes", nodes, MAX_NODES);
     CountLimits.check("--lookups", lookups, 0, MAX_LOOKUPS);
-    CountLimits.check("--duration", duration, LONGEST);
+    CountLimits.check("--duration", duration, MAX_DURATION);
     if (!(loss >= 0 && loss <= MAX_LOSS)) {
       throw new IllegalArgumentException(
           "--loss must be between 0 and " + MAX_LOSS + ", was " + loss);

@@ -37,7 +37,7 @@ import java.util.function.LongConsumer;
  * <p>To be called in the order {@link #form}, {@link #lookUp}, {@link #report}.
  */
 public final class OverlaySimulation {
-  private static final Duration BETWEEN_JOINS = Duration.ofMillis(20);
+  private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
   private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration SETTLING = Duration.ofMinutes(3);
 
@@ -83,12 +83,12 @@ public final class OverlaySimulation {
         plan.latencies().isPresent()
             ? Latencies.matrix(plan.latencies().get())
             : Latencies.euclid(plan.seed());
-    simulation = new Simulation(plan.seed(), latencies, this::onItsWay);
+    simulation = new Simulation(plan.seed(), latencies, this::inTransit);
     random = new SplittableRandom(plan.seed());
     population = new Population(random);
   }
 
-  private Message onItsWay(Message message) {
+  private Message inTransit(Message message) {
     sent++;
     if (looking) {
       byType.merge(message.getClass().getSimpleName(), 1L, Long::sum);
@@ -106,7 +106,7 @@ public final class OverlaySimulation {
   public void form(LongConsumer progress) {
     for (int i = 0; i < plan.nodes(); i++) {
       start(String.valueOf(i));
-      simulation.run(BETWEEN_JOINS);
+      simulation.run(JOIN_INTERVAL);
       progress.accept(population.size());
     }
     if (!simulation.runUntil(() -> population.size() == plan.nodes(), MAX_FORMING)) {
@@ -125,7 +125,7 @@ public final class OverlaySimulation {
   }
 
   private void enter(Peer peer, String name, long begun) {
-    List<Endpoint> doors = population.doors();
+    List<Endpoint> doors = population.contactPoints();
     simulation.start(
         peer,
         world -> {
@@ -151,7 +151,7 @@ public final class OverlaySimulation {
       joined(node, begun);
     } else {
       joinsFailed++;
-      node.join(population.doors(), again -> entered(node, begun, again));
+      node.join(population.contactPoints(), again -> entered(node, begun, again));
     }
   }
 
@@ -218,7 +218,7 @@ public final class OverlaySimulation {
       if (population.size() > 0) {
         OverlayNode by = population.any();
         log.begin(i, by.id(), simulation.now());
-        by.look(Id.random(random), new Lookup(i));
+        by.startLookup(Id.random(random), new Lookup(i));
       }
       progress.accept(i + 1L);
     }
@@ -228,7 +228,7 @@ public final class OverlaySimulation {
     long lookups = byType.getOrDefault(RoutingMessage.Hop.class.getSimpleName(), 0L);
     maintenance = (simulation.messages() - before - lookups) / nodeSeconds;
     joinMillis = joinMillis.isEmpty() ? joinsBefore : joinMillis;
-    simulation.runUntil(() -> !log.hasOpen(), Lookup.LONGEST);
+    simulation.runUntil(() -> !log.hasOpen(), Lookup.MAX_DURATION);
   }
 
   private void passUntil(long time) {

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * circle.
  */
 public final class Population {
-  private static final int DOORS = 3;
+  private static final int CONTACT_POINTS = 3;
 
   private final SplittableRandom random;
   private final List<OverlayNode> members = new ArrayList<>();
@@ -59,9 +59,9 @@ public final class Population {
   }
 
   /** A few nodes to ask for the way in; none if the ring is empty. */
-  public List<Endpoint> doors() {
+  public List<Endpoint> contactPoints() {
     List<Endpoint> doors = new ArrayList<>();
-    for (int i = 0; i < Math.min(DOORS, members.size()); i++) {
+    for (int i = 0; i < Math.min(CONTACT_POINTS, members.size()); i++) {
       doors.add(any().endpoint());
     }
     return doors;

@@ -31,7 +31,7 @@ final class RepairLookups {
     }
 
     boolean isLost() {
-      return !took(longest -> longest <= Lookup.LONGEST.toNanos());
+      return !took(longest -> longest <= Lookup.MAX_DURATION.toNanos());
     }
 
     boolean isMisdelivered() {
@@ -46,14 +46,14 @@ final class RepairLookups {
       return arrived.map(at -> at - begun).filter(delay).isPresent();
     }
 
-    String story() {
+    String log() {
       return String.format(
           Locale.ROOT,
           "the lookup of %s from %s, begun after %.2f s, %s",
           key,
           by,
           begun / 1e9,
-          misdelivered.orElse("arrived nowhere within " + Lookup.LONGEST.toSeconds() + " s"));
+          misdelivered.orElse("arrived nowhere within " + Lookup.MAX_DURATION.toSeconds() + " s"));
     }
   }
 
@@ -79,7 +79,7 @@ final class RepairLookups {
         entries.size(),
         (int) entries.stream().filter(Entry::isLost).count(),
         (int) entries.stream().filter(Entry::isMisdelivered).count(),
-        Duration.ofNanos(lastWrong().map(entry -> entry.begun).orElse(0L)),
+        Duration.ofNanos(lastFailure().map(entry -> entry.begun).orElse(0L)),
         Duration.ofNanos(
             entries.stream()
                 .filter(Entry::isSlow)
@@ -89,12 +89,12 @@ final class RepairLookups {
   }
 
   /** What happened to the last one that went wrong, in words; empty if none did. */
-  Optional<String> lastWrongStory() {
-    return lastWrong().map(Entry::story);
+  Optional<String> describeLastFailure() {
+    return lastFailure().map(Entry::log);
   }
 
   /** They are in the order in which they began. */
-  private Optional<Entry> lastWrong() {
+  private Optional<Entry> lastFailure() {
     return entries.stream()
         .filter(entry -> entry.isLost() || entry.isMisdelivered())
         .reduce((earlier, later) -> later);

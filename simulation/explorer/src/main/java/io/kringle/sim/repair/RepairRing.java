@@ -50,12 +50,12 @@ final class RepairRing {
 
   RepairRing(long seed, Latencies latencies, WorldFilter filter) {
     this.filter = filter;
-    simulation = new Simulation(seed, latencies, this::onItsWay);
+    simulation = new Simulation(seed, latencies, this::inTransit);
     random = new SplittableRandom(seed);
     population = new Population(random);
   }
 
-  private Message onItsWay(Message message) {
+  private Message inTransit(Message message) {
     sent++;
     boolean throughBytes = started <= SMALL || sent % SAMPLED == 0;
     return throughBytes ? codec.decode(codec.encode(message)) : message;
@@ -71,7 +71,7 @@ final class RepairRing {
   void start() {
     Id id = Id.random(random);
     Peer peer = new Peer(id, new Endpoint("node-" + started++, 7400), 1);
-    List<Endpoint> doors = population.doors();
+    List<Endpoint> doors = population.contactPoints();
     long now = simulation.now();
     simulation.start(peer, world -> enter(new Assembly(peer, world).node, doors, now));
   }
@@ -89,7 +89,7 @@ final class RepairRing {
   private void entered(OverlayNode node, long start, Result<Id> result) {
     if (result instanceof Result.Failed<Id> failed) {
       refusals.add(node.ring().self() + ": " + failed.failure());
-      node.join(population.doors(), again -> entered(node, start, again));
+      node.join(population.contactPoints(), again -> entered(node, start, again));
     } else {
       population.add(node);
       joinMillis.add((simulation.now() - start) / 1e6);
@@ -165,10 +165,10 @@ final class RepairRing {
   }
 
   /** A random node looks up a random key. */
-  void look() {
+  void startLookup() {
     OverlayNode by = population.any();
     Id key = Id.random(random);
-    by.look(key, lookups.begin(key, by.ring().self(), sinceTheFault()));
+    by.startLookup(key, lookups.begin(key, by.ring().self(), sinceTheFault()));
   }
 
   // ---- what is seen of them

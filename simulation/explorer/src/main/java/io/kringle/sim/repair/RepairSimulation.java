@@ -15,24 +15,24 @@ import java.util.function.Supplier;
 /**
  * How long a ring takes to be whole again after one big fault, on its ring and routing layers
  * alone, in one thread and in virtual time: nodes join one after the other and get to know each
- * other, and then it happens. What is to hold is the mark: {@link #MARK} after a crash every lookup
- * arrives where it should; as long after a cut is healed there is one ring; and no node of a crowd
- * is refused. In any case there is one ring within {@link #LONGEST}.
+ * other, and then it happens. What is to hold is the mark: {@link #TARGET} after a crash every
+ * lookup arrives where it should; as long after a cut is healed there is one ring; and no node of a
+ * crowd is refused. In any case there is one ring within {@link #MAX_DURATION}.
  *
  * <p>To be called in the order {@link #form}, {@link #repair}.
  */
 public final class RepairSimulation {
   /** How long a repair may take. */
-  static final Duration MARK = Duration.ofSeconds(60);
+  static final Duration TARGET = Duration.ofSeconds(60);
 
   /** How long a repair is waited for. */
-  static final Duration LONGEST = Duration.ofMinutes(10);
+  static final Duration MAX_DURATION = Duration.ofMinutes(10);
 
-  private static final Duration BETWEEN_JOINS = Duration.ofMillis(20);
+  private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
   private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration SETTLING = Duration.ofMinutes(3);
   private static final Duration CUT = Duration.ofMinutes(10);
-  private static final Duration BETWEEN_LOOKUPS = Duration.ofMillis(10);
+  private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(10);
   private static final int LOOKUPS = 12_000;
 
   private final RepairPlan plan;
@@ -67,7 +67,7 @@ public final class RepairSimulation {
   public void form(LongConsumer progress) {
     for (int i = 0; i < plan.nodes(); i++) {
       ring.start();
-      simulation.run(BETWEEN_JOINS);
+      simulation.run(JOIN_INTERVAL);
       progress.accept(ring.size());
     }
     if (!simulation.runUntil(() -> ring.size() == plan.nodes(), MAX_FORMING)) {
@@ -94,18 +94,18 @@ public final class RepairSimulation {
 
   private RepairReport crash(LongConsumer progress) {
     ring.vanish(ring.half());
-    look(LOOKUPS);
-    RepairWatch watch = watch(ring::disagreement, progress);
-    watch.watch(BETWEEN_LOOKUPS.multipliedBy(LOOKUPS).plus(Lookup.LONGEST), LONGEST);
+    startLookup(LOOKUPS);
+    AgreementMonitor watch = watch(ring::disagreement, progress);
+    watch.watch(LOOKUP_INTERVAL.multipliedBy(LOOKUPS).plus(Lookup.MAX_DURATION), MAX_DURATION);
     RepairFigures.Crash figures = ring.lookups().figures();
-    Optional<String> wrong = ring.lookups().lastWrongStory();
-    return report(figures, watch, wrong.filter(story -> isTooLate(figures.correctAfter())));
+    Optional<String> violation = ring.lookups().describeLastFailure();
+    return report(figures, watch, violation.filter(log -> isTooLate(figures.correctAfter())));
   }
 
-  private void look(int count) {
-    ring.look();
+  private void startLookup(int count) {
+    ring.startLookup();
     if (count > 1) {
-      simulation.at(BETWEEN_LOOKUPS, () -> look(count - 1));
+      simulation.at(LOOKUP_INTERVAL, () -> startLookup(count - 1));
     }
   }
 
@@ -113,14 +113,14 @@ public final class RepairSimulation {
     List<OverlayNode> half = ring.half();
     List<OverlayNode> others = ring.othersThan(half);
     ring.cut(half, others);
-    RepairWatch apart =
+    AgreementMonitor apart =
         watch(
             () -> RepairRing.disagreement(half).or(() -> RepairRing.disagreement(others)),
             progress);
     apart.watch(CUT, CUT);
     simulation.network().heal();
-    RepairWatch together = watch(ring::disagreement, progress);
-    together.watch(Duration.ZERO, LONGEST);
+    AgreementMonitor together = watch(ring::disagreement, progress);
+    together.watch(Duration.ZERO, MAX_DURATION);
     Optional<String> late =
         together
             .agreedAfter()
@@ -133,8 +133,8 @@ public final class RepairSimulation {
     for (int i = 0; i < plan.crowd(); i++) {
       ring.start();
     }
-    RepairWatch watch = watch(ring::disagreement, progress);
-    watch.watch(Duration.ZERO, LONGEST);
+    AgreementMonitor watch = watch(ring::disagreement, progress);
+    watch.watch(Duration.ZERO, MAX_DURATION);
     List<String> refusals = ring.refusals();
     return report(
         new RepairFigures.Crowd(plan.crowd(), refusals.size(), ring.joinMillis()),
@@ -142,20 +142,24 @@ public final class RepairSimulation {
         refusals.stream().findFirst().map(first -> "refused: " + first));
   }
 
-  private RepairWatch watch(Supplier<Optional<String>> disagreement, LongConsumer progress) {
-    return new RepairWatch(simulation, disagreement, progress);
+  private AgreementMonitor watch(Supplier<Optional<String>> disagreement, LongConsumer progress) {
+    return new AgreementMonitor(simulation, disagreement, progress);
   }
 
   private static boolean isTooLate(Duration after) {
-    return after.compareTo(MARK) > 0;
+    return after.compareTo(TARGET) > 0;
   }
 
-  private RepairReport report(RepairFigures figures, RepairWatch watch, Optional<String> late) {
+  private RepairReport report(
+      RepairFigures figures, AgreementMonitor watch, Optional<String> late) {
     Optional<String> never =
         watch.agreedAfter().isPresent()
             ? Optional.empty()
             : Optional.of(
-                "no one ring within " + LONGEST.toSeconds() + " s: " + watch.lastDisagreement());
+                "no one ring within "
+                    + MAX_DURATION.toSeconds()
+                    + " s: "
+                    + watch.lastDisagreement());
     return new RepairReport(
         plan,
         figures,

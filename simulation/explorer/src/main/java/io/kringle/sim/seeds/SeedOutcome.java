@@ -9,8 +9,8 @@ public interface SeedOutcome {
   long seed();
 
   /** What was not as it must be, in words; empty if all was well. */
-  Optional<String> wrong();
+  Optional<String> violation();
 
   /** What was done to the ring, line by line. */
-  List<String> story();
+  List<String> log();
 }

@@ -12,11 +12,11 @@ import java.util.Set;
  * @param last the last of them; at most {@value #MAX_SEEDS} in all
  * @param nodes how many nodes a ring starts with, 1 to {@value #MAX_NODES}
  * @param faults which may happen
- * @param lasts the virtual time that faults go on for; at most an hour
+ * @param duration the virtual time that faults go on for; at most an hour
  * @param threads how many seeds run at a time, 1 to {@value #MAX_THREADS}
  */
 public record SeedPlan(
-    long first, long last, int nodes, Set<FaultKind> faults, Duration lasts, int threads) {
+    long first, long last, int nodes, Set<FaultKind> faults, Duration duration, int threads) {
   /** The largest ring. */
   public static final int MAX_NODES = 50;
 
@@ -26,7 +26,7 @@ public record SeedPlan(
   /** The most threads. */
   public static final int MAX_THREADS = 256;
 
-  private static final Duration LONGEST = Duration.ofHours(1);
+  private static final Duration MAX_DURATION = Duration.ofHours(1);
 
   /** Checks the ranges. */
   public SeedPlan {
@@ -34,7 +34,7 @@ public record SeedPlan(
     CountLimits.checkSeeds(first, last, MAX_SEEDS);
     CountLimits.check("--nodes", nodes, MAX_NODES);
     CountLimits.check("--threads", threads, MAX_THREADS);
-    CountLimits.check("--seconds", lasts, LONGEST);
+    CountLimits.check("--seconds", duration, MAX_DURATION);
   }
 
   /** How many runs that makes. */

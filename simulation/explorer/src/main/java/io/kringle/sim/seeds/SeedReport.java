@@ -14,7 +14,7 @@ public interface SeedReport<O extends SeedOutcome> {
 
   /** Those where something was wrong. */
   default List<O> failures() {
-    return outcomes().stream().filter(outcome -> outcome.wrong().isPresent()).toList();
+    return outcomes().stream().filter(outcome -> outcome.violation().isPresent()).toList();
   }
 
   /** The seed of the first of them. */

@@ -20,7 +20,7 @@ public final class SeedRuns {
     LongFunction<T> told =
         seed -> {
           T outcome = one.apply(seed);
-          outcome.wrong().ifPresent(wrong -> progress.failed(outcome));
+          outcome.violation().ifPresent(violation -> progress.failed(outcome));
           return outcome;
         };
     return run(plan.first(), plan.count(), plan.threads(), told, progress);

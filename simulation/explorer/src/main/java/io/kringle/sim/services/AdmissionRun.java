@@ -35,14 +35,14 @@ final class AdmissionRun {
   private static final int CALLS = 80;
   private static final int CALLS_FOR_A_TASK = 10;
   private static final int KEYS = 4;
-  private static final int MIN_URGENT = 3;
+  private static final int LOWEST_PRIORITY = 3;
   private static final double IS_STRUCK = 0.025;
   private static final double MAX_LOST = 0.05;
   private static final double MAX_DOUBLED = 0.3;
-  private static final Duration BETWEEN_CALLS = Duration.ofMillis(8);
-  private static final Duration SHORTEST = Duration.ofMillis(20);
+  private static final Duration CALL_INTERVAL = Duration.ofMillis(8);
+  private static final Duration MIN_DURATION = Duration.ofMillis(20);
   private static final Duration MAX_WORK = Duration.ofMillis(300);
-  private static final Duration LONGEST = Duration.ofMillis(1_500);
+  private static final Duration MAX_DURATION = Duration.ofMillis(1_500);
 
   private record Offer(String name, boolean isAnywhere, List<ResourceRequest> needs) {}
 
@@ -67,7 +67,7 @@ final class AdmissionRun {
   private final Set<FaultKind> faults;
   private final int declared;
   private final SeededRandom random;
-  private final AdmissionLog log = new AdmissionLog();
+  private final AdmissionChecker checker = new AdmissionChecker();
   private final Set<Id> ids = new TreeSet<>();
   private long traceHash;
 
@@ -85,16 +85,16 @@ final class AdmissionRun {
 
   /** An outcome, with what is wrong with admission for its seed if nothing else is. */
   static ServicesOutcome after(ServicesOutcome outcome, ServicesPlan plan) {
-    Optional<String> wrong =
+    Optional<String> violation =
         outcome
-            .wrong()
-            .or(new AdmissionRun(outcome.seed(), plan.seeds().faults(), CAPACITY)::wrong);
+            .violation()
+            .or(new AdmissionRun(outcome.seed(), plan.seeds().faults(), CAPACITY)::violation);
     return new ServicesOutcome(
-        outcome.seed(), wrong, outcome.counts(), outcome.traceHash(), outcome.story());
+        outcome.seed(), violation, outcome.counts(), outcome.traceHash(), outcome.log());
   }
 
   /** Runs it to its end, and returns what was not as it must be. */
-  Optional<String> wrong() {
+  Optional<String> violation() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder()
             .nodes(NODES)
@@ -104,17 +104,17 @@ final class AdmissionRun {
             .service(this::offerAll)
             .start()) {
       ring.duplicate(faults.contains(FaultKind.DUPLICATION) ? random.upTo(MAX_DOUBLED) : 0);
-      askForTooMuch(ring);
+      requestTooMuch(ring);
       ring.lose(faults.contains(FaultKind.LOSS) ? random.upTo(MAX_LOST) : 0);
       overload(ring);
       ring.heal();
       // A call may wait for the end of a pause before its own time begins.
-      ring.run(LONGEST.multipliedBy(2));
+      ring.run(MAX_DURATION.multipliedBy(2));
       traceHash = ring.traceHash();
     } catch (AssertionError broken) {
-      log.wrong(String.valueOf(broken.getMessage()));
+      checker.violation(String.valueOf(broken.getMessage()));
     }
-    return log.verdict().map(what -> "admission: " + what);
+    return checker.verdict().map(what -> "admission: " + what);
   }
 
   /** A digest of every delivery of the run. */
@@ -122,9 +122,9 @@ final class AdmissionRun {
     return traceHash;
   }
 
-  private void askForTooMuch(SimulatedRing<Kringle> ring) {
-    ring.get(call(ring.node(0), HUGE, LONGEST), LONGEST.multipliedBy(2));
-    log.asked(
+  private void requestTooMuch(SimulatedRing<Kringle> ring) {
+    ring.get(call(ring.node(0), HUGE, MAX_DURATION), MAX_DURATION.multipliedBy(2));
+    checker.asked(
         IntStream.range(0, NODES)
             .mapToObj(
                 node ->
@@ -147,24 +147,24 @@ final class AdmissionRun {
       } else if (!blows.isEmpty() && random.chance(IS_STRUCK)) {
         strike(ring, node, random.pick(blows));
       } else if (ring.joined(node).toCompletableFuture().isDone()) {
-        call(ring.node(node), random.pick(OFFERS), random.between(SHORTEST, LONGEST));
+        call(ring.node(node), random.pick(OFFERS), random.between(MIN_DURATION, MAX_DURATION));
         if (i % CALLS_FOR_A_TASK == 0) {
           tasks(ring.node(node)).enqueue(i);
         }
       }
-      ring.run(random.about(BETWEEN_CALLS));
+      ring.run(random.about(CALL_INTERVAL));
     }
   }
 
   private void strike(SimulatedRing<Kringle> ring, int node, FaultKind how) {
     String id = ring.node(node).id();
-    log.struck(id);
+    checker.struck(id);
     switch (how) {
       case CRASH -> {
-        log.crashed(id);
+        checker.crashed(id);
         ring.crash(node);
       }
-      case PAUSE -> ring.pause(node, random.between(SHORTEST, LONGEST));
+      case PAUSE -> ring.pause(node, random.between(MIN_DURATION, MAX_DURATION));
       default ->
           ring.partition(
               List.of(node),
@@ -180,15 +180,16 @@ final class AdmissionRun {
         ids.stream()
             .reduce((one, other) -> place.isCloserTo(one, other) ? one : other)
             .orElseThrow();
-    int number = log.called(node.id(), owner.toString());
+    int number = checker.called(node.id(), owner.toString());
     if (offer.equals(REMEMBERED)) {
-      log.remembered(number);
+      checker.remembered(number);
     }
     return service(node, offer)
-        .call(key, number, CallOptions.timeout(timeout).priority(random.between(0, MIN_URGENT)))
+        .call(
+            key, number, CallOptions.timeout(timeout).priority(random.between(0, LOWEST_PRIORITY)))
         .handle(
             (answer, failure) -> {
-              log.ended(
+              checker.ended(
                   number,
                   failure instanceof KringleException known
                       && known.kind() == KringleException.Kind.OVERLOADED);
@@ -218,7 +219,7 @@ final class AdmissionRun {
 
   private CompletionStage<Integer> handle(
       Kringle node, Map<String, Double> used, Offer offer, int number) {
-    log.handled(number, node.id());
+    checker.handled(number, node.id());
     return use(node, used, offer).thenApply(over -> number);
   }
 
@@ -227,13 +228,14 @@ final class AdmissionRun {
     for (ResourceRequest need : offer.needs()) {
       double sum = used.merge(need.resource(), need.amount(), Double::sum);
       if (sum > CAPACITY) {
-        log.wrong("node " + node.id() + " uses " + need.resource() + " " + sum + " of " + CAPACITY);
+        checker.violation(
+            "node " + node.id() + " uses " + need.resource() + " " + sum + " of " + CAPACITY);
       }
     }
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     node.clock()
         .after(
-            random.between(SHORTEST, MAX_WORK),
+            random.between(MIN_DURATION, MAX_WORK),
             () -> {
               offer
                   .needs()

@@ -6,9 +6,9 @@ import io.kringle.TaskOptions;
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.TaskQueues.Outcome;
@@ -39,14 +39,14 @@ final class BacklogCheck {
 
   private final Simulation simulation;
   private final SeededRandom random;
-  private final ExploreRing<StackNode> ring;
+  private final SimulatedCluster<StackNode> ring;
 
   /** Whether a request failed, so that the contents of a queue are unknown. */
   private boolean isInconclusive;
 
-  BacklogCheck(ExploreStage stage, ExploreRing<StackNode> ring) {
-    this.simulation = stage.simulation();
-    this.random = stage.random();
+  BacklogCheck(RunContext context, SimulatedCluster<StackNode> ring) {
+    this.simulation = context.simulation();
+    this.random = context.random();
     this.ring = ring;
   }
 
@@ -107,7 +107,7 @@ final class BacklogCheck {
   }
 
   /** Returns the terms of all replicas, which change with any leader. */
-  static List<Long> terms(ExploreRing<StackNode> ring) {
+  static List<Long> terms(SimulatedCluster<StackNode> ring) {
     return ring.up().stream()
         .flatMap(process -> process.node().orElseThrow().arcs().stream())
         .map(ArcStatus::term)

@@ -25,7 +25,7 @@ final class ClaimChecker extends ForwardingCollections {
 
   private final World world;
   private final Codec codec;
-  private final TaskLog log;
+  private final TaskChecker checker;
 
   /** When each session of a worker was heard last. */
   private final Map<Worker, Map<Long, Long>> heard = new HashMap<>();
@@ -35,11 +35,11 @@ final class ClaimChecker extends ForwardingCollections {
 
   private record Worker(Id collection, Id node) {}
 
-  ClaimChecker(ItemCollections collections, World world, Codec codec, TaskLog log) {
+  ClaimChecker(ItemCollections collections, World world, Codec codec, TaskChecker checker) {
     super(collections);
     this.world = world;
     this.codec = codec;
-    this.log = log;
+    this.checker = checker;
   }
 
   @Override
@@ -70,7 +70,7 @@ final class ClaimChecker extends ForwardingCollections {
           heard.getOrDefault(new Worker(collection, claim.node()), new HashMap<>());
       Long last = sessions.get(claim.session());
       if (last != null && sessions.size() == 1 && world.now() - last < LEASE) {
-        log.wrong(claim + " was taken from a node that was not silent");
+        checker.violation(claim + " was taken from a node that was not silent");
       }
     }
   }

@@ -8,7 +8,7 @@ import io.kringle.sim.seeds.SeedRuns;
 
 /**
  * Tasks that are added and run in small rings under random faults, one ring for each seed: {@link
- * ServicesRun} says what is done and what has to hold.
+ * TasksRun} says what is done and what has to hold.
  */
 public final class ExploreServices {
   private final ServicesPlan plan;
@@ -30,9 +30,9 @@ public final class ExploreServices {
   /** A story is worth its memory where something went wrong, and where it is the only one. */
   private ServicesOutcome outcomeOf(long seed) {
     ServicesOutcome outcome =
-        new ServicesRun(seed, plan, new KryoCodec(Schemas.all()), WorldFilter.NONE).run();
+        new TasksRun(seed, plan, new KryoCodec(Schemas.all()), WorldFilter.NONE).run();
     outcome = AdmissionRun.after(outcome, plan);
-    boolean worthTelling = outcome.wrong().isPresent() || plan.seeds().count() == 1;
+    boolean worthTelling = outcome.violation().isPresent() || plan.seeds().count() == 1;
     return worthTelling ? outcome : outcome.withoutStory();
   }
 }

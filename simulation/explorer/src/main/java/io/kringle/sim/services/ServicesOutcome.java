@@ -8,21 +8,21 @@ import java.util.Optional;
  * What came of one seed.
  *
  * @param seed which
- * @param wrong what was not as it must be, in words; empty if all was well
+ * @param violation what was not as it must be, in words; empty if all was well
  * @param counts what happened to tasks
  * @param traceHash a digest of every delivery in its order
- * @param story what was done to the ring, line by line
+ * @param log what was done to the ring, line by line
  */
 public record ServicesOutcome(
-    long seed, Optional<String> wrong, ServicesCounts counts, long traceHash, List<String> story)
+    long seed, Optional<String> violation, ServicesCounts counts, long traceHash, List<String> log)
     implements SeedOutcome {
 
   /** Copies the story. */
   public ServicesOutcome {
-    story = List.copyOf(story);
+    log = List.copyOf(log);
   }
 
   ServicesOutcome withoutStory() {
-    return new ServicesOutcome(seed, wrong, counts, traceHash, List.of());
+    return new ServicesOutcome(seed, violation, counts, traceHash, List.of());
   }
 }

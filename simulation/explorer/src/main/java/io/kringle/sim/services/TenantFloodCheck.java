@@ -4,9 +4,9 @@ import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.TaskQueues.Outcome;
@@ -43,7 +43,7 @@ final class TenantFloodCheck implements TaskQueues.Performer {
 
   private final Simulation simulation;
   private final SeededRandom random;
-  private final ExploreRing<StackNode> ring;
+  private final SimulatedCluster<StackNode> ring;
   private final StackNode origin;
   private final StackNode worker;
 
@@ -56,16 +56,16 @@ final class TenantFloodCheck implements TaskQueues.Performer {
   private int beforeSmall;
   private int unanswered;
 
-  TenantFloodCheck(ExploreStage stage, ExploreRing<StackNode> ring) {
-    this.simulation = stage.simulation();
-    this.random = stage.random();
+  TenantFloodCheck(RunContext context, SimulatedCluster<StackNode> ring) {
+    this.simulation = context.simulation();
+    this.random = context.random();
     this.ring = ring;
     this.origin = random.pick(ring.awake()).node().orElseThrow();
     this.worker = random.pick(ring.awake()).node().orElseThrow();
   }
 
   /** Runs it; what was not as promised. */
-  Optional<String> wrong() {
+  Optional<String> violation() {
     add(TASKS, "large", Duration.ZERO);
     add(1, SMALL, Duration.ZERO);
     List<Long> terms = BacklogCheck.terms(ring);

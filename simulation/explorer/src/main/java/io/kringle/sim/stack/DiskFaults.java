@@ -1,9 +1,9 @@
 package io.kringle.sim.stack;
 
 import io.kringle.replication.SpaceLevel;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.Fault;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.storage.SimulatedDisk;
@@ -16,15 +16,15 @@ import java.util.SplittableRandom;
 final class DiskFaults {
   private static final Duration FASTEST = Duration.ofMillis(5);
   private static final Duration SLOWEST = Duration.ofSeconds(1);
-  private static final Duration SHORTEST = Duration.ofMillis(200);
-  private static final Duration LONGEST = Duration.ofSeconds(30);
-  private static final int MAX_CONCURRENCY = 4;
+  private static final Duration MIN_DURATION = Duration.ofMillis(200);
+  private static final Duration MAX_DURATION = Duration.ofSeconds(30);
+  private static final int MAX_VICTIMS = 4;
 
-  private final ExploreStage stage;
-  private final ExploreRing<StackNode> ring;
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
 
-  DiskFaults(ExploreStage stage, ExploreRing<StackNode> ring) {
-    this.stage = stage;
+  DiskFaults(RunContext context, SimulatedCluster<StackNode> ring) {
+    this.context = context;
     this.ring = ring;
   }
 
@@ -40,45 +40,45 @@ final class DiskFaults {
   }
 
   private int several() {
-    return stage.random().between(2, MAX_CONCURRENCY);
+    return context.random().between(2, MAX_VICTIMS);
   }
 
-  private List<ExploreProcess<StackNode>> some(int count) {
-    return stage.random().some(ring.processes(), count);
+  private List<SimulatedProcess<StackNode>> some(int count) {
+    return context.random().some(ring.processes(), count);
   }
 
-  private Duration lasts() {
-    return stage.random().between(SHORTEST, LONGEST);
+  private Duration duration() {
+    return context.random().between(MIN_DURATION, MAX_DURATION);
   }
 
   private void slow(int count) {
-    for (ExploreProcess<StackNode> victim : some(count)) {
-      Duration time = stage.random().between(FASTEST, SLOWEST);
-      Duration lasts = lasts();
-      tell(victim, "takes " + time.toMillis() + " ms", lasts);
+    for (SimulatedProcess<StackNode> victim : some(count)) {
+      Duration time = context.random().between(FASTEST, SLOWEST);
+      Duration duration = duration();
+      tell(victim, "takes " + time.toMillis() + " ms", duration);
       victim.disk().delay(time);
-      stage.simulation().at(lasts, () -> victim.disk().delay(SimulatedDisk.QUICK));
+      context.simulation().at(duration, () -> victim.disk().delay(SimulatedDisk.QUICK));
     }
   }
 
   /** There is little room or none, and the node can see it. */
   private void fill(int count) {
-    for (ExploreProcess<StackNode> victim : some(count)) {
-      SpaceLevel room = stage.random().chance(0.5) ? SpaceLevel.LOW : SpaceLevel.FULL;
-      Duration lasts = lasts();
-      tell(victim, "has " + room.name().toLowerCase(Locale.ROOT) + " room", lasts);
+    for (SimulatedProcess<StackNode> victim : some(count)) {
+      SpaceLevel room = context.random().chance(0.5) ? SpaceLevel.LOW : SpaceLevel.FULL;
+      Duration duration = duration();
+      tell(victim, "has " + room.name().toLowerCase(Locale.ROOT) + " room", duration);
       victim.disk().room(room);
-      stage.simulation().at(lasts, () -> victim.disk().room(SpaceLevel.OK));
+      context.simulation().at(duration, () -> victim.disk().room(SpaceLevel.OK));
     }
   }
 
   /** Whatever is written fails. */
   private void refuse(int count) {
-    for (ExploreProcess<StackNode> victim : some(count)) {
-      Duration lasts = lasts();
-      tell(victim, "takes nothing", lasts);
+    for (SimulatedProcess<StackNode> victim : some(count)) {
+      Duration duration = duration();
+      tell(victim, "takes nothing", duration);
       victim.disk().full(true);
-      stage.simulation().at(lasts, () -> relieve(victim));
+      context.simulation().at(duration, () -> relieve(victim));
     }
   }
 
@@ -86,10 +86,10 @@ final class DiskFaults {
    * The operator makes room on the disk, and starts the process anew if its replicas have stopped
    * for want of it.
    */
-  private void relieve(ExploreProcess<StackNode> victim) {
+  private void relieve(SimulatedProcess<StackNode> victim) {
     victim.disk().full(false);
     if (victim.isUp() && victim.disk().isFaulty()) {
-      stage.story().tell(victim + " has room again, and is killed to be started anew");
+      context.log().add(victim + " has room again, and is killed to be started anew");
       victim.kill();
       victim.startIfDown();
     }
@@ -97,28 +97,27 @@ final class DiskFaults {
 
   /** Not while others leave: the victim may be all that an arc will have when they have gone. */
   private void rot() {
-    boolean isLeft = ring.processes().stream().anyMatch(ExploreProcess::isLeaving);
-    for (ExploreProcess<StackNode> victim : some(1)) {
+    boolean isLeft = ring.processes().stream().anyMatch(SimulatedProcess::isLeaving);
+    for (SimulatedProcess<StackNode> victim : some(1)) {
       if (!isLeft && ring.mayLoseDisk(victim)) {
         victim
             .disk()
-            .rot(new SplittableRandom(stage.random().word()))
+            .rot(new SplittableRandom(context.random().word()))
             .ifPresent(
-                place ->
-                    stage.story().tell(victim + " has a flipped bit in '" + place.key() + "'"));
+                place -> context.log().add(victim + " has a flipped bit in '" + place.key() + "'"));
       }
     }
   }
 
-  private void tell(ExploreProcess<StackNode> victim, String what, Duration lasts) {
-    stage
-        .story()
-        .tell("%s has a disk that %s, for %d ms".formatted(victim, what, lasts.toMillis()));
+  private void tell(SimulatedProcess<StackNode> victim, String what, Duration duration) {
+    context
+        .log()
+        .add("%s has a disk that %s, for %d ms".formatted(victim, what, duration.toMillis()));
   }
 
   /** Every disk is quick again and has room; what has rotted is left to the nodes. */
-  void mend() {
-    for (ExploreProcess<StackNode> process : ring.processes()) {
+  void restore() {
+    for (SimulatedProcess<StackNode> process : ring.processes()) {
       process.disk().delay(SimulatedDisk.QUICK);
       process.disk().room(SpaceLevel.OK);
       relieve(process);

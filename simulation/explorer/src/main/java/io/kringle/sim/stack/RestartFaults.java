@@ -1,8 +1,8 @@
 package io.kringle.sim.stack;
 
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.Fault;
 import io.kringle.sim.faults.FaultKind;
 import java.time.Duration;
@@ -15,13 +15,13 @@ import java.util.List;
 final class RestartFaults {
   private static final Duration SOONEST = Duration.ofMillis(5);
   private static final Duration LATEST = Duration.ofMillis(300);
-  private static final int MAX_CONCURRENCY = 3;
+  private static final int MAX_VICTIMS = 3;
 
-  private final ExploreStage stage;
-  private final ExploreRing<StackNode> ring;
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
 
-  RestartFaults(ExploreStage stage, ExploreRing<StackNode> ring) {
-    this.stage = stage;
+  RestartFaults(RunContext context, SimulatedCluster<StackNode> ring) {
+    this.context = context;
     this.ring = ring;
   }
 
@@ -31,12 +31,12 @@ final class RestartFaults {
   }
 
   private void restart() {
-    int count = stage.random().between(1, MAX_CONCURRENCY);
-    for (ExploreProcess<StackNode> one : stage.random().some(ring.up(), count)) {
-      Duration after = stage.random().between(SOONEST, LATEST);
-      stage.story().tell("%s is killed, and back after %d ms".formatted(one, after.toMillis()));
+    int count = context.random().between(1, MAX_VICTIMS);
+    for (SimulatedProcess<StackNode> one : context.random().some(ring.up(), count)) {
+      Duration after = context.random().between(SOONEST, LATEST);
+      context.log().add("%s is killed, and back after %d ms".formatted(one, after.toMillis()));
       one.kill();
-      stage.simulation().at(after, one::startIfDown);
+      context.simulation().at(after, one::startIfDown);
     }
   }
 }

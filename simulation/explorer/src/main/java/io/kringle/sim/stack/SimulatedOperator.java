@@ -3,9 +3,9 @@ package io.kringle.sim.stack;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.UnavailableArc;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,25 +19,25 @@ final class SimulatedOperator {
   private static final Duration INTERVAL = Duration.ofSeconds(30);
 
   /** Longer than a recovery takes, so that two never run at the same time. */
-  private static final Duration BETWEEN_COMMANDS = Duration.ofSeconds(3);
+  private static final Duration COMMAND_INTERVAL = Duration.ofSeconds(3);
 
-  private final ExploreStage stage;
-  private final ExploreRing<StackNode> ring;
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
   private int issued;
 
-  SimulatedOperator(ExploreStage stage, ExploreRing<StackNode> ring) {
-    this.stage = stage;
+  SimulatedOperator(RunContext context, SimulatedCluster<StackNode> ring) {
+    this.context = context;
     this.ring = ring;
   }
 
   void begin() {
-    stage.simulation().at(INTERVAL, this::look);
+    context.simulation().at(INTERVAL, this::poll);
   }
 
   /** Visits the nodes that report a blocked arc in turn; all but the best replica refuse. */
-  private void look() {
+  private void poll() {
     List<Runnable> commands = new ArrayList<>();
-    for (ExploreProcess<StackNode> process : ring.awake()) {
+    for (SimulatedProcess<StackNode> process : ring.awake()) {
       StackNode node = process.node().orElseThrow();
       for (UnavailableArc arc : node.unserved()) {
         if (arc.isBlocked() && arc.duration().compareTo(INTERVAL) >= 0) {
@@ -48,12 +48,12 @@ final class SimulatedOperator {
     if (!commands.isEmpty()) {
       commands.get(issued++ % commands.size()).run();
     }
-    stage.simulation().at(BETWEEN_COMMANDS, this::look);
+    context.simulation().at(COMMAND_INTERVAL, this::poll);
   }
 
-  private void report(ExploreProcess<StackNode> at, UnavailableArc arc, Result<Recovery> result) {
+  private void report(SimulatedProcess<StackNode> at, UnavailableArc arc, Result<Recovery> result) {
     if (result.fold(Recovery::recovered, failure -> false)) {
-      stage.story().tell("the operator recovers %s at %s".formatted(arc.arc(), at));
+      context.log().add("the operator recovers %s at %s".formatted(arc.arc(), at));
     }
   }
 }

@@ -24,7 +24,7 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.sim.ExploredNode;
+import io.kringle.sim.NodeUnderTest;
 import io.kringle.sim.WorldFilter;
 import io.kringle.store.KeyValues;
 import io.kringle.tasks.TaskQueues;
@@ -34,7 +34,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A node with all of its layers, as far as an exploration looks into it. */
-public final class StackNode implements ExploredNode {
+public final class StackNode implements NodeUnderTest {
   private static final Duration DRAINING = Duration.ofSeconds(30);
 
   private final NodeStack stack;

@@ -19,7 +19,7 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
   private static final List<Integer> LOG_ENTRIES = List.of(2, 16, 128, 4_096);
   private static final List<Duration> TOMBSTONE_AGES =
       List.of(Duration.ZERO, Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofHours(1));
-  private static final List<Duration> BETWEEN_AUDITS =
+  private static final List<Duration> AUDIT_INTERVAL =
       List.of(Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(20));
   private static final List<Duration> TIMEOUT =
       List.of(Duration.ofSeconds(1), Duration.ofSeconds(10));
@@ -31,7 +31,7 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
       List.of(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(1));
 
   /** So many times as long as the place of a dead one. */
-  private static final int PLACE_KEPT = 6;
+  private static final int MEMBERSHIP_RETENTION_FACTOR = 6;
 
   /** Draws the settings of one exploration. */
   public static StackSettings draw(SeededRandom random) {
@@ -39,11 +39,11 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
         ReplicationConfig.DEFAULT
             .withLog(random.pick(LOG_ENTRIES), ReplicationConfig.DEFAULT.log().bytes())
             .withTombstoneAge(random.pick(TOMBSTONE_AGES))
-            .withAuditEvery(random.pick(BETWEEN_AUDITS))
+            .withAuditEvery(random.pick(AUDIT_INTERVAL))
             .withReplaceAfter(random.pick(TIMEOUT))
             .withReadLease(random.pick(READ_LEASES))
             .withMergeAfter(random.pick(BEFORE_MERGES));
-    replication = replication.withStop(placeKept(replication.replaceAfter()));
+    replication = replication.withStop(stopConfig(replication.replaceAfter()));
     StackConfig plain = StackConfig.DEFAULT;
     return new StackSettings(
         new StackConfig(
@@ -60,9 +60,10 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
    * A node that has stopped in order may be expected in vain: its disk may be lost, and its id with
    * it. So the place of one is not kept for longer than a run waits for its ring to be whole.
    */
-  private static ReplicationConfig.Stop placeKept(Duration replaceAfter) {
+  private static ReplicationConfig.Stop stopConfig(Duration replaceAfter) {
     return new ReplicationConfig.Stop(
-        ReplicationConfig.Stop.DEFAULT.within(), replaceAfter.multipliedBy(PLACE_KEPT));
+        ReplicationConfig.Stop.DEFAULT.within(),
+        replaceAfter.multipliedBy(MEMBERSHIP_RETENTION_FACTOR));
   }
 
   @Override

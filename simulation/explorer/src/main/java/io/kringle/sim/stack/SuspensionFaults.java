@@ -2,9 +2,9 @@ package io.kringle.sim.stack;
 
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Id;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.Fault;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.testkit.SimulatedNetwork;
@@ -20,16 +20,16 @@ import java.util.function.Consumer;
  * suspended rather than others, since others have nothing to be wrong about.
  */
 final class SuspensionFaults {
-  private static final Duration SHORTEST = Duration.ofSeconds(1);
-  private static final Duration LONGEST = Duration.ofSeconds(15);
-  private static final Duration SOONEST_NETWORK = Duration.ofMillis(100);
-  private static final Duration LATEST_NETWORK = Duration.ofSeconds(2);
+  private static final Duration MIN_DURATION = Duration.ofSeconds(1);
+  private static final Duration MAX_DURATION = Duration.ofSeconds(15);
+  private static final Duration MIN_NETWORK_DELAY = Duration.ofMillis(100);
+  private static final Duration MAX_NETWORK_DELAY = Duration.ofSeconds(2);
 
-  private final ExploreStage stage;
-  private final ExploreRing<StackNode> ring;
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
 
-  SuspensionFaults(ExploreStage stage, ExploreRing<StackNode> ring) {
-    this.stage = stage;
+  SuspensionFaults(RunContext context, SimulatedCluster<StackNode> ring) {
+    this.context = context;
     this.ring = ring;
   }
 
@@ -41,38 +41,38 @@ final class SuspensionFaults {
   }
 
   private void suspend() {
-    List<ExploreProcess<StackNode>> leading =
+    List<SimulatedProcess<StackNode>> leading =
         ring.up().stream().filter(SuspensionFaults::leadsRecords).toList();
-    stage.random().some(leading.isEmpty() ? ring.up() : leading, 1).forEach(this::suspend);
+    context.random().some(leading.isEmpty() ? ring.up() : leading, 1).forEach(this::suspend);
   }
 
-  private static boolean leadsRecords(ExploreProcess<StackNode> process) {
+  private static boolean leadsRecords(SimulatedProcess<StackNode> process) {
     Optional<Id> self = Optional.of(process.self().id());
     List<ArcStatus> arcs = process.node().map(StackNode::arcs).orElse(List.of());
     return arcs.stream().anyMatch(arc -> arc.records() > 0 && arc.leader().equals(self));
   }
 
-  private void suspend(ExploreProcess<StackNode> process) {
-    Duration lasts = stage.random().between(SHORTEST, LONGEST);
-    Duration network = stage.random().between(SOONEST_NETWORK, LATEST_NETWORK);
-    stage
-        .story()
-        .tell(
+  private void suspend(SimulatedProcess<StackNode> process) {
+    Duration duration = context.random().between(MIN_DURATION, MAX_DURATION);
+    Duration network = context.random().between(MIN_NETWORK_DELAY, MAX_NETWORK_DELAY);
+    context
+        .log()
+        .add(
             "%s is suspended for %d ms, and its network for %d ms longer"
-                .formatted(process, lasts.toMillis(), network.toMillis()));
+                .formatted(process, duration.toMillis(), network.toMillis()));
     Id self = process.self().id();
     List<Id> others =
         ring.processes().stream()
             .map(other -> other.self().id())
             .filter(other -> !other.equals(self))
             .toList();
-    SimulatedNetwork links = stage.simulation().network();
+    SimulatedNetwork links = context.simulation().network();
     both(others, other -> links.cut(self, other), other -> links.cut(other, self));
-    process.pause(lasts);
-    stage
+    process.pause(duration);
+    context
         .simulation()
         .at(
-            lasts.plus(network),
+            duration.plus(network),
             () -> both(others, other -> links.join(self, other), other -> links.join(other, self)));
   }
 

@@ -46,7 +46,7 @@ public final class ExploreStore {
     StoreRun run = new StoreRun(seed, plan, new KryoCodec(Schemas.all()), WorldFilter.NONE);
     StoreOutcome outcome = run.run();
     histories.accept(seed, run.operations());
-    boolean worthTelling = outcome.wrong().isPresent() || plan.seeds().count() == 1;
+    boolean worthTelling = outcome.violation().isPresent() || plan.seeds().count() == 1;
     return worthTelling ? outcome : outcome.withoutStory();
   }
 }

@@ -7,11 +7,11 @@ import io.kringle.replication.WriteOutcome;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreProcess;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.store.StoreHistory.Answer;
-import io.kringle.sim.store.StoreHistory.Question;
-import io.kringle.sim.store.StoreHistory.Told;
+import io.kringle.sim.store.StoreHistory.Observation;
+import io.kringle.sim.store.StoreHistory.Request;
 import io.kringle.store.KeyValues;
 import io.kringle.store.UpdateOptions;
 import io.kringle.testkit.history.Operation.Always;
@@ -73,35 +73,38 @@ final class StoreCalls {
     return "%d of client %d".formatted(values++, client);
   }
 
-  private static KeyValues store(ExploreProcess<StackNode> at) {
+  private static KeyValues store(SimulatedProcess<StackNode> at) {
     return at.node().orElseThrow().store();
   }
 
   // ---- reading
 
   /** Reads a key. */
-  Question get(ExploreProcess<StackNode> at, String key) {
-    Question request = request(at, key, new Get());
-    store(at).get(key, result -> told(request, key, new Get(), result.map(this::read)));
+  Request get(SimulatedProcess<StackNode> at, String key) {
+    Request request = request(at, key, new Get());
+    store(at).get(key, result -> complete(request, key, new Get(), result.map(this::read)));
     return request;
   }
 
   /** Reads a key from any replica. */
-  Question getStale(ExploreProcess<StackNode> at, String key) {
-    Question request = request(at, key, new GetStale());
+  Request getStale(SimulatedProcess<StackNode> at, String key) {
+    Request request = request(at, key, new GetStale());
     store(at)
-        .getStale(key, result -> told(request, key, new GetStale(), result.map(StoreCalls::seen)));
+        .getStale(
+            key, result -> complete(request, key, new GetStale(), result.map(StoreCalls::seen)));
     return request;
   }
 
-  private Question request(ExploreProcess<StackNode> at, String key, Call call) {
-    return history.ask(client, at, List.of(new Told(key, call, new Unknown())));
+  private Request request(SimulatedProcess<StackNode> at, String key, Call call) {
+    return history.begin(client, at, List.of(new Observation(key, call, new Unknown())));
   }
 
-  private static void told(Question request, String key, Call call, Result<Read> result) {
-    request.told(
+  private static void complete(Request request, String key, Call call, Result<Read> result) {
+    request.complete(
         result.isOk() ? Answer.OK : Answer.UNAVAILABLE,
-        List.of(new Told(key, call, result.<Outcome>fold(read -> read, failure -> new Failed()))));
+        List.of(
+            new Observation(
+                key, call, result.<Outcome>fold(read -> read, failure -> new Failed()))));
   }
 
   private Read read(KeyValues.Entry entry) {
@@ -120,27 +123,27 @@ final class StoreCalls {
   // ---- writing
 
   /** Writes a value. */
-  Question put(ExploreProcess<StackNode> at, String key, Condition condition) {
+  Request put(SimulatedProcess<StackNode> at, String key, Condition condition) {
     return write(at, key, new Write(Optional.of(newValue()), condition), Optional.empty());
   }
 
   /** Writes a value that is to be gone after some time. */
-  Question put(ExploreProcess<StackNode> at, String key, Duration timeToLive) {
+  Request put(SimulatedProcess<StackNode> at, String key, Duration timeToLive) {
     String value = newValue() + LIMITED + timeToLive.toMillis() + " ms";
     return write(at, key, new Write(Optional.of(value), new Always()), Optional.of(timeToLive));
   }
 
   /** Deletes a key. */
-  Question delete(ExploreProcess<StackNode> at, String key, Condition condition) {
+  Request delete(SimulatedProcess<StackNode> at, String key, Condition condition) {
     return write(at, key, new Write(Optional.empty(), condition), Optional.empty());
   }
 
-  private Question write(
-      ExploreProcess<StackNode> at, String key, Write write, Optional<Duration> timeToLive) {
-    Question request = history.ask(client, at, notes(key, write, new Unknown(), timeToLive));
+  private Request write(
+      SimulatedProcess<StackNode> at, String key, Write write, Optional<Duration> timeToLive) {
+    Request request = history.begin(client, at, notes(key, write, new Unknown(), timeToLive));
     Consumer<Result<WriteOutcome>> done =
         result ->
-            request.told(
+            request.complete(
                 result.fold(StoreCalls::answer, StoreCalls::answer),
                 notes(
                     key, write, result.fold(StoreCalls::outcome, StoreCalls::outcome), timeToLive));
@@ -154,14 +157,14 @@ final class StoreCalls {
   }
 
   /** A write, and that its value may go by itself later on if it was written. */
-  private static List<Told> notes(
+  private static List<Observation> notes(
       String key, Write write, Outcome outcome, Optional<Duration> timeToLive) {
-    List<Told> notes = new ArrayList<>();
-    notes.add(new Told(key, write, outcome));
+    List<Observation> notes = new ArrayList<>();
+    notes.add(new Observation(key, write, outcome));
     boolean isThere = outcome instanceof Written || outcome instanceof Unknown;
     if (isThere && timeToLive.isPresent()) {
       Duration min = Duration.ofNanos((long) (SLOWEST_CLOCK * timeToLive.get().toNanos()));
-      notes.add(new Told(key, new Expire(write.value().orElseThrow()), new Unknown(), min));
+      notes.add(new Observation(key, new Expire(write.value().orElseThrow()), new Unknown(), min));
     }
     return notes;
   }
@@ -202,7 +205,7 @@ final class StoreCalls {
   // ---- updating
 
   /** Reads a key and writes it anew. */
-  Question update(ExploreProcess<StackNode> at, String key) {
+  Request update(SimulatedProcess<StackNode> at, String key) {
     return new Updating(key).begin(at);
   }
 
@@ -212,33 +215,33 @@ final class StoreCalls {
    */
   private final class Updating {
     private final String key;
-    private final List<Told> noticed = new ArrayList<>();
+    private final List<Observation> noticed = new ArrayList<>();
     private Optional<Write> latest = Optional.empty();
 
     Updating(String key) {
       this.key = key;
     }
 
-    Question begin(ExploreProcess<StackNode> at) {
+    Request begin(SimulatedProcess<StackNode> at) {
       String value = newValue();
-      Question request = request(at, key, new Write(Optional.of(value), new Always()));
+      Request request = request(at, key, new Write(Optional.of(value), new Always()));
       store(at)
-          .update(key, entry -> resolve(entry, value), UPDATE, result -> told(request, result));
+          .update(key, entry -> resolve(entry, value), UPDATE, result -> complete(request, result));
       return request;
     }
 
     private Optional<Bytes> resolve(KeyValues.Entry current, String value) {
-      latest.ifPresent(write -> noticed.add(new Told(key, write, new Conflict())));
-      noticed.add(new Told(key, new Get(), read(current)));
+      latest.ifPresent(write -> noticed.add(new Observation(key, write, new Conflict())));
+      noticed.add(new Observation(key, new Get(), read(current)));
       latest = Optional.of(new Write(Optional.of(value), new IfVersion(current.version())));
       return Optional.of(bytes(value));
     }
 
-    private void told(Question request, Result<KeyValues.Updated> result) {
+    private void complete(Request request, Result<KeyValues.Updated> result) {
       Outcome outcome =
           result.fold(updated -> new Written(updated.entry().version()), StoreCalls::outcome);
-      latest.ifPresent(write -> noticed.add(new Told(key, write, outcome)));
-      request.told(result.fold(updated -> Answer.OK, StoreCalls::answer), noticed);
+      latest.ifPresent(write -> noticed.add(new Observation(key, write, outcome)));
+      request.complete(result.fold(updated -> Answer.OK, StoreCalls::answer), noticed);
     }
   }
 }

@@ -1,6 +1,6 @@
 package io.kringle.sim.store;
 
-import io.kringle.sim.ExploreProcess;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Call;
@@ -24,8 +24,8 @@ final class StoreHistory {
 
   private final LongSupplier now;
   private final List<Operation> operations = new ArrayList<>();
-  private final Set<Question> open = new LinkedHashSet<>();
-  private Optional<String> wrong = Optional.empty();
+  private final Set<Request> open = new LinkedHashSet<>();
+  private Optional<String> violation = Optional.empty();
   private StoreCounts counts = StoreCounts.NONE;
 
   StoreHistory(LongSupplier now) {
@@ -48,8 +48,8 @@ final class StoreHistory {
    * @param outcome what it told
    * @param notBefore how long after the question it can have happened at the earliest
    */
-  record Told(String key, Call call, Outcome outcome, Duration notBefore) {
-    Told(String key, Call call, Outcome outcome) {
+  record Observation(String key, Call call, Outcome outcome, Duration notBefore) {
+    Observation(String key, Call call, Outcome outcome) {
       this(key, call, outcome, Duration.ZERO);
     }
 
@@ -60,21 +60,24 @@ final class StoreHistory {
   }
 
   /** One question until its answer. */
-  final class Question {
+  final class Request {
     private final int client;
-    private final ExploreProcess<StackNode> at;
+    private final SimulatedProcess<StackNode> at;
     private final StackNode node;
-    private final List<Told> ifNeverTold;
+    private final List<Observation> ifUnanswered;
     private final long asked = now.getAsLong();
     private boolean wasWithinReach = true;
     private boolean isOpen = true;
 
-    private Question(
-        int client, ExploreProcess<StackNode> at, StackNode node, List<Told> ifNeverTold) {
+    private Request(
+        int client,
+        SimulatedProcess<StackNode> at,
+        StackNode node,
+        List<Observation> ifUnanswered) {
       this.client = client;
       this.at = at;
       this.node = node;
-      this.ifNeverTold = ifNeverTold;
+      this.ifUnanswered = ifUnanswered;
     }
 
     boolean isOpen() {
@@ -82,16 +85,16 @@ final class StoreHistory {
     }
 
     /** The answer, which may come once. */
-    void told(Answer answer, List<Told> what) {
+    void complete(Answer answer, List<Observation> what) {
       if (!isOpen && !isOrphaned()) {
-        wrong("client " + client + " was told twice: " + what);
+        violation("client " + client + " was told twice: " + what);
       }
       if (isOpen) {
         end(answer, what);
       }
     }
 
-    private void end(Answer answer, List<Told> what) {
+    private void end(Answer answer, List<Observation> what) {
       isOpen = false;
       open.remove(this);
       long ended = now.getAsLong();
@@ -112,10 +115,10 @@ final class StoreHistory {
   /**
    * A client asks.
    *
-   * @param ifNeverTold what is noted if its node dies
+   * @param ifUnanswered what is noted if its node dies
    */
-  Question ask(int client, ExploreProcess<StackNode> at, List<Told> ifNeverTold) {
-    Question request = new Question(client, at, at.node().orElseThrow(), ifNeverTold);
+  Request begin(int client, SimulatedProcess<StackNode> at, List<Observation> ifUnanswered) {
+    Request request = new Request(client, at, at.node().orElseThrow(), ifUnanswered);
     open.add(request);
     return request;
   }
@@ -124,10 +127,10 @@ final class StoreHistory {
    * Looks at the open questions: a client that has lost its node gives up, and one that cannot
    * reach a majority of every arc need not be answered soon.
    */
-  void look(Predicate<ExploreProcess<StackNode>> isWithinReach) {
-    for (Question request : List.copyOf(open)) {
+  void poll(Predicate<SimulatedProcess<StackNode>> isWithinReach) {
+    for (Request request : List.copyOf(open)) {
       if (request.isOrphaned()) {
-        request.end(Answer.UNKNOWN, request.ifNeverTold);
+        request.end(Answer.UNKNOWN, request.ifUnanswered);
       } else if (request.wasWithinReach && now.getAsLong() - request.asked <= SOON.toNanos()) {
         request.wasWithinReach = isWithinReach.test(request.at);
       }
@@ -136,12 +139,12 @@ final class StoreHistory {
 
   /** No client waits any more: what is not answered by now may have been carried out, or not. */
   void close() {
-    List.copyOf(open).forEach(request -> request.end(Answer.UNKNOWN, request.ifNeverTold));
+    List.copyOf(open).forEach(request -> request.end(Answer.UNKNOWN, request.ifUnanswered));
   }
 
   /** A client was told something that is wrong whatever the values are. */
-  void wrong(String what) {
-    wrong = wrong.or(() -> Optional.of(what));
+  void violation(String what) {
+    violation = violation.or(() -> Optional.of(what));
   }
 
   boolean isAllAnswered() {
@@ -149,8 +152,8 @@ final class StoreHistory {
   }
 
   /** What was not as promised, apart from the values; empty if nothing. */
-  Optional<String> wrong() {
-    return wrong;
+  Optional<String> violation() {
+    return violation;
   }
 
   List<Operation> operations() {

@@ -2,16 +2,16 @@ package io.kringle.sim.store;
 
 import io.kringle.ring.Codec;
 import io.kringle.sim.ExploreNetwork;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
-import io.kringle.sim.stack.ExploredStack;
-import io.kringle.sim.stack.StackExploration;
+import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.stack.StackNodeFactory;
 import io.kringle.sim.stack.StackSettings;
-import io.kringle.sim.store.StoreHistory.Question;
+import io.kringle.sim.store.StoreHistory.Request;
 import io.kringle.testkit.Simulation;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Read;
@@ -29,7 +29,7 @@ import java.util.stream.Stream;
  *
  * <ol>
  *   <li>Growth, without faults.
- *   <li>Clients begin, and then the faults; {@link ExploredStack} says what these leave alone.
+ *   <li>Clients begin, and then the faults; {@link StackNodeFactory} says what these leave alone.
  *   <li>Healing: within {@link #MAX_HEALING} the nodes are one ring, and of each arc all replicas
  *       are equal, led by one, and no replica is left without an arc. Clients stop in between, and
  *       each has its last answer.
@@ -46,22 +46,22 @@ final class StoreRun {
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(90);
 
   private static final Duration CALM = Duration.ofSeconds(5);
-  private static final Duration LOOK = Duration.ofMillis(50);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int READ_TRIES = 10;
 
   /** Watches send messages of their own, so that there are runs without as well. */
   private static final int WATCHED_INTERVAL = 7;
 
   /** Longer than any time to live, by whatever clock. */
-  private static final Duration LAST_EXPIRY = StoreClient.MAX_LIFE.multipliedBy(2);
+  private static final Duration LAST_EXPIRY = StoreClient.MAX_TTL.multipliedBy(2);
 
   private final StorePlan plan;
   private final StackSettings settings;
-  private final ExploreStage stage;
+  private final RunContext context;
   private final Simulation simulation;
   private final SeededRandom random;
-  private final StackExploration exploration;
-  private final ExploreRing<StackNode> ring;
+  private final StackHarness harness;
+  private final SimulatedCluster<StackNode> ring;
   private final StoreHistory history;
   private final List<String> keys;
   private final Optional<StoreWatcher> watcher;
@@ -77,29 +77,29 @@ final class StoreRun {
     this.plan = plan;
     random = new SeededRandom(seed);
     simulation = ExploreNetwork.of(seed, codec);
-    stage = new ExploreStage(simulation, random, filter, new SimulationLog(simulation));
+    context = new RunContext(simulation, random, filter, new SimulationLog(simulation));
     settings = StackSettings.draw(random);
-    ExploredStack stack = new ExploredStack(codec, settings.stack(), filter, node -> {});
-    exploration = new StackExploration(stage, stack, plan.seeds().nodes(), LOOK);
-    ring = exploration.ring();
+    StackNodeFactory stack = new StackNodeFactory(codec, settings.stack(), filter, node -> {});
+    harness = new StackHarness(context, stack, plan.seeds().nodes(), POLL_INTERVAL);
+    ring = harness.ring();
     history = new StoreHistory(simulation::now);
     keys = IntStream.range(0, plan.keys()).mapToObj(number -> "key " + number).toList();
     boolean isWatched = seed % WATCHED_INTERVAL == 0;
-    watcher = isWatched ? Optional.of(new StoreWatcher(stage, ring)) : Optional.empty();
+    watcher = isWatched ? Optional.of(new StoreWatcher(context, ring)) : Optional.empty();
   }
 
   /** Runs it to its end. */
   StoreOutcome run() {
-    Optional<String> wrong = exploration.verdict(this::wrong);
+    Optional<String> violation = harness.check(this::execute);
     return new StoreOutcome(
         simulation.seed(),
-        wrong,
+        violation,
         lostWrites,
         history.counts(),
         simulation.messages(),
         Duration.ofNanos(simulation.now()),
         simulation.traceHash(),
-        stage.story().lines());
+        context.log().lines());
   }
 
   /** What was asked and answered, once it has run. */
@@ -107,43 +107,43 @@ final class StoreRun {
     return history.operations();
   }
 
-  private Optional<String> wrong() {
-    stage.story().tell(settings.toString());
+  private Optional<String> execute() {
+    context.log().add(settings.toString());
     Optional<String> unhealed =
-        exploration
+        harness
             .grow(plan.seeds().nodes())
             .or(this::serveUnderFaults)
             .or(this::readAll)
-            .or(() -> exploration.within(MAX_HEALING, this::wrongOfWatcher));
+            .or(() -> harness.within(MAX_HEALING, this::checkWatcher));
     return check().or(() -> unhealed);
   }
 
   private Optional<String> serveUnderFaults() {
     List<StoreClient> clients = new ArrayList<>();
     for (int i = 0; i < plan.clients(); i++) {
-      clients.add(new StoreClient(i, stage, ring, keys, settings.longestRest(), history));
+      clients.add(new StoreClient(i, context, ring, keys, settings.longestRest(), history));
     }
     clients.forEach(StoreClient::begin);
     watcher.ifPresent(StoreWatcher::begin);
-    look();
-    exploration.disturb(plan.seeds().faults(), plan.seeds().lasts());
+    poll();
+    harness.injectFaults(plan.seeds().faults(), plan.seeds().duration());
 
-    Optional<String> torn = exploration.within(MAX_HEALING, ring::disagreement);
+    Optional<String> torn = harness.within(MAX_HEALING, ring::disagreement);
     simulation.run(CALM);
     clients.forEach(StoreClient::stop);
     simulation.runUntil(history::isAllAnswered, LAST_ANSWERS);
     return torn.or(
         () ->
             history.isAllAnswered()
-                ? exploration.within(MAX_HEALING, exploration::unhealed)
+                ? harness.within(MAX_HEALING, harness::unhealed)
                 : Optional.of("a client never got an answer"));
   }
 
-  private void look() {
+  private void poll() {
     if (!history.isAllAnswered()) {
-      history.look(exploration.areWithinReach());
+      history.poll(harness.areWithinReach());
     }
-    simulation.at(LOOK, this::look);
+    simulation.at(POLL_INTERVAL, this::poll);
   }
 
   // ---- the verdict
@@ -155,10 +155,10 @@ final class StoreRun {
     if (unread.isEmpty() && keys.stream().anyMatch(key -> isLimited(lastRead(key)))) {
       // Where arcs were merged, time went on from the earlier clock of both. That stood still while
       // all members of its arc were down, which is no longer than faults lasted.
-      simulation.run(plan.seeds().lasts());
+      simulation.run(plan.seeds().duration());
       unread = readOnce();
     }
-    return unread.or(() -> keys.stream().flatMap(key -> amiss(key).stream()).findFirst());
+    return unread.or(() -> keys.stream().flatMap(key -> checkFinalRead(key).stream()).findFirst());
   }
 
   private Optional<String> readOnce() {
@@ -168,7 +168,7 @@ final class StoreRun {
         return Optional.of(key + " cannot be read");
       }
     }
-    StoreWalk walk = new StoreWalk(plan.clients(), history, keys);
+    StoreScanner walk = new StoreScanner(plan.clients(), history, keys);
     do {
       if (!isAnswered(() -> walk.step(random.pick(ring.awake()), keys.size()))) {
         return Optional.of("no node can walk over all records");
@@ -178,19 +178,19 @@ final class StoreRun {
   }
 
   /** Asks until there is an answer, some times. */
-  private boolean isAnswered(Supplier<Question> ask) {
+  private boolean isAnswered(Supplier<Request> ask) {
     long before = history.counts().ok();
     for (int i = 0; i < READ_TRIES && history.counts().ok() == before; i++) {
-      Question request = ask.get();
+      Request request = ask.get();
       simulation.runUntil(() -> !request.isOpen(), LAST_ANSWERS);
     }
     return history.counts().ok() > before;
   }
 
   /** What is wrong with what was read of a key in the end. */
-  private Optional<String> amiss(String key) {
+  private Optional<String> checkFinalRead(String key) {
     Read last = lastRead(key);
-    if (StoreVerdict.isLost(operationsOf(key), last)) {
+    if (StoreChecker.isLost(operationsOf(key), last)) {
       lostWrites++;
       return Optional.of(
           "an acknowledged write of %s is lost: in the end there is %s".formatted(key, last));
@@ -200,9 +200,10 @@ final class StoreRun {
         : Optional.empty();
   }
 
-  private Optional<String> wrongOfWatcher() {
+  private Optional<String> checkWatcher() {
     return watcher.flatMap(
-        all -> keys.stream().flatMap(key -> all.wrongOf(key, lastRead(key)).stream()).findFirst());
+        all ->
+            keys.stream().flatMap(key -> all.violationOf(key, lastRead(key)).stream()).findFirst());
   }
 
   private List<Operation> operationsOf(String key) {
@@ -226,6 +227,6 @@ final class StoreRun {
 
   private Optional<String> check() {
     history.close();
-    return history.wrong().or(() -> StoreVerdict.contradiction(history.operations()));
+    return history.violation().or(() -> StoreChecker.contradiction(history.operations()));
   }
 }

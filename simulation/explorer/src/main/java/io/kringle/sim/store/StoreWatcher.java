@@ -7,9 +7,9 @@ import io.kringle.replication.WatchTarget;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.testkit.history.Operation.Read;
 import java.time.Duration;
@@ -23,24 +23,24 @@ import java.util.TreeMap;
  * anew. The versions that it is told of a key ascend, and in the end it knows what is there.
  */
 final class StoreWatcher {
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-  private final ExploreStage stage;
-  private final ExploreRing<StackNode> ring;
-  private Optional<Life> life = Optional.empty();
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
+  private Optional<Session> instance = Optional.empty();
 
-  StoreWatcher(ExploreStage stage, ExploreRing<StackNode> ring) {
-    this.stage = stage;
+  StoreWatcher(RunContext context, SimulatedCluster<StackNode> ring) {
+    this.context = context;
     this.ring = ring;
   }
 
   /** Begins, and goes on by itself. */
   void begin() {
-    List<ExploreProcess<StackNode>> awake = ring.awake();
-    if (life.filter(Life::lasts).isEmpty() && !awake.isEmpty()) {
-      life = Optional.of(new Life(stage.random().pick(awake)));
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    if (instance.filter(Session::duration).isEmpty() && !awake.isEmpty()) {
+      instance = Optional.of(new Session(context.random().pick(awake)));
     }
-    stage.simulation().at(LOOK, this::begin);
+    context.simulation().at(POLL_INTERVAL, this::begin);
   }
 
   /**
@@ -50,9 +50,10 @@ final class StoreWatcher {
    * @param read what is there in truth
    * @return empty if it knows that
    */
-  Optional<String> wrongOf(String key, Read read) {
+  Optional<String> violationOf(String key, Read read) {
     Optional<WatchEvent.Changed> told =
-        life.flatMap(watched -> Optional.ofNullable(watched.latest.get(key)))
+        instance
+            .flatMap(watched -> Optional.ofNullable(watched.latest.get(key)))
             .filter(WatchEvent.Changed::isPresent);
     boolean isRight =
         told.map(each -> each.version() == read.version() && read.value().equals(text(each)))
@@ -67,12 +68,12 @@ final class StoreWatcher {
   }
 
   /** What is told at one node. */
-  private static final class Life implements WatchListener {
-    private final ExploreProcess<StackNode> process;
+  private static final class Session implements WatchListener {
+    private final SimulatedProcess<StackNode> process;
     private final StackNode node;
     private final Map<String, WatchEvent.Changed> latest = new TreeMap<>();
 
-    Life(ExploreProcess<StackNode> process) {
+    Session(SimulatedProcess<StackNode> process) {
       this.process = process;
       this.node = process.node().orElseThrow();
       Result<Watch> opened = node.records().watch(WatchTarget.prefix(""), this);
@@ -81,7 +82,7 @@ final class StoreWatcher {
       }
     }
 
-    boolean lasts() {
+    boolean duration() {
       return process.node().filter(node::equals).isPresent();
     }
 

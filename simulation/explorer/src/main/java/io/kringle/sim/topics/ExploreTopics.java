@@ -31,7 +31,7 @@ public final class ExploreTopics {
   private TopicsOutcome outcomeOf(long seed) {
     TopicsOutcome outcome =
         new TopicsRun(seed, plan, new KryoCodec(Schemas.all()), WorldFilter.NONE).run();
-    boolean worthTelling = outcome.wrong().isPresent() || plan.seeds().count() == 1;
+    boolean worthTelling = outcome.violation().isPresent() || plan.seeds().count() == 1;
     return worthTelling ? outcome : outcome.withoutStory();
   }
 }

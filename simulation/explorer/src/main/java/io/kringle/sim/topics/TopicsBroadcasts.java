@@ -6,9 +6,9 @@ import io.kringle.BroadcastReach;
 import io.kringle.pubsub.Broadcasting.Heard;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -31,16 +31,16 @@ final class TopicsBroadcasts {
   private static final int MAX_TO_ALL = 3;
   private static final double IS_FLOOD = 0.2;
 
-  private final ExploreStage stage;
-  private final TopicsLog log;
+  private final RunContext context;
+  private final TopicsChecker checker;
   private final Map<String, Set<StackNode>> heard = new HashMap<>();
   private final List<Sent> sent = new ArrayList<>();
   private int floods;
   private boolean stopped;
 
-  TopicsBroadcasts(ExploreStage stage, TopicsLog log) {
-    this.stage = stage;
-    this.log = log;
+  TopicsBroadcasts(RunContext context, TopicsChecker checker) {
+    this.context = context;
+    this.checker = checker;
   }
 
   /** One message, and what its sender was told of it. */
@@ -61,16 +61,16 @@ final class TopicsBroadcasts {
   private void heard(StackNode node, Heard message) {
     String text = new String(message.payload().array(), UTF_8);
     if (!heard.computeIfAbsent(text, any -> new HashSet<>()).add(node)) {
-      log.wrong("a node has heard '" + text + "' twice");
+      checker.violation("a node has heard '" + text + "' twice");
     }
   }
 
   /** Begins, and goes on by itself. */
-  void begin(ExploreRing<StackNode> ring) {
-    stage
+  void begin(SimulatedCluster<StackNode> ring) {
+    context
         .simulation()
         .at(
-            stage.random().about(MEAN),
+            context.random().about(MEAN),
             () -> {
               if (!stopped) {
                 turn(ring.awake());
@@ -83,16 +83,16 @@ final class TopicsBroadcasts {
     stopped = true;
   }
 
-  private void turn(List<ExploreProcess<StackNode>> awake) {
+  private void turn(List<SimulatedProcess<StackNode>> awake) {
     if (awake.isEmpty()) {
       return;
     }
-    StackNode from = stage.random().pick(awake).node().orElseThrow();
-    if (stage.random().chance(IS_FLOOD)) {
+    StackNode from = context.random().pick(awake).node().orElseThrow();
+    if (context.random().chance(IS_FLOOD)) {
       Bytes payload = Bytes.utf8("flood " + ++floods);
-      from.broadcasts().flood(payload, stage.random().between(1, MAX_HOPS), done -> {});
+      from.broadcasts().flood(payload, context.random().between(1, MAX_HOPS), done -> {});
     } else {
-      send(from, stage.random().pick(TIMEOUT));
+      send(from, context.random().pick(TIMEOUT));
     }
   }
 
@@ -105,7 +105,7 @@ final class TopicsBroadcasts {
             timeout,
             result -> {
               if (one.answer.isPresent()) {
-                log.wrong("there are two answers to '" + one.text + "'");
+                checker.violation("there are two answers to '" + one.text + "'");
               }
               one.answer = Optional.of(result);
             });
@@ -125,8 +125,8 @@ final class TopicsBroadcasts {
    * find a node dead that no other has asked anything since it died: those are counted, too, but
    * not as all that there are.
    */
-  Optional<String> reachAll(ExploreRing<StackNode> ring) {
-    StackNode from = stage.random().pick(ring.active()).node().orElseThrow();
+  Optional<String> reachAll(SimulatedCluster<StackNode> ring) {
+    StackNode from = context.random().pick(ring.active()).node().orElseThrow();
     int nodes = ring.active().size();
     Sent last = reachAll(from);
     for (int sent = 1; sent < MAX_TO_ALL && !isExact(last) && isCounted(last, nodes); sent++) {
@@ -149,7 +149,7 @@ final class TopicsBroadcasts {
 
   private Sent reachAll(StackNode from) {
     Sent one = send(from, TIMEOUT.get(1));
-    stage.simulation().runUntil(one.answer::isPresent, TIMEOUT.get(1).multipliedBy(2));
+    context.simulation().runUntil(one.answer::isPresent, TIMEOUT.get(1).multipliedBy(2));
     return one;
   }
 
@@ -157,7 +157,7 @@ final class TopicsBroadcasts {
     for (Sent one : sent) {
       int told = reach(one).map(BroadcastReach::nodes).orElse(0);
       if (told > hearers(one)) {
-        log.wrong(
+        checker.violation(
             "'%s' was heard by %d nodes, and not by %d".formatted(one.text, hearers(one), told));
       }
     }

@@ -19,7 +19,7 @@ import java.util.TreeMap;
  * once each, and nothing else is.
  */
 final class TopicsGroup {
-  private final TopicsLog log;
+  private final TopicsChecker checker;
   private final String topic;
   private final String name;
   private final boolean isPoisoned;
@@ -27,8 +27,8 @@ final class TopicsGroup {
   private final TreeMap<Long, String> letters = new TreeMap<>();
   private OptionalLong since = OptionalLong.empty();
 
-  TopicsGroup(TopicsLog log, String topic, String name, boolean isPoisoned) {
-    this.log = log;
+  TopicsGroup(TopicsChecker checker, String topic, String name, boolean isPoisoned) {
+    this.checker = checker;
     this.topic = topic;
     this.name = name;
     this.isPoisoned = isPoisoned;
@@ -44,12 +44,12 @@ final class TopicsGroup {
 
   void confirmed() {
     if (since.isEmpty()) {
-      since = OptionalLong.of(log.now());
+      since = OptionalLong.of(checker.now());
     }
   }
 
   void acknowledged(long number) {
-    log.acknowledgedByMember(!acknowledged.add(number));
+    checker.acknowledgedByMember(!acknowledged.add(number));
   }
 
   /** Whether it meets messages that its members cannot handle. */
@@ -59,7 +59,7 @@ final class TopicsGroup {
 
   /** Whether its members cannot handle a message. */
   boolean cannotHandle(String text) {
-    return isPoisoned && TopicsLog.isPoison(text);
+    return isPoisoned && TopicsChecker.isPoison(text);
   }
 
   /** Reads what is new among its dead letters. */
@@ -79,15 +79,15 @@ final class TopicsGroup {
         continue;
       }
       if (letters.containsValue(text)) {
-        log.duplicated(letter.sequence(), "the dead letters of " + this);
+        checker.duplicated(letter.sequence(), "the dead letters of " + this);
       }
       letters.put(letter.sequence(), text);
-      acknowledged.add(log.buried(text, toString()));
+      acknowledged.add(checker.deadLettered(text, toString()));
     }
   }
 
   private long missing() {
-    return since.isEmpty() ? 0 : log.unseen(topic, since.getAsLong(), acknowledged);
+    return since.isEmpty() ? 0 : checker.unseen(topic, since.getAsLong(), acknowledged);
   }
 
   /** Whether it has a member, and has handled all that there is. */
@@ -96,7 +96,7 @@ final class TopicsGroup {
   }
 
   void check() {
-    log.lost(missing(), toString());
+    checker.lost(missing(), toString());
   }
 
   @Override

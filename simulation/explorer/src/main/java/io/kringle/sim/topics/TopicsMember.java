@@ -8,10 +8,10 @@ import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Member;
 import io.kringle.pubsub.TopicOperations.Membership;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 import java.time.Duration;
 import java.util.List;
@@ -23,8 +23,8 @@ import java.util.function.Consumer;
  * died, or it has left. It acknowledges at once, later, or never, and gives some messages back.
  */
 final class TopicsMember {
-  private static final Duration SOONEST_LOOK = Duration.ofMillis(50);
-  private static final Duration LATEST_LOOK = Duration.ofSeconds(2);
+  private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(2);
   private static final Duration MIN_WORK = Duration.ofMillis(1);
   private static final Duration MAX_WORK = Duration.ofSeconds(2);
   private static final List<Duration> TIMEOUT =
@@ -33,40 +33,46 @@ final class TopicsMember {
   /** So short that a message is given up, by its last attempt, while the run looks on. */
   private static final Duration PAUSE = Duration.ofMillis(20);
 
-  private static final int MAX_ROOM = 16;
+  private static final int MAX_CONCURRENCY = 16;
   private static final double LEAVES = 0.02;
   private static final double GIVES_BACK = 0.1;
   private static final double WORKS = 0.3;
   private static final double FORGETS = 0.02;
 
-  private final ExploreStage stage;
-  private final ExploreRing<StackNode> ring;
-  private final TopicsLog log;
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
+  private final TopicsChecker checker;
   private final TopicsGroup group;
   private final GroupOptions options;
-  private Optional<Stay> present = Optional.empty();
+  private Optional<Session> present = Optional.empty();
   private boolean settled;
 
-  TopicsMember(ExploreStage stage, ExploreRing<StackNode> ring, TopicsLog log, TopicsGroup group) {
-    this.stage = stage;
+  TopicsMember(
+      RunContext context,
+      SimulatedCluster<StackNode> ring,
+      TopicsChecker checker,
+      TopicsGroup group) {
+    this.context = context;
     this.ring = ring;
-    this.log = log;
+    this.checker = checker;
     this.group = group;
-    SeededRandom random = stage.random();
+    SeededRandom random = context.random();
     Start from = random.chance(0.5) ? new Start.Now() : new Start.Oldest();
     Duration pause = group.isPoisoned() ? PAUSE : GroupOptions.DEFAULT.retryDelay();
     options =
         GroupOptions.DEFAULT
             .from(from)
             .retryDelay(pause)
-            .concurrency(random.between(1, MAX_ROOM))
+            .concurrency(random.between(1, MAX_CONCURRENCY))
             .ackTimeout(random.pick(TIMEOUT));
   }
 
   /** Begins, and goes on by itself. */
   void begin() {
-    look();
-    stage.simulation().at(stage.random().between(SOONEST_LOOK, LATEST_LOOK), this::begin);
+    poll();
+    context
+        .simulation()
+        .at(context.random().between(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL), this::begin);
   }
 
   /** From now on it stays, and forgets nothing. */
@@ -74,27 +80,27 @@ final class TopicsMember {
     settled = true;
   }
 
-  private void look() {
-    List<ExploreProcess<StackNode>> awake = ring.awake();
-    if (present.filter(Stay::isAlive).isPresent()) {
-      if (!settled && stage.random().chance(LEAVES)) {
+  private void poll() {
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    if (present.filter(Session::isAlive).isPresent()) {
+      if (!settled && context.random().chance(LEAVES)) {
         present.get().leave();
       }
     } else if (!awake.isEmpty()) {
-      Stay stay = new Stay(stage.random().pick(awake));
+      Session stay = new Session(context.random().pick(awake));
       present = Optional.of(stay);
       stay.begin();
     }
   }
 
   /** From joining at one life of a node to the end of either. */
-  private final class Stay implements Member {
-    private final ExploreProcess<StackNode> process;
+  private final class Session implements Member {
+    private final SimulatedProcess<StackNode> process;
     private final StackNode node;
     private Optional<Membership> membership = Optional.empty();
     private boolean over;
 
-    Stay(ExploreProcess<StackNode> process) {
+    Session(SimulatedProcess<StackNode> process) {
       this.process = process;
       this.node = process.node().orElseThrow();
     }
@@ -124,18 +130,18 @@ final class TopicsMember {
     @Override
     public void handed(Event event, Consumer<Boolean> handled) {
       if (over || membership.isEmpty()) {
-        log.wrong(
+        checker.violation(
             "number %d came to %s outside of a membership".formatted(event.sequence(), group));
       }
       String text = new String(event.payload().array(), UTF_8);
-      log.handed(event.topic(), event.sequence(), text);
-      SeededRandom random = stage.random();
+      checker.handed(event.topic(), event.sequence(), text);
+      SeededRandom random = context.random();
       if (group.cannotHandle(text)) {
         handled.accept(false);
       } else if (random.chance(GIVES_BACK)) {
         handled.accept(false);
       } else if (random.chance(WORKS)) {
-        stage
+        context
             .simulation()
             .at(random.between(MIN_WORK, MAX_WORK), () -> acknowledge(event, handled));
       } else if (settled || !random.chance(FORGETS)) {

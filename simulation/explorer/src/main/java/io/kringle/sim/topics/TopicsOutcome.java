@@ -8,32 +8,32 @@ import java.util.Optional;
  * What came of one seed.
  *
  * @param seed which
- * @param wrong what was not as it must be, in words; empty if all was well
+ * @param violation what was not as it must be, in words; empty if all was well
  * @param counts what happened to messages
  * @param delays from publishing to each delivery
  * @param deepest how many nodes were above another in a tree, at the most
  * @param maxChildren of a node in one tree
  * @param traceHash a digest of every delivery in its order
- * @param story what was done to the ring, line by line
+ * @param log what was done to the ring, line by line
  */
 public record TopicsOutcome(
     long seed,
-    Optional<String> wrong,
+    Optional<String> violation,
     TopicsCounts counts,
     Delays delays,
     int deepest,
     int maxChildren,
     long traceHash,
-    List<String> story)
+    List<String> log)
     implements SeedOutcome {
 
   /** Copies the story. */
   public TopicsOutcome {
-    story = List.copyOf(story);
+    log = List.copyOf(log);
   }
 
   TopicsOutcome withoutStory() {
     return new TopicsOutcome(
-        seed, wrong, counts, delays, deepest, maxChildren, traceHash, List.of());
+        seed, violation, counts, delays, deepest, maxChildren, traceHash, List.of());
   }
 }

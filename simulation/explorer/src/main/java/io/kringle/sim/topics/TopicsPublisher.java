@@ -7,12 +7,12 @@ import io.kringle.PublishResult;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.sim.topics.TopicsLog.Offered;
-import io.kringle.sim.topics.TopicsLog.Publication;
+import io.kringle.sim.topics.TopicsChecker.Offered;
+import io.kringle.sim.topics.TopicsChecker.Publication;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,33 +30,36 @@ final class TopicsPublisher {
   private static final double BURSTS = 0.05;
 
   private static final int MAX_IN_BURST = 12;
-  private static final Duration SOONEST_AGAIN = Duration.ofMillis(1);
-  private static final Duration LATEST_AGAIN = Duration.ofSeconds(10);
+  private static final Duration MIN_AGAIN_DELAY = Duration.ofMillis(1);
+  private static final Duration MAX_AGAIN_DELAY = Duration.ofSeconds(10);
   private static final int MAX_ACCEPTORS = 3;
   private static final List<Duration> TIMEOUT =
       List.of(Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofSeconds(20));
 
-  private final ExploreStage stage;
-  private final ExploreRing<StackNode> ring;
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
   private final List<String> topics;
-  private final TopicsLog log;
+  private final TopicsChecker checker;
   private final List<BooleanSupplier> open = new ArrayList<>();
   private boolean stopped;
 
   TopicsPublisher(
-      ExploreStage stage, ExploreRing<StackNode> ring, List<String> topics, TopicsLog log) {
-    this.stage = stage;
+      RunContext context,
+      SimulatedCluster<StackNode> ring,
+      List<String> topics,
+      TopicsChecker checker) {
+    this.context = context;
     this.ring = ring;
     this.topics = topics;
-    this.log = log;
+    this.checker = checker;
   }
 
   /** Begins, and goes on by itself, at one message in so long on average. */
   void begin(Duration mean) {
-    stage
+    context
         .simulation()
         .at(
-            stage.random().about(mean),
+            context.random().about(mean),
             () -> {
               if (!stopped) {
                 turn();
@@ -70,14 +73,14 @@ final class TopicsPublisher {
   }
 
   private void turn() {
-    List<ExploreProcess<StackNode>> awake = ring.awake();
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty()) {
-      ExploreProcess<StackNode> at = stage.random().pick(awake);
-      String topic = stage.random().pick(topics);
-      if (stage.random().chance(OFFERS)) {
+      SimulatedProcess<StackNode> at = context.random().pick(awake);
+      String topic = context.random().pick(topics);
+      if (context.random().chance(OFFERS)) {
         offer(at, topic);
       } else {
-        int count = stage.random().chance(BURSTS) ? stage.random().between(2, MAX_IN_BURST) : 1;
+        int count = context.random().chance(BURSTS) ? context.random().between(2, MAX_IN_BURST) : 1;
         for (int i = 0; i < count; i++) {
           publish(at, topic);
         }
@@ -92,27 +95,27 @@ final class TopicsPublisher {
   }
 
   /** Some it publishes a second time, from anywhere, with the same key. */
-  void publish(ExploreProcess<StackNode> at, String topic) {
-    Publication publication = log.publish(topic);
+  void publish(SimulatedProcess<StackNode> at, String topic) {
+    Publication publication = checker.publish(topic);
     publish(at, publication);
-    boolean isKept = !TopicsAudience.isLimited(topics.indexOf(topic));
-    if (isKept && stage.random().chance(AGAIN)) {
-      stage
+    boolean isKept = !TopicConsumers.isLimited(topics.indexOf(topic));
+    if (isKept && context.random().chance(AGAIN)) {
+      context
           .simulation()
-          .at(stage.random().between(SOONEST_AGAIN, LATEST_AGAIN), () -> again(publication));
+          .at(context.random().between(MIN_AGAIN_DELAY, MAX_AGAIN_DELAY), () -> again(publication));
     }
   }
 
   private void again(Publication publication) {
-    List<ExploreProcess<StackNode>> awake = ring.awake();
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty() && !stopped) {
-      publish(stage.random().pick(awake), publication);
+      publish(context.random().pick(awake), publication);
     }
   }
 
-  private void publish(ExploreProcess<StackNode> at, Publication publication) {
+  private void publish(SimulatedProcess<StackNode> at, Publication publication) {
     Answer answer = new Answer(at, publication.text());
-    log.tried(publication);
+    checker.tried(publication);
     at.node()
         .orElseThrow()
         .topics()
@@ -123,26 +126,27 @@ final class TopicsPublisher {
             result -> {
               answer.come();
               if (result instanceof Result.Ok<PublishResult> ok) {
-                log.acknowledged(publication, ok.value().sequence());
+                checker.acknowledged(publication, ok.value().sequence());
               } else if (isCertain(result)) {
-                log.unpublished(publication);
+                checker.unpublished(publication);
               }
             });
   }
 
-  private void offer(ExploreProcess<StackNode> at, String topic) {
-    boolean idempotent = stage.random().chance(IS_IDEMPOTENT);
-    AnycastOptions.Order order = stage.random().pick(List.of(AnycastOptions.Order.values()));
-    AnycastOptions options = new AnycastOptions(order, stage.random().pick(TIMEOUT), idempotent);
+  private void offer(SimulatedProcess<StackNode> at, String topic) {
+    boolean idempotent = context.random().chance(IS_IDEMPOTENT);
+    AnycastOptions.Order order = context.random().pick(List.of(AnycastOptions.Order.values()));
+    AnycastOptions options = new AnycastOptions(order, context.random().pick(TIMEOUT), idempotent);
     int acceptors =
-        stage.random().chance(TO_SEVERAL) ? stage.random().between(2, MAX_ACCEPTORS) : 1;
-    Offered offered = log.offer(acceptors, idempotent);
+        context.random().chance(TO_SEVERAL) ? context.random().between(2, MAX_ACCEPTORS) : 1;
+    Offered offered = checker.offer(acceptors, idempotent);
     if (acceptors == 1) {
       Answer answer = new Answer(at, offered.text());
       at.node()
           .orElseThrow()
           .topics()
-          .anycast(topic, bytes(offered.text()), options, result -> told(offered, answer, result));
+          .anycast(
+              topic, bytes(offered.text()), options, result -> completed(offered, answer, result));
     } else {
       Answer answer = new Answer(at, offered.text());
       at.node()
@@ -153,14 +157,14 @@ final class TopicsPublisher {
               bytes(offered.text()),
               acceptors,
               options,
-              result -> told(offered, answer, result));
+              result -> completed(offered, answer, result));
     }
   }
 
-  private void told(Offered offered, Answer answer, Result<?> result) {
+  private void completed(Offered offered, Answer answer, Result<?> result) {
     answer.come();
     Failure.Kind kind = result.fold(any -> Failure.Kind.OUTCOME_UNKNOWN, failure -> failure.kind());
-    log.told(offered, isCertain(result), kind == Failure.Kind.NO_ACCEPTOR);
+    checker.anycastCompleted(offered, isCertain(result), kind == Failure.Kind.NO_ACCEPTOR);
   }
 
   /** Whether what was asked for certainly has not happened, and will not. */
@@ -177,7 +181,7 @@ final class TopicsPublisher {
     private final String what;
     private boolean here;
 
-    Answer(ExploreProcess<StackNode> at, String what) {
+    Answer(SimulatedProcess<StackNode> at, String what) {
       this.what = what;
       StackNode node = at.node().orElseThrow();
       open.add(() -> !here && at.node().filter(node::equals).isPresent());
@@ -185,7 +189,7 @@ final class TopicsPublisher {
 
     void come() {
       if (here) {
-        log.wrong("there are two answers to '" + what + "'");
+        checker.violation("there are two answers to '" + what + "'");
       }
       here = true;
     }

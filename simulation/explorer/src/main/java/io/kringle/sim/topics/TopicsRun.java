@@ -5,16 +5,16 @@ import io.kringle.pubsub.TopicsStats;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Result;
 import io.kringle.sim.ExploreNetwork;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.stack.ExploredStack;
-import io.kringle.sim.stack.StackExploration;
+import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.stack.StackNodeFactory;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.HashSet;
@@ -26,11 +26,11 @@ import java.util.stream.IntStream;
 
 /**
  * One seed: a ring forms, messages are published and offered on a few topics of it under faults,
- * and every subscriber has to get them as {@link TopicSpan} says.
+ * and every subscriber has to get them as {@link SubscriptionChecker} says.
  *
  * <ol>
  *   <li>Growth, without faults; every second topic is told to keep little.
- *   <li>Subscribers and publishers begin, and then the faults; {@link ExploredStack} says what
+ *   <li>Subscribers and publishers begin, and then the faults; {@link StackNodeFactory} says what
  *       these leave alone.
  *   <li>Healing: within {@link #MAX_HEALING} the nodes are one ring again, with all replicas equal;
  *       each publisher has its last answer; each subscriber has got all that there is.
@@ -42,19 +42,19 @@ final class TopicsRun {
   static final Duration MAX_HEALING = Duration.ofMinutes(2);
 
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(90);
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final int LAST_TRIES = 10;
 
   private final TopicsPlan plan;
   private final TopicsSettings settings;
-  private final ExploreStage stage;
+  private final RunContext context;
   private final Simulation simulation;
   private final SeededRandom random;
-  private final StackExploration exploration;
-  private final ExploreRing<StackNode> ring;
-  private final TopicsLog log;
+  private final StackHarness harness;
+  private final SimulatedCluster<StackNode> ring;
+  private final TopicsChecker checker;
   private final List<String> topics;
-  private final TopicsAudience audience;
+  private final TopicConsumers audience;
   private final TopicsPublisher publisher;
   private final TopicsBroadcasts broadcasts;
   private int deepest;
@@ -70,59 +70,60 @@ final class TopicsRun {
     this.plan = plan;
     random = new SeededRandom(seed);
     simulation = ExploreNetwork.of(seed, codec);
-    stage = new ExploreStage(simulation, random, filter, new SimulationLog(simulation));
+    context = new RunContext(simulation, random, filter, new SimulationLog(simulation));
     settings = TopicsSettings.draw(random);
-    log = new TopicsLog(simulation::now);
-    broadcasts = new TopicsBroadcasts(stage, log);
-    ExploredStack stack = new ExploredStack(codec, settings.stack(), filter, broadcasts::listenAt);
-    exploration = new StackExploration(stage, stack, plan.seeds().nodes(), LOOK);
-    ring = exploration.ring();
+    checker = new TopicsChecker(simulation::now);
+    broadcasts = new TopicsBroadcasts(context, checker);
+    StackNodeFactory stack =
+        new StackNodeFactory(codec, settings.stack(), filter, broadcasts::listenAt);
+    harness = new StackHarness(context, stack, plan.seeds().nodes(), POLL_INTERVAL);
+    ring = harness.ring();
     topics = IntStream.range(0, plan.topics()).mapToObj(number -> "topic " + number).toList();
     audience =
-        new TopicsAudience(
-            stage,
+        new TopicConsumers(
+            context,
             ring,
-            log,
+            checker,
             topics,
             settings.limited(),
             plan.seeds().faults().contains(FaultKind.POISON));
-    publisher = new TopicsPublisher(stage, ring, topics, log);
+    publisher = new TopicsPublisher(context, ring, topics, checker);
   }
 
   /** Runs it to its end. */
   TopicsOutcome run() {
-    Optional<String> wrong = exploration.verdict(this::wrong);
+    Optional<String> violation = harness.check(this::execute);
     return new TopicsOutcome(
         simulation.seed(),
-        wrong,
-        log.counts(),
-        log.delays(),
+        violation,
+        checker.counts(),
+        checker.delays(),
         deepest,
         maxChildren,
         simulation.traceHash(),
-        stage.story().lines());
+        context.log().lines());
   }
 
-  private Optional<String> wrong() {
-    stage.story().tell(settings.toString());
+  private Optional<String> execute() {
+    context.log().add(settings.toString());
     Optional<String> unhealed =
-        exploration
+        harness
             .grow(plan.seeds().nodes())
             .or(this::limit)
             .or(this::publishUnderFaults)
             .or(this::readAll)
-            .or(() -> exploration.unsettled(MAX_HEALING))
+            .or(() -> harness.unsettled(MAX_HEALING))
             .or(() -> broadcasts.reachAll(ring));
     audience.check();
     broadcasts.check();
-    return log.wrong().or(() -> unhealed);
+    return checker.violation().or(() -> unhealed);
   }
 
   private Optional<String> limit() {
     Set<Integer> limited = new HashSet<>();
     for (int topic = 0; topic < topics.size(); topic++) {
       int number = topic;
-      if (TopicsAudience.isLimited(topic)) {
+      if (TopicConsumers.isLimited(topic)) {
         pick()
             .topics()
             .retain(
@@ -153,48 +154,48 @@ final class TopicsRun {
   private Optional<String> publishUnderFaults() {
     audience.begin(plan.subscribers());
     broadcasts.begin(ring);
-    publisher.begin(plan.seeds().lasts().dividedBy(plan.messages()));
-    look();
-    exploration.disturb(plan.seeds().faults(), plan.seeds().lasts());
+    publisher.begin(plan.seeds().duration().dividedBy(plan.messages()));
+    poll();
+    harness.injectFaults(plan.seeds().faults(), plan.seeds().duration());
     publisher.stop();
     broadcasts.stop();
     audience.settle();
-    Optional<String> torn = exploration.within(MAX_HEALING, exploration::unhealed);
+    Optional<String> torn = harness.within(MAX_HEALING, harness::unhealed);
     return torn.or(
             () ->
                 isSoon(() -> !publisher.isAwaiting())
                     ? Optional.empty()
                     : Optional.of("a publisher never got an answer"))
-        .or(this::lastWords)
-        .or(() -> exploration.within(MAX_HEALING, audience::behind));
+        .or(this::publishFinalMessages)
+        .or(() -> harness.within(MAX_HEALING, audience::behind));
   }
 
-  private void look() {
-    for (ExploreProcess<StackNode> process : ring.up()) {
+  private void poll() {
+    for (SimulatedProcess<StackNode> process : ring.up()) {
       TopicsStats stats = process.node().orElseThrow().topicsStats();
       deepest = Math.max(deepest, stats.depth());
       maxChildren = Math.max(maxChildren, stats.maxChildren());
     }
     if (maxChildren > settings.stack().topics().tree().fanOut()) {
-      log.wrong("a node has " + maxChildren + " children");
+      checker.violation("a node has " + maxChildren + " children");
     }
-    simulation.at(LOOK, this::look);
+    simulation.at(POLL_INTERVAL, this::poll);
   }
 
   // ---- afterwards
 
   /** One more message on each topic, so that the last ones are followed by one. */
-  private Optional<String> lastWords() {
+  private Optional<String> publishFinalMessages() {
     for (String topic : topics) {
-      long before = log.counts().published();
-      for (int i = 0; i < LAST_TRIES && log.counts().published() == before; i++) {
+      long before = checker.counts().published();
+      for (int i = 0; i < LAST_TRIES && checker.counts().published() == before; i++) {
         if (!isSoon(() -> !ring.awake().isEmpty())) {
           return Optional.of("no node is awake");
         }
         publisher.publish(random.pick(ring.awake()), topic);
         isSoon(() -> !publisher.isAwaiting());
       }
-      if (log.counts().published() == before) {
+      if (checker.counts().published() == before) {
         return Optional.of("nothing can be published on " + topic);
       }
     }
@@ -204,7 +205,7 @@ final class TopicsRun {
   /** Reads as new subscribers. */
   private Optional<String> readAll() {
     List<TopicsSubscriber> readers = audience.addReaders();
-    Optional<String> behind = exploration.within(MAX_HEALING, audience::behind);
+    Optional<String> behind = harness.within(MAX_HEALING, audience::behind);
     if (behind.isEmpty()) {
       for (int topic = 0; topic < topics.size(); topic++) {
         checkKept(topic, readers.get(topic));
@@ -214,11 +215,11 @@ final class TopicsRun {
   }
 
   private void checkKept(int topic, TopicsSubscriber reader) {
-    long last = log.last(topics.get(topic));
+    long last = checker.last(topics.get(topic));
     long wanted =
-        TopicsAudience.isLimited(topic) ? Math.max(1, last + 1 - settings.limited().items()) : 1;
+        TopicConsumers.isLimited(topic) ? Math.max(1, last + 1 - settings.limited().items()) : 1;
     long first = reader.present().orElseThrow().first();
-    log.beyond(wanted - first, topics.get(topic));
-    log.lost(first - wanted, reader + ", the last to come");
+    checker.beyond(wanted - first, topics.get(topic));
+    checker.lost(first - wanted, reader + ", the last to come");
   }
 }

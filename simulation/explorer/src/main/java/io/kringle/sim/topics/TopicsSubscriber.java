@@ -3,9 +3,9 @@ package io.kringle.sim.topics;
 import io.kringle.SubscribeOptions;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,42 +18,44 @@ import java.util.Optional;
  * moves from node to node.
  */
 final class TopicsSubscriber {
-  private static final Duration SOONEST_LOOK = Duration.ofMillis(50);
-  private static final Duration LATEST_LOOK = Duration.ofSeconds(2);
+  private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
+  private static final Duration MAX_POLL_INTERVAL = Duration.ofSeconds(2);
   private static final double LEAVES = 0.02;
   private static final double IS_SLOW = 0.3;
 
   private final int number;
-  private final ExploreStage stage;
-  private final ExploreRing<StackNode> ring;
-  private final TopicsLog log;
-  private final TopicSpan.Place place;
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
+  private final TopicsChecker checker;
+  private final SubscriptionChecker.Cursor place;
   private final SubscribeOptions options;
   private final boolean slow;
-  private final List<TopicSpan> spans = new ArrayList<>();
-  private Optional<TopicSpan> present = Optional.empty();
+  private final List<SubscriptionChecker> spans = new ArrayList<>();
+  private Optional<SubscriptionChecker> present = Optional.empty();
   private boolean settled;
 
   TopicsSubscriber(
       int number,
-      ExploreStage stage,
-      ExploreRing<StackNode> ring,
-      TopicsLog log,
-      TopicSpan.Place place,
+      RunContext context,
+      SimulatedCluster<StackNode> ring,
+      TopicsChecker checker,
+      SubscriptionChecker.Cursor place,
       SubscribeOptions options) {
     this.number = number;
-    this.stage = stage;
+    this.context = context;
     this.ring = ring;
-    this.log = log;
+    this.checker = checker;
     this.place = place;
     this.options = options;
-    this.slow = stage.random().chance(IS_SLOW);
+    this.slow = context.random().chance(IS_SLOW);
   }
 
   /** Begins, and goes on by itself. */
   void begin() {
-    look();
-    stage.simulation().at(stage.random().between(SOONEST_LOOK, LATEST_LOOK), this::begin);
+    poll();
+    context
+        .simulation()
+        .at(context.random().between(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL), this::begin);
   }
 
   /** From now on it stays where it is, unless it has to go. */
@@ -61,42 +63,43 @@ final class TopicsSubscriber {
     settled = true;
   }
 
-  private void look() {
-    Optional<TopicSpan> alive = present.filter(TopicSpan::isAlive);
+  private void poll() {
+    Optional<SubscriptionChecker> alive = present.filter(SubscriptionChecker::isAlive);
     if (alive.isEmpty()) {
       home().ifPresent(this::subscribe);
-    } else if (!settled && alive.get().isConfirmed() && stage.random().chance(LEAVES)) {
+    } else if (!settled && alive.get().isConfirmed() && context.random().chance(LEAVES)) {
       leave(alive.get());
     }
   }
 
   /** A durable one may forget to unsubscribe: the next holder of its name ends it. */
-  private void leave(TopicSpan alive) {
-    if (place.isDurable() && stage.random().chance(0.5)) {
+  private void leave(SubscriptionChecker alive) {
+    if (place.isDurable() && context.random().chance(0.5)) {
       home().ifPresent(this::subscribe);
     } else {
       alive.cancel();
     }
   }
 
-  private Optional<ExploreProcess<StackNode>> home() {
-    List<ExploreProcess<StackNode>> awake = ring.awake();
+  private Optional<SimulatedProcess<StackNode>> home() {
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
     return place.isDurable()
-        ? Optional.of(awake).filter(all -> !all.isEmpty()).map(stage.random()::pick)
+        ? Optional.of(awake).filter(all -> !all.isEmpty()).map(context.random()::pick)
         : awake.stream().filter(each -> each.number() == number % ring.founded()).findFirst();
   }
 
-  private void subscribe(ExploreProcess<StackNode> at) {
-    TopicSpan span = new TopicSpan(stage, log, "subscriber " + number, place, at, slow);
+  private void subscribe(SimulatedProcess<StackNode> at) {
+    SubscriptionChecker span =
+        new SubscriptionChecker(context, checker, "subscriber " + number, place, at, slow);
     spans.add(span);
     present = Optional.of(span);
     at.node()
         .orElseThrow()
         .topics()
-        .subscribe(place.topic(), span, options, done -> told(span, done));
+        .subscribe(place.topic(), span, options, done -> subscribed(span, done));
   }
 
-  private static void told(TopicSpan span, Result<Subscription> done) {
+  private static void subscribed(SubscriptionChecker span, Result<Subscription> done) {
     if (done instanceof Result.Ok<Subscription> ok) {
       span.confirmed(ok.value());
     } else {
@@ -108,17 +111,17 @@ final class TopicsSubscriber {
   boolean hasAll() {
     return present
         .filter(span -> span.isAlive() && span.isConfirmed())
-        .filter(span -> span.next() > log.last(place.topic()))
+        .filter(span -> span.next() > checker.last(place.topic()))
         .isPresent();
   }
 
   /** Its latest subscription. */
-  Optional<TopicSpan> present() {
+  Optional<SubscriptionChecker> present() {
     return present;
   }
 
   void check() {
-    spans.forEach(TopicSpan::check);
+    spans.forEach(SubscriptionChecker::check);
   }
 
   @Override

@@ -52,7 +52,7 @@ public record TreesReport(
   }
 
   /** Whether everything was delivered, and no mark is missed. */
-  public boolean marksHold() {
+  public boolean meetsTargets() {
     return missing() == 0
         && repeated == 0
         && stretch() <= MAX_STRETCH

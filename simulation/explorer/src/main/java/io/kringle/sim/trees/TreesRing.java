@@ -29,10 +29,10 @@ import java.util.function.LongConsumer;
  * and to which nothing happens.
  */
 final class TreesRing {
-  private static final Duration BETWEEN_JOINS = Duration.ofMillis(20);
+  private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
   private static final Duration MAX_FORMING = Duration.ofMinutes(3);
-  private static final Duration LOOK = Duration.ofSeconds(5);
-  private static final int DOORS = 3;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
+  private static final int CONTACT_POINTS = 3;
 
   /** Up to here all messages go through their bytes; on larger rings only every so many do. */
   private static final int SMALL = 200;
@@ -60,10 +60,10 @@ final class TreesRing {
         plan.latencies().isPresent()
             ? Latencies.matrix(plan.latencies().get())
             : Latencies.euclid(plan.seed());
-    simulation = new Simulation(plan.seed(), latencies, this::onItsWay);
+    simulation = new Simulation(plan.seed(), latencies, this::inTransit);
   }
 
-  private Message onItsWay(Message message) {
+  private Message inTransit(Message message) {
     sent++;
     boolean throughBytes = size <= SMALL || sent % SAMPLED == 0;
     return throughBytes ? codec.decode(codec.encode(message)) : message;
@@ -91,24 +91,24 @@ final class TreesRing {
   void form(LongConsumer progress) {
     for (int i = 0; i < size; i++) {
       start(new Peer(Id.random(random), new Endpoint("node-" + i, 7400), 1));
-      simulation.run(BETWEEN_JOINS);
+      simulation.run(JOIN_INTERVAL);
       progress.accept(joined.size());
     }
     long end = simulation.now() + MAX_FORMING.toNanos();
-    Optional<String> wrong = unformed();
-    while (wrong.isPresent() && simulation.now() < end) {
-      simulation.run(LOOK);
+    Optional<String> violation = unformed();
+    while (violation.isPresent() && simulation.now() < end) {
+      simulation.run(POLL_INTERVAL);
       progress.accept(joined.size());
-      wrong = unformed();
+      violation = unformed();
     }
-    wrong.ifPresent(
+    violation.ifPresent(
         reason -> {
           throw new IllegalStateException(reason);
         });
   }
 
   private void start(Peer peer) {
-    List<Endpoint> doors = doors();
+    List<Endpoint> doors = contactPoints();
     SimulatedDisk disk = new SimulatedDisk();
     simulation.start(
         peer,
@@ -132,9 +132,9 @@ final class TreesRing {
         });
   }
 
-  private List<Endpoint> doors() {
+  private List<Endpoint> contactPoints() {
     List<Endpoint> doors = new ArrayList<>();
-    for (int i = 0; i < Math.min(DOORS, joined.size()); i++) {
+    for (int i = 0; i < Math.min(CONTACT_POINTS, joined.size()); i++) {
       doors.add(joined.get(random.nextInt(joined.size())).ring().self().endpoint());
     }
     return doors;

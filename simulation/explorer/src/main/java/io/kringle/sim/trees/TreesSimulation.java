@@ -28,7 +28,7 @@ import java.util.stream.IntStream;
 public final class TreesSimulation {
   private static final Duration SUBSCRIBING = Duration.ofSeconds(30);
   private static final Duration MAX_CONFIRMING = Duration.ofSeconds(30);
-  private static final Duration BETWEEN_ROUNDS = Duration.ofSeconds(1);
+  private static final Duration ROUND_INTERVAL = Duration.ofSeconds(1);
   private static final Duration MAX_DELIVERY = Duration.ofSeconds(30);
   private static final Bytes MESSAGE = Bytes.utf8("one message of a topic");
 
@@ -84,7 +84,7 @@ public final class TreesSimulation {
     long end = simulation.now() + SUBSCRIBING.plus(MAX_CONFIRMING).toNanos();
     long all = plan.subscriptions();
     while (confirmed < all && simulation.now() < end) {
-      simulation.run(BETWEEN_ROUNDS);
+      simulation.run(ROUND_INTERVAL);
       progress.accept(confirmed);
     }
     if (confirmed < all) {
@@ -108,10 +108,10 @@ public final class TreesSimulation {
 
   private void subscribe(String topic, StackNode root, StackNode node) {
     Id self = TreesRing.id(node);
-    node.topics().subscribe(topic, log.subscriber(TreesRing.id(root), self), this::told);
+    node.topics().subscribe(topic, log.subscriber(TreesRing.id(root), self), this::subscribed);
   }
 
-  private void told(Result<Subscription> done) {
+  private void subscribed(Result<Subscription> done) {
     confirmed += done.isOk() ? 1 : 0;
   }
 
@@ -134,7 +134,7 @@ public final class TreesSimulation {
    */
   public void publish(LongConsumer progress) {
     List<StackNode> nodes = ring.nodes();
-    Duration gap = BETWEEN_ROUNDS.dividedBy(plan.topics());
+    Duration gap = ROUND_INTERVAL.dividedBy(plan.topics());
     for (int round = 0; round < plan.messages(); round++) {
       for (String topic : topics()) {
         StackNode publisher = nodes.get(random.nextInt(nodes.size()));

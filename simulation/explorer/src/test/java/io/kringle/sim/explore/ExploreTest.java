@@ -43,7 +43,7 @@ class ExploreTest {
     "8767, as 1565"
   })
   void aSeedThatHasFoundABugDoesSoNoMore(long seed, String bug) {
-    assertThat(run(seed, WorldFilter.NONE).wrong()).as(bug).isEmpty();
+    assertThat(run(seed, WorldFilter.NONE).violation()).as(bug).isEmpty();
   }
 
   @Test
@@ -91,10 +91,12 @@ class ExploreTest {
   /** Some seed fails because of the bug, for such a reason, and does not without it. */
   private static void assertFound(WorldFilter bug, int seeds, String reason) {
     for (long seed = 1; seed <= seeds; seed++) {
-      Optional<String> wrong = run(seed, bug).wrong();
+      Optional<String> wrong = run(seed, bug).violation();
       if (wrong.isPresent()) {
         assertThat(wrong.get()).contains(reason);
-        assertThat(run(seed, WorldFilter.NONE).wrong()).as("seed %d without it", seed).isEmpty();
+        assertThat(run(seed, WorldFilter.NONE).violation())
+            .as("seed %d without it", seed)
+            .isEmpty();
         return;
       }
     }

@@ -33,13 +33,13 @@ class RepairTest {
   @Test
   void aRingOfWhichHalfTheNodesVanishFindsEveryKeyAgainWithinAMinute() throws IOException {
     RepairReport report = repair(RepairFault.CRASH, WorldFilter.NONE);
-    assertThat(report.wrong()).isEmpty();
+    assertThat(report.violation()).isEmpty();
     assertThat(report.agreedAfter()).hasValueSatisfying(RepairTest::isWithinTheMark);
     RepairFigures.Crash figures = (RepairFigures.Crash) report.figures();
     assertThat(figures.lookups()).isEqualTo(12_000);
     assertThat(figures.lost()).isZero();
-    assertThat(figures.correctAfter()).isLessThanOrEqualTo(RepairSimulation.MARK);
-    assertThat(figures.slowUntil()).isBetween(Duration.ofSeconds(1), RepairSimulation.MARK);
+    assertThat(figures.correctAfter()).isLessThanOrEqualTo(RepairSimulation.TARGET);
+    assertThat(figures.slowUntil()).isBetween(Duration.ofSeconds(1), RepairSimulation.TARGET);
   }
 
   /**
@@ -54,14 +54,14 @@ class RepairTest {
             new RepairPlan(RepairFault.CRASH, 1_000, 20, seed, Optional.empty()), WorldFilter.NONE);
     simulation.form(joined -> {});
     RepairReport report = simulation.repair(passed -> {});
-    assertThat(report.wrong()).isEmpty();
+    assertThat(report.violation()).isEmpty();
     assertThat(report.agreedAfter()).hasValueSatisfying(RepairTest::isWithinTheMark);
   }
 
   @Test
   void halvesThatWereCutApartAreTwoRingsAndThenOneAgainWithinAMinute() throws IOException {
     RepairReport report = repair(RepairFault.SPLIT, WorldFilter.NONE);
-    assertThat(report.wrong()).isEmpty();
+    assertThat(report.violation()).isEmpty();
     assertThat(report.agreedAfter()).hasValueSatisfying(RepairTest::isWithinTheMark);
     RepairFigures.Split figures = (RepairFigures.Split) report.figures();
     assertThat(figures.twoRingsAfter()).hasValueSatisfying(RepairTest::isWithinTheMark);
@@ -70,7 +70,7 @@ class RepairTest {
   @Test
   void aCrowdThatComesAtOnceIsLetIn() throws IOException {
     RepairReport report = repair(RepairFault.CROWD, WorldFilter.NONE);
-    assertThat(report.wrong()).isEmpty();
+    assertThat(report.violation()).isEmpty();
     assertThat(report.agreedAfter()).hasValueSatisfying(RepairTest::isWithinTheMark);
     RepairFigures.Crowd figures = (RepairFigures.Crowd) report.figures();
     assertThat(figures.refused()).isZero();
@@ -78,7 +78,7 @@ class RepairTest {
   }
 
   private static void isWithinTheMark(Duration after) {
-    assertThat(after).isBetween(Duration.ofMillis(1), RepairSimulation.MARK);
+    assertThat(after).isBetween(Duration.ofMillis(1), RepairSimulation.TARGET);
   }
 
   @Test
@@ -88,7 +88,7 @@ class RepairTest {
             (to, message) -> message instanceof RingMessage.Probe probe && probe.active());
     RepairReport report = repair(RepairFault.CRASH, forgetful);
     assertThat(report.agreedAfter()).isEmpty();
-    assertThat(report.wrong())
+    assertThat(report.violation())
         .hasValueSatisfying(
             wrong ->
                 assertThat(wrong)
@@ -108,7 +108,7 @@ class RepairTest {
     RepairReport report = repair(RepairFault.CROWD, unfriendly);
     assertThat(((RepairFigures.Crowd) report.figures()).refused()).isPositive();
     assertThat(report.agreedAfter()).isPresent();
-    assertThat(report.wrong())
+    assertThat(report.violation())
         .hasValueSatisfying(
             wrong -> assertThat(wrong).startsWith("refused: ").contains("node-" + NODES));
   }
@@ -131,7 +131,7 @@ class RepairTest {
     lookups.arrived(late, one, key, second(35));
     assertThat(lookups.figures())
         .isEqualTo(new RepairFigures.Crash(5, 2, 1, Duration.ofSeconds(4), Duration.ofSeconds(35)));
-    assertThat(lookups.lastWrongStory())
+    assertThat(lookups.describeLastFailure())
         .hasValueSatisfying(
             story -> assertThat(story).contains("begun after 4.00 s", "within 30 s"));
   }

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 /** Admission holds under faults, and each of its checks can fail. */
 class AdmissionRunTest {
-  private final AdmissionLog log = new AdmissionLog();
+  private final AdmissionChecker log = new AdmissionChecker();
 
   private static AdmissionRun run(long seed, int declared) {
     return new AdmissionRun(seed, EnumSet.allOf(FaultKind.class), declared);
@@ -17,7 +17,7 @@ class AdmissionRunTest {
 
   private static long trace(long seed) {
     AdmissionRun run = run(seed, AdmissionRun.CAPACITY);
-    assertThat(run.wrong()).as("seed %d", seed).isEmpty();
+    assertThat(run.violation()).as("seed %d", seed).isEmpty();
     return run.traceHash();
   }
 
@@ -29,7 +29,7 @@ class AdmissionRunTest {
 
   @Test
   void aNodeThatAdmitsTooMuchIsFound() {
-    assertThat(run(1, AdmissionRun.CAPACITY + 1).wrong().orElseThrow()).contains("uses cpu");
+    assertThat(run(1, AdmissionRun.CAPACITY + 1).violation().orElseThrow()).contains("uses cpu");
   }
 
   @Test
@@ -43,7 +43,7 @@ class AdmissionRunTest {
 
   @Test
   void aCallThatANodeHasHandledIsNotRefusedAfterItsRestart() {
-    assertThat(run(7_001_853, AdmissionRun.CAPACITY).wrong()).isEmpty();
+    assertThat(run(7_001_853, AdmissionRun.CAPACITY).violation()).isEmpty();
   }
 
   @Test

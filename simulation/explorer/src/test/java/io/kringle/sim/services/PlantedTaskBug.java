@@ -162,7 +162,7 @@ enum PlantedTaskBug {
         @Override
         public List<Item> items(Id collection, String after, int maxBytes) {
           return super.items(collection, after, maxBytes).stream()
-              .takeWhile(item -> !item.key().equals(MixedReleases.NEW_KEY))
+              .takeWhile(item -> !item.key().equals(MixedVersionChecker.NEW_KEY))
               .toList();
         }
       };
@@ -204,7 +204,8 @@ enum PlantedTaskBug {
         }
 
         private Item known(Item put) {
-          Object item = MixedReleases.with(UnknownFields.NONE, codec.decode(put.value().array()));
+          Object item =
+              MixedVersionChecker.with(UnknownFields.NONE, codec.decode(put.value().array()));
           return new Item(put.key(), Bytes.of(codec.encode((Message) item)));
         }
       };

@@ -41,14 +41,14 @@ class PlantedTaskBugsTest {
   void isFound(PlantedTaskBug bug, long first) {
     Codec codec = new KryoCodec(Schemas.all());
     long seed = first;
-    Optional<String> found = ServicesRunTest.wrong(seed, codec, bug.filter(codec));
+    Optional<String> found = TasksRunTest.wrong(seed, codec, bug.filter(codec));
     while (found.isEmpty() && seed < MAX_SEEDS) {
       seed++;
-      found = ServicesRunTest.wrong(seed, codec, bug.filter(codec));
+      found = TasksRunTest.wrong(seed, codec, bug.filter(codec));
     }
     System.out.println(bug + " is found by seed " + seed + ": " + found.orElse("no"));
     assertThat(found).as("seed %d with it", seed).isPresent();
-    assertThat(ServicesRunTest.wrong(seed, codec, WorldFilter.NONE))
+    assertThat(TasksRunTest.wrong(seed, codec, WorldFilter.NONE))
         .as("seed %d without it, which finds %s with it", seed, found)
         .isEmpty();
   }

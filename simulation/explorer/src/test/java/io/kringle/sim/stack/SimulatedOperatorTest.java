@@ -8,9 +8,9 @@ import io.kringle.ring.Codec;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.DirectoryCopy;
 import io.kringle.sim.ExploreNetwork;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
 import io.kringle.testkit.Simulation;
@@ -22,34 +22,34 @@ import org.junit.jupiter.api.Test;
 final class SimulatedOperatorTest {
   private final Codec codec = new KryoCodec(Schemas.all());
   private final Simulation simulation = ExploreNetwork.of(1, codec);
-  private final ExploreStage stage =
-      new ExploreStage(
+  private final RunContext stage =
+      new RunContext(
           simulation, new SeededRandom(1), WorldFilter.NONE, new SimulationLog(simulation));
-  private final StackExploration exploration =
-      new StackExploration(
+  private final StackHarness exploration =
+      new StackHarness(
           stage,
-          new ExploredStack(codec, StackConfig.DEFAULT, WorldFilter.NONE, node -> {}),
+          new StackNodeFactory(codec, StackConfig.DEFAULT, WorldFilter.NONE, node -> {}),
           3,
           Duration.ofSeconds(1));
 
   @Test
   void arcsThatDependOnAnOldCopyAreRecovered() {
     assertThat(exploration.grow(3)).isEmpty();
-    List<ExploreProcess<StackNode>> nodes = exploration.ring().processes();
-    ExploreProcess<StackNode> restored = nodes.get(1);
+    List<SimulatedProcess<StackNode>> nodes = exploration.ring().processes();
+    SimulatedProcess<StackNode> restored = nodes.get(1);
     DirectoryCopy copy = restored.copyWithout(10, restored.node().orElseThrow().arcs());
     simulation.run(Duration.ofSeconds(15));
     nodes.get(2).kill();
     restored.kill();
     new SimulatedOperator(stage, exploration.ring()).begin();
     simulation.run(Duration.ofMinutes(1));
-    assertThat(stage.story().lines()).noneMatch(line -> line.contains("operator"));
+    assertThat(stage.log().lines()).noneMatch(line -> line.contains("operator"));
 
     restored.putBack(copy);
     restored.startIfDown();
     simulation.run(Duration.ofSeconds(10));
 
     assertThat(exploration.within(Duration.ofMinutes(2), exploration::unhealed)).isEmpty();
-    assertThat(stage.story().lines()).anyMatch(line -> line.contains("the operator recovers"));
+    assertThat(stage.log().lines()).anyMatch(line -> line.contains("the operator recovers"));
   }
 }

@@ -20,7 +20,7 @@ class FuzzedStoreTest {
 
   private FuzzedRun run(int nodes, Set<FaultKind> faults) {
     StorePlan plan = new StorePlan(new SeedPlan(0, 0, nodes, faults, LASTS, 1), 8, 4);
-    return (seed, filter) -> new StoreRun(seed, plan, codec, filter).run().wrong();
+    return (seed, filter) -> new StoreRun(seed, plan, codec, filter).run().violation();
   }
 
   @Test

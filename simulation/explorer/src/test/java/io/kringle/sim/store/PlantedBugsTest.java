@@ -107,7 +107,7 @@ class PlantedBugsTest {
   private static Optional<String> wrong(StorePlan plan, String bug) {
     Codec codec = new KryoCodec(Schemas.all());
     Optional<String> wrong =
-        new StoreRun(plan.seeds().first(), plan, codec, filter(bug, codec)).run().wrong();
+        new StoreRun(plan.seeds().first(), plan, codec, filter(bug, codec)).run().violation();
     // Voters that keep their word for minutes elect no leader in time, which is as it should be.
     boolean hasLongLeases = bug.equals(FORGOTTEN_LEASE) || bug.equals(LONG_LEASES);
     return wrong

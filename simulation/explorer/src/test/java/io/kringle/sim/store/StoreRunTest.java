@@ -92,7 +92,7 @@ class StoreRunTest {
     "714723, a node with an old copy of its disk was in doubt no more when it started again"
   })
   void aSeedThatHasFoundABugDoesSoNoMore(long seed, String bug) {
-    assertThat(run(seed, WorldFilter.NONE).wrong()).as(bug).isEmpty();
+    assertThat(run(seed, WorldFilter.NONE).violation()).as(bug).isEmpty();
   }
 
   /** Found with fewer kinds of faults, in merges of arcs. */
@@ -106,7 +106,7 @@ class StoreRunTest {
   void aSeedThatHasFoundABugInMergesDoesSoNoMore(long seed, String bug) {
     StorePlan plan = plan(seed, seed, PlantedBugsTest.FAULTS);
     StoreRun run = new StoreRun(seed, plan, new KryoCodec(Schemas.all()), WorldFilter.NONE);
-    assertThat(run.run().wrong()).as(bug).isEmpty();
+    assertThat(run.run().violation()).as(bug).isEmpty();
   }
 
   @Test
@@ -146,9 +146,11 @@ class StoreRunTest {
   /** Some seed fails because of the bug, and does not without it. */
   private static void assertFound(WorldFilter bug, int seeds) {
     for (long seed = 1; seed <= seeds; seed++) {
-      Optional<String> wrong = run(seed, bug).wrong();
+      Optional<String> wrong = run(seed, bug).violation();
       if (wrong.isPresent()) {
-        assertThat(run(seed, WorldFilter.NONE).wrong()).as("seed %d without it", seed).isEmpty();
+        assertThat(run(seed, WorldFilter.NONE).violation())
+            .as("seed %d without it", seed)
+            .isEmpty();
         return;
       }
     }

@@ -19,7 +19,7 @@ class FuzzedTopicsTest {
 
   private FuzzedRun run() {
     TopicsPlan plan = new TopicsPlan(new SeedPlan(0, 0, 4, Set.of(), LASTS, 1), 8, 2, 600);
-    return (seed, filter) -> new TopicsRun(seed, plan, codec, filter).run().wrong();
+    return (seed, filter) -> new TopicsRun(seed, plan, codec, filter).run().violation();
   }
 
   @Test

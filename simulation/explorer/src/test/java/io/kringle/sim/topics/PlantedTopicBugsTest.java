@@ -73,6 +73,6 @@ class PlantedTopicBugsTest {
     }
     assertThat(harm).as("seed %d with it", seed).isPositive();
     TopicsOutcome without = run(seed, new KryoCodec(Schemas.all()), WorldFilter.NONE);
-    assertThat(without.wrong()).as("seed %d without it", seed).isEmpty();
+    assertThat(without.violation()).as("seed %d without it", seed).isEmpty();
   }
 }

@@ -66,7 +66,7 @@ class TopicsRunTest {
     "4330, a leader went on applying over what its disk had not taken",
   })
   void aSeedThatHasFoundABugDoesSoNoMore(long seed, String bug) {
-    assertThat(run(seed).wrong()).as(bug).isEmpty();
+    assertThat(run(seed).violation()).as(bug).isEmpty();
   }
 
   /** The same, found with all kinds of faults. */
@@ -84,14 +84,14 @@ class TopicsRunTest {
     "12008051, a node that was paused for half a minute heard a flood again",
   })
   void aSeedThatHasFoundABugUnderAllFaultsDoesSoNoMore(long seed, String bug) {
-    assertThat(run(seed, plan(seed, seed, ALL)).wrong()).as(bug).isEmpty();
+    assertThat(run(seed, plan(seed, seed, ALL)).violation()).as(bug).isEmpty();
   }
 
   /** Its broadcast was to reach a node that the others were just about to miss. */
   @Test
   void anAbsentSubscriberIsWaitedForWhenTheFaultsEnd() {
     Set<FaultKind> faults = EnumSet.of(FaultKind.PAUSE, FaultKind.SUSPENSION);
-    assertThat(run(428, plan(428, 428, faults, Duration.ofSeconds(5))).wrong()).isEmpty();
+    assertThat(run(428, plan(428, 428, faults, Duration.ofSeconds(5))).violation()).isEmpty();
   }
 
   @Test

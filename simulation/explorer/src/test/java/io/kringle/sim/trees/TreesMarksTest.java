@@ -59,17 +59,17 @@ class TreesMarksTest {
     assertThat(report.copies().max()).isBetween(2.0, 16.0);
     assertThat(report.trees().mean()).isGreaterThan(5);
     assertThat(report.treesRatio()).isBetween(1.0, 5.0);
-    assertThat(report.marksHold()).isTrue();
+    assertThat(report.meetsTargets()).isTrue();
   }
 
   @Test
   void eachMarkCanBeMissed() {
-    assertThat(report(2, 0, 170, 16, 50).marksHold()).isTrue();
-    assertThat(report(1, 0, 170, 16, 50).marksHold()).as("a message is missing").isFalse();
-    assertThat(report(2, 1, 170, 16, 50).marksHold()).as("one came twice").isFalse();
-    assertThat(report(2, 0, 171, 16, 50).marksHold()).as("they are slow").isFalse();
-    assertThat(report(2, 0, 170, 17, 50).marksHold()).as("too many copies").isFalse();
-    assertThat(report(2, 0, 170, 16, 51).marksHold()).as("a node in many trees").isFalse();
+    assertThat(report(2, 0, 170, 16, 50).meetsTargets()).isTrue();
+    assertThat(report(1, 0, 170, 16, 50).meetsTargets()).as("a message is missing").isFalse();
+    assertThat(report(2, 1, 170, 16, 50).meetsTargets()).as("one came twice").isFalse();
+    assertThat(report(2, 0, 171, 16, 50).meetsTargets()).as("they are slow").isFalse();
+    assertThat(report(2, 0, 170, 17, 50).meetsTargets()).as("too many copies").isFalse();
+    assertThat(report(2, 0, 170, 16, 51).meetsTargets()).as("a node in many trees").isFalse();
   }
 
   private static TreesReport report(

@@ -64,13 +64,13 @@ public final class HistoryReader {
 
   private void add(String text) throws MalformedHistoryException {
     if (operations++ == MAX_OPERATIONS) {
-      throw wrong("a history has at most " + MAX_OPERATIONS + " operations");
+      throw malformed("a history has at most " + MAX_OPERATIONS + " operations");
     }
     try {
       HistoryLine read = HistoryJson.read(text);
       runs.computeIfAbsent(read.seed(), seed -> new ArrayList<>()).add(read.operation());
     } catch (IllegalArgumentException malformed) {
-      throw wrong(String.valueOf(malformed.getMessage()));
+      throw malformed(String.valueOf(malformed.getMessage()));
     }
   }
 
@@ -84,7 +84,7 @@ public final class HistoryReader {
     }
     for (; one >= 0 && one != '\n'; one = character()) {
       if (text.length() == MAX_LINE) {
-        throw wrong("it has more than " + MAX_LINE + " characters");
+        throw malformed("it has more than " + MAX_LINE + " characters");
       }
       text.append((char) one);
     }
@@ -95,12 +95,12 @@ public final class HistoryReader {
     try {
       return in.read();
     } catch (CharacterCodingException notText) {
-      throw wrong("it, or the text soon after it, is not UTF-8");
+      throw malformed("it, or the text soon after it, is not UTF-8");
     }
   }
 
   /** Says it on one line, whatever was quoted from the file. */
-  private MalformedHistoryException wrong(String reason) {
+  private MalformedHistoryException malformed(String reason) {
     return new MalformedHistoryException(line, UNPRINTABLE.matcher(reason).replaceAll("?"));
   }
 }

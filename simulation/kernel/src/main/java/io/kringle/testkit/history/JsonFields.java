@@ -37,7 +37,7 @@ final class JsonFields {
   long number(String name) {
     JsonNode node = take(name);
     if (!node.isIntegralNumber() || !node.canConvertToLong()) {
-      throw wrong(name, "is not a whole number of 64 bits");
+      throw malformed(name, "is not a whole number of 64 bits");
     }
     return node.longValue();
   }
@@ -45,7 +45,7 @@ final class JsonFields {
   String text(String name) {
     JsonNode node = take(name);
     if (!node.isTextual()) {
-      throw wrong(name, "is not a string");
+      throw malformed(name, "is not a string");
     }
     return node.textValue();
   }
@@ -54,7 +54,7 @@ final class JsonFields {
   Optional<String> textOrNull(String name) {
     JsonNode node = take(name);
     if (!node.isTextual() && !node.isNull()) {
-      throw wrong(name, "is neither a string nor null");
+      throw malformed(name, "is neither a string nor null");
     }
     return Optional.ofNullable(node.textValue());
   }
@@ -62,7 +62,7 @@ final class JsonFields {
   /** A member that says something by being there, and is always true. */
   void isTrue(String name) {
     if (!take(name).booleanValue()) {
-      throw wrong(name, "is not true");
+      throw malformed(name, "is not true");
     }
   }
 
@@ -73,7 +73,7 @@ final class JsonFields {
   private JsonNode take(String name) {
     JsonNode node = left.remove(name);
     if (node == null) {
-      throw wrong(name, "is missing");
+      throw malformed(name, "is missing");
     }
     return node;
   }
@@ -81,11 +81,11 @@ final class JsonFields {
   /** Nothing else may be there. */
   void end() {
     if (!left.isEmpty()) {
-      throw wrong(left.fieldNames().next(), "means nothing here");
+      throw malformed(left.fieldNames().next(), "means nothing here");
     }
   }
 
-  private IllegalArgumentException wrong(String name, String how) {
+  private IllegalArgumentException malformed(String name, String how) {
     return new IllegalArgumentException("'" + name + "' of " + place + " " + how);
   }
 }

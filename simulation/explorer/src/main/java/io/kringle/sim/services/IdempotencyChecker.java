@@ -14,25 +14,25 @@ import java.util.function.Consumer;
 /**
  * Requests that are to be handled once, though each comes to several nodes, and what came of them.
  */
-final class CallsLog {
+final class IdempotencyChecker {
   private static final IdempotencyStore.Memory MEMORY =
       new IdempotencyStore.Memory(Duration.ofHours(1), false, Duration.ofSeconds(10));
   private static final Duration SOONEST = Duration.ofMillis(1);
-  private static final Duration LONGEST = Duration.ofMillis(300);
+  private static final Duration MAX_DURATION = Duration.ofMillis(300);
   private static final int KEYS = 3;
 
   /** Each request comes about so often. */
   private static final int TIMES = 3;
 
   private final SeededRandom random;
-  private final TaskLog log;
+  private final TaskChecker checker;
   private final Map<String, Integer> handled = new HashMap<>();
   private final Map<String, Bytes> answers = new HashMap<>();
   private int calls;
 
-  CallsLog(SeededRandom random, TaskLog log) {
+  IdempotencyChecker(SeededRandom random, TaskChecker checker) {
     this.random = random;
-    this.log = log;
+    this.checker = checker;
   }
 
   /** Brings the next request, or a late copy of one before, to a node. */
@@ -64,17 +64,17 @@ final class CallsLog {
   private void handle(StackNode node, String request, Consumer<Result<Bytes>> given) {
     int times = handled.merge(request, 1, Integer::sum);
     if (times > 1) {
-      log.wrong(request + " was handled " + times + " times");
+      checker.violation(request + " was handled " + times + " times");
     }
     node.after(
-        random.between(SOONEST, LONGEST),
+        random.between(SOONEST, MAX_DURATION),
         () -> given.accept(Result.ok(Bytes.utf8(request + ", " + times))));
   }
 
   private boolean answered(String request, Bytes answer) {
     Bytes before = answers.putIfAbsent(request, answer);
     if (before != null && !before.equals(answer)) {
-      log.wrong(request + " was answered by " + before + " and by " + answer);
+      checker.violation(request + " was answered by " + before + " and by " + answer);
     }
     return before == null;
   }

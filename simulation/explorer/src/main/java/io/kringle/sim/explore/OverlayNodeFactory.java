@@ -5,20 +5,20 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.Explored;
+import io.kringle.sim.NodeFactory;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.overlay.OverlayNode;
 import io.kringle.storage.SimulatedDisk;
 import java.util.List;
 
 /** Ring and routing alone, and lookups in them. */
-final class ExploredOverlay implements Explored<OverlayNode> {
+final class OverlayNodeFactory implements NodeFactory<OverlayNode> {
   private final Codec codec;
   private final SeededRandom random;
-  private final ExploreLookups lookups;
+  private final LookupChecker lookups;
 
-  ExploredOverlay(Codec codec, SeededRandom random, ExploreLookups lookups) {
+  OverlayNodeFactory(Codec codec, SeededRandom random, LookupChecker lookups) {
     this.codec = codec;
     this.random = random;
     this.lookups = lookups;
@@ -42,7 +42,7 @@ final class ExploredOverlay implements Explored<OverlayNode> {
 
   @Override
   public boolean mayLoseDisk(
-      ExploreProcess<OverlayNode> process, List<ExploreProcess<OverlayNode>> all) {
+      SimulatedProcess<OverlayNode> process, List<SimulatedProcess<OverlayNode>> all) {
     return true;
   }
 
@@ -57,7 +57,7 @@ final class ExploredOverlay implements Explored<OverlayNode> {
   }
 
   /** Has a node look for the owner of a key; it must be active. */
-  void look(ExploreProcess<OverlayNode> from, Id key) {
-    lookups.look(from.node().orElseThrow(), key);
+  void startLookup(SimulatedProcess<OverlayNode> from, Id key) {
+    lookups.startLookup(from.node().orElseThrow(), key);
   }
 }

@@ -10,7 +10,7 @@ import java.util.Set;
  * What the callers and handlers of an {@link AdmissionRun} saw, and what is wrong with it. Nodes go
  * by their ids, calls by their numbers.
  */
-final class AdmissionLog {
+final class AdmissionChecker {
   private final List<Entry> calls = new ArrayList<>();
 
   /**
@@ -20,7 +20,7 @@ final class AdmissionLog {
    */
   private final Set<String> struck = new HashSet<>();
 
-  private Optional<String> wrong = Optional.empty();
+  private Optional<String> violation = Optional.empty();
 
   private static final class Entry {
     final String caller;
@@ -70,12 +70,12 @@ final class AdmissionLog {
   void asked(List<Long> times) {
     if (times.stream().anyMatch(each -> each > 1)
         || times.stream().filter(each -> each > 0).count() > 4) {
-      wrong("one request was refused so often by each node: " + times);
+      violation("one request was refused so often by each node: " + times);
     }
   }
 
-  void wrong(String what) {
-    wrong = wrong.or(() -> Optional.of(what));
+  void violation(String what) {
+    violation = violation.or(() -> Optional.of(what));
   }
 
   /** The first thing that is wrong, once the time of all calls is over. */
@@ -83,14 +83,14 @@ final class AdmissionLog {
     for (int number = 0; number < calls.size(); number++) {
       Entry call = calls.get(number);
       if (call.ends > 1 || (call.ends == 0 && !call.isOrphan)) {
-        wrong("call " + number + " ended " + call.ends + " times");
+        violation("call " + number + " ended " + call.ends + " times");
       }
       long handled = call.handlers.stream().filter(node -> !struck.contains(node)).count();
       boolean isUndisturbed = !struck.contains(call.caller) && !struck.contains(call.owner);
       if ((call.isRefused && !call.handlers.isEmpty())
           || (isUndisturbed && handled > 1)
           || (call.isRemembered && call.handlers.size() > 1)) {
-        wrong(
+        violation(
             "call "
                 + number
                 + (call.isRefused ? " was refused, and" : "")
@@ -98,6 +98,6 @@ final class AdmissionLog {
                 + call.handlers);
       }
     }
-    return wrong;
+    return violation;
   }
 }

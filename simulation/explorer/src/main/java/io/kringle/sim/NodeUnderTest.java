@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /** What runs in a process of an exploration, for one life of that process. */
-public interface ExploredNode extends Inbound {
+public interface NodeUnderTest extends Inbound {
   /** Makes a ring. */
   void create(Id ringId);
 

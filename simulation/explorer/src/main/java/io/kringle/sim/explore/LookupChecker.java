@@ -11,16 +11,16 @@ import java.util.List;
 import java.util.Optional;
 
 /** The lookups of one exploration: which node asked for which key, and where that arrived. */
-final class ExploreLookups {
+final class LookupChecker {
   private final List<Entry> entries = new ArrayList<>();
 
   private record Entry(Peer origin, Id key, List<Peer> arrivedAt) {}
 
   /** Has a node look for the owner of {@code key}. */
-  void look(OverlayNode from, Id key) {
+  void startLookup(OverlayNode from, Id key) {
     Lookup lookup = new Lookup(entries.size());
     entries.add(new Entry(from.ring().self(), key, new ArrayList<>()));
-    from.look(key, lookup);
+    from.startLookup(key, lookup);
   }
 
   void arrived(Peer at, Lookup lookup) {
@@ -44,7 +44,7 @@ final class ExploreLookups {
    *
    * @param nodes all that live
    */
-  Optional<String> firstWrong(int first, Collection<Peer> nodes) {
+  Optional<String> firstViolation(int first, Collection<Peer> nodes) {
     return entries.subList(first, entries.size()).stream()
         .filter(entry -> !entry.arrivedAt().equals(List.of(owner(nodes, entry.key()))))
         .findFirst()

@@ -10,8 +10,8 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.sim.DirectoryCopy;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.Explored;
+import io.kringle.sim.NodeFactory;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.WorldFilter;
 import io.kringle.storage.SimulatedDisk;
 import java.util.ArrayList;
@@ -33,7 +33,7 @@ import java.util.stream.Stream;
  * its node has said is still under way. Everything may be down at once, but comes back when the
  * faults stop.
  */
-public final class ExploredStack implements Explored<StackNode> {
+public final class StackNodeFactory implements NodeFactory<StackNode> {
   private final Codec codec;
   private final StackConfig config;
   private final WorldFilter filter;
@@ -49,7 +49,7 @@ public final class ExploredStack implements Explored<StackNode> {
    * @param filter what stands between them and their storage
    * @param observer is shown each of them before it begins
    */
-  public ExploredStack(
+  public StackNodeFactory(
       Codec codec, StackConfig config, WorldFilter filter, Consumer<StackNode> observer) {
     this.codec = codec;
     this.config = config;
@@ -79,7 +79,7 @@ public final class ExploredStack implements Explored<StackNode> {
 
   @Override
   public boolean mayLoseDisk(
-      ExploreProcess<StackNode> process, List<ExploreProcess<StackNode>> all) {
+      SimulatedProcess<StackNode> process, List<SimulatedProcess<StackNode>> all) {
     List<Peer> left = left(process, all);
     return arcsOf(process, all)
         .allMatch(arc -> isMajority(arc.members().stream().filter(left::contains).count(), arc));
@@ -91,7 +91,9 @@ public final class ExploredStack implements Explored<StackNode> {
    * disk that the copy is old.
    */
   boolean mayPutBack(
-      ExploreProcess<StackNode> process, DirectoryCopy copy, List<ExploreProcess<StackNode>> all) {
+      SimulatedProcess<StackNode> process,
+      DirectoryCopy copy,
+      List<SimulatedProcess<StackNode>> all) {
     List<Peer> left = left(process, all);
     return copy.self().equals(process.self())
         && Stream.concat(arcsOf(process, all), copy.arcs().stream())
@@ -117,16 +119,16 @@ public final class ExploredStack implements Explored<StackNode> {
 
   /** The processes that would still have a whole disk if this one had lost its own. */
   private static List<Peer> left(
-      ExploreProcess<StackNode> without, List<ExploreProcess<StackNode>> all) {
+      SimulatedProcess<StackNode> without, List<SimulatedProcess<StackNode>> all) {
     return all.stream()
         .filter(each -> !each.equals(without) && each.disk().isWhole())
-        .map(ExploreProcess::self)
+        .map(SimulatedProcess::self)
         .toList();
   }
 
   /** The arcs of which a process is a member, as each node has known them last. */
   private Stream<ArcStatus> arcsOf(
-      ExploreProcess<StackNode> process, List<ExploreProcess<StackNode>> all) {
+      SimulatedProcess<StackNode> process, List<SimulatedProcess<StackNode>> all) {
     all.forEach(each -> outlive(each.self()));
     List<ArcStatus> known = latest.values().stream().flatMap(node -> node.arcs().stream()).toList();
     outlived.removeIf(old -> known.stream().anyMatch(each -> hasLaterLeader(each, old)));

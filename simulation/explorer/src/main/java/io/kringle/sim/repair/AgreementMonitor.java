@@ -11,11 +11,11 @@ import java.util.function.Supplier;
  * every event: so a moment is known to a quarter of a second, and a disagreement that is shorter
  * may not be seen.
  */
-final class RepairWatch {
-  private static final Duration LOOK = Duration.ofMillis(250);
+final class AgreementMonitor {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
   /** How long nodes have to agree before that counts for good. */
-  private static final Duration LASTING = Duration.ofSeconds(10);
+  private static final Duration STABLE_PERIOD = Duration.ofSeconds(10);
 
   private final Simulation simulation;
   private final Supplier<Optional<String>> disagreement;
@@ -30,7 +30,7 @@ final class RepairWatch {
    * @param disagreement in words; empty if all agree
    * @param progress is told how many virtual seconds have passed
    */
-  RepairWatch(
+  AgreementMonitor(
       Simulation simulation, Supplier<Optional<String>> disagreement, LongConsumer progress) {
     this.simulation = simulation;
     this.disagreement = disagreement;
@@ -40,15 +40,15 @@ final class RepairWatch {
 
   /** Watches until the nodes agree for good, but at least, and at most, for so long. */
   void watch(Duration min, Duration max) {
-    look();
+    poll();
     while (passed().compareTo(max) < 0 && (passed().compareTo(min) < 0 || !isSettled())) {
-      simulation.run(LOOK);
-      look();
+      simulation.run(POLL_INTERVAL);
+      poll();
       progress.accept(passed().toSeconds());
     }
   }
 
-  private void look() {
+  private void poll() {
     Optional<String> now = disagreement.get();
     if (now.isPresent()) {
       agreedAfter = Optional.empty();
@@ -63,7 +63,9 @@ final class RepairWatch {
   }
 
   private boolean isSettled() {
-    return agreedAfter.filter(since -> passed().minus(since).compareTo(LASTING) >= 0).isPresent();
+    return agreedAfter
+        .filter(since -> passed().minus(since).compareTo(STABLE_PERIOD) >= 0)
+        .isPresent();
   }
 
   /** From when on all have agreed; empty if they do not. */

@@ -15,7 +15,7 @@ import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Tasks under random faults, one seed each. */
-class ServicesRunTest {
+class TasksRunTest {
   private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
 
   private static ServicesPlan plan(long first, long last, Set<FaultKind> faults) {
@@ -23,11 +23,11 @@ class ServicesRunTest {
   }
 
   private static ServicesOutcome run(long seed, Codec codec, WorldFilter filter) {
-    return new ServicesRun(seed, plan(seed, seed, ALL), codec, filter).run();
+    return new TasksRun(seed, plan(seed, seed, ALL), codec, filter).run();
   }
 
   static Optional<String> wrong(long seed, Codec codec, WorldFilter filter) {
-    return run(seed, codec, filter).wrong();
+    return run(seed, codec, filter).violation();
   }
 
   private static ServicesOutcome run(long seed) {
@@ -65,6 +65,6 @@ class ServicesRunTest {
   /** A merge set the clock of an arc back, and tasks were due no more. */
   @Test
   void aSeedThatHasFoundABugDoesSoNoMore() {
-    assertThat(run(1_000_629).wrong()).isEmpty();
+    assertThat(run(1_000_629).violation()).isEmpty();
   }
 }

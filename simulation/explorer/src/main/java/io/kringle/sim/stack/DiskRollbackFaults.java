@@ -1,9 +1,9 @@
 package io.kringle.sim.stack;
 
 import io.kringle.sim.DirectoryCopy;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.Fault;
 import io.kringle.sim.faults.FaultKind;
 import java.time.Duration;
@@ -13,25 +13,25 @@ import java.util.SplittableRandom;
 /**
  * Disks on which something is missing that was there: an earlier copy is put back, the last batches
  * are lost as in a power cut without {@code fsync}, or the log cannot be read from some place on.
- * What {@link ExploredStack} promises to the store holds all the while.
+ * What {@link StackNodeFactory} promises to the store holds all the while.
  */
-final class ForgetfulDiskFaults {
+final class DiskRollbackFaults {
   private static final Duration YOUNGEST_COPY = Duration.ofSeconds(1);
   private static final Duration OLDEST_COPY = Duration.ofSeconds(20);
-  private static final Duration BETWEEN_TRIES = Duration.ofSeconds(1);
-  private static final Duration SOONEST_START = Duration.ofMillis(10);
-  private static final Duration LATEST_START = Duration.ofSeconds(20);
+  private static final Duration TRIE_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MIN_START_DELAY = Duration.ofMillis(10);
+  private static final Duration MAX_START_DELAY = Duration.ofSeconds(20);
   private static final Duration MIN_LAG = Duration.ofMillis(500);
   private static final Duration MAX_LAG = Duration.ofSeconds(5);
   private static final int MAX_BATCHES = 32;
 
-  private final ExploreStage stage;
-  private final ExploreRing<StackNode> ring;
-  private final ExploredStack stack;
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
+  private final StackNodeFactory stack;
   private boolean over;
 
-  ForgetfulDiskFaults(ExploreStage stage, ExploreRing<StackNode> ring, ExploredStack stack) {
-    this.stage = stage;
+  DiskRollbackFaults(RunContext context, SimulatedCluster<StackNode> ring, StackNodeFactory stack) {
+    this.context = context;
     this.ring = ring;
     this.stack = stack;
   }
@@ -52,21 +52,21 @@ final class ForgetfulDiskFaults {
     over = true;
   }
 
-  private List<ExploreProcess<StackNode>> one() {
-    return stage.random().some(ring.active(), 1);
+  private List<SimulatedProcess<StackNode>> one() {
+    return context.random().some(ring.active(), 1);
   }
 
   private void copy() {
-    for (ExploreProcess<StackNode> victim : one()) {
+    for (SimulatedProcess<StackNode> victim : one()) {
       DirectoryCopy copy = copyWithout(0, victim);
-      Duration age = stage.random().between(YOUNGEST_COPY, OLDEST_COPY);
-      stage.simulation().at(age, () -> putBackWhenSafe(victim, copy));
+      Duration age = context.random().between(YOUNGEST_COPY, OLDEST_COPY);
+      context.simulation().at(age, () -> putBackWhenSafe(victim, copy));
     }
   }
 
-  private void putBackWhenSafe(ExploreProcess<StackNode> victim, DirectoryCopy copy) {
+  private void putBackWhenSafe(SimulatedProcess<StackNode> victim, DirectoryCopy copy) {
     if (!putBack(victim, copy) && !over && copy.self().equals(victim.self())) {
-      stage.simulation().at(BETWEEN_TRIES, () -> putBackWhenSafe(victim, copy));
+      context.simulation().at(TRIE_INTERVAL, () -> putBackWhenSafe(victim, copy));
     }
   }
 
@@ -75,48 +75,48 @@ final class ForgetfulDiskFaults {
    * acknowledged, and the others go down when that one comes back.
    */
   private void copyBesideALaggard() {
-    for (ExploreProcess<StackNode> victim : one()) {
+    for (SimulatedProcess<StackNode> victim : one()) {
       DirectoryCopy copy = copyWithout(0, victim);
-      List<ExploreProcess<StackNode>> fellows = fellows(victim);
+      List<SimulatedProcess<StackNode>> fellows = fellows(victim);
       if (!fellows.isEmpty()) {
-        Duration age = stage.random().between(YOUNGEST_COPY, OLDEST_COPY);
-        stage.simulation().at(age, () -> leaveBehind(fellows, victim, copy));
+        Duration age = context.random().between(YOUNGEST_COPY, OLDEST_COPY);
+        context.simulation().at(age, () -> leaveBehind(fellows, victim, copy));
       }
     }
   }
 
   /** The other members of an arc that has records. */
-  private List<ExploreProcess<StackNode>> fellows(ExploreProcess<StackNode> victim) {
+  private List<SimulatedProcess<StackNode>> fellows(SimulatedProcess<StackNode> victim) {
     return victim.node().orElseThrow().arcs().stream()
         .filter(arc -> arc.records() > 0)
         .findFirst()
         .map(
             arc ->
-                stage.random().some(ring.up(), Integer.MAX_VALUE).stream()
+                context.random().some(ring.up(), Integer.MAX_VALUE).stream()
                     .filter(up -> !up.equals(victim) && arc.members().contains(up.self()))
                     .toList())
         .orElse(List.of());
   }
 
   private void leaveBehind(
-      List<ExploreProcess<StackNode>> fellows,
-      ExploreProcess<StackNode> victim,
+      List<SimulatedProcess<StackNode>> fellows,
+      SimulatedProcess<StackNode> victim,
       DirectoryCopy copy) {
     if (over) {
       return;
     }
-    ExploreProcess<StackNode> laggard = fellows.get(0);
-    stage.story().tell(laggard + " is killed, and is to lag behind");
+    SimulatedProcess<StackNode> laggard = fellows.get(0);
+    context.log().add(laggard + " is killed, and is to lag behind");
     laggard.kill();
-    Duration lag = stage.random().between(MIN_LAG, MAX_LAG);
-    stage
+    Duration lag = context.random().between(MIN_LAG, MAX_LAG);
+    context
         .simulation()
         .at(
             lag,
             () -> {
               if (putBack(victim, copy)) {
-                for (ExploreProcess<StackNode> other : fellows.subList(1, fellows.size())) {
-                  stage.story().tell(other + " is killed with it");
+                for (SimulatedProcess<StackNode> other : fellows.subList(1, fellows.size())) {
+                  context.log().add(other + " is killed with it");
                   other.kill();
                   startSoon(other);
                 }
@@ -126,23 +126,23 @@ final class ForgetfulDiskFaults {
   }
 
   private void loseTail() {
-    for (ExploreProcess<StackNode> victim : one()) {
-      putBack(victim, copyWithout(stage.random().between(1, MAX_BATCHES), victim));
+    for (SimulatedProcess<StackNode> victim : one()) {
+      putBack(victim, copyWithout(context.random().between(1, MAX_BATCHES), victim));
     }
   }
 
-  private static DirectoryCopy copyWithout(int batches, ExploreProcess<StackNode> process) {
+  private static DirectoryCopy copyWithout(int batches, SimulatedProcess<StackNode> process) {
     return process.copyWithout(batches, process.node().orElseThrow().arcs());
   }
 
   /** Whether it was safe, and is done. */
-  private boolean putBack(ExploreProcess<StackNode> victim, DirectoryCopy copy) {
+  private boolean putBack(SimulatedProcess<StackNode> victim, DirectoryCopy copy) {
     if (over || !mayForget(victim) || !stack.mayPutBack(victim, copy, ring.processes())) {
       return false;
     }
-    stage
-        .story()
-        .tell(
+    context
+        .log()
+        .add(
             "%s is stopped, and its disk put back to change %d"
                 .formatted(victim, copy.records().sequence()));
     victim.kill();
@@ -152,25 +152,25 @@ final class ForgetfulDiskFaults {
   }
 
   /** Not while others leave: the victim may be all that an arc will have when they have gone. */
-  private boolean mayForget(ExploreProcess<StackNode> victim) {
-    boolean isLeft = ring.processes().stream().anyMatch(ExploreProcess::isLeaving);
+  private boolean mayForget(SimulatedProcess<StackNode> victim) {
+    boolean isLeft = ring.processes().stream().anyMatch(SimulatedProcess::isLeaving);
     return !isLeft && ring.mayLoseDisk(victim);
   }
 
   private void rotLog() {
-    for (ExploreProcess<StackNode> victim : one()) {
+    for (SimulatedProcess<StackNode> victim : one()) {
       boolean isRotten =
-          mayForget(victim) && victim.disk().rotLog(new SplittableRandom(stage.random().word()));
+          mayForget(victim) && victim.disk().rotLog(new SplittableRandom(context.random().word()));
       if (isRotten) {
-        stage.story().tell(victim + " has a flipped bit in its log, and is killed");
+        context.log().add(victim + " has a flipped bit in its log, and is killed");
         victim.kill();
         startSoon(victim);
       }
     }
   }
 
-  private void startSoon(ExploreProcess<StackNode> victim) {
-    Duration pause = stage.random().between(SOONEST_START, LATEST_START);
-    stage.simulation().at(pause, victim::startIfDown);
+  private void startSoon(SimulatedProcess<StackNode> victim) {
+    Duration pause = context.random().between(MIN_START_DELAY, MAX_START_DELAY);
+    context.simulation().at(pause, victim::startIfDown);
   }
 }

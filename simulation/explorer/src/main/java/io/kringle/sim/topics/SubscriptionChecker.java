@@ -9,8 +9,8 @@ import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 import java.time.Duration;
 import java.util.HashSet;
@@ -23,18 +23,18 @@ import java.util.function.Consumer;
  * get every number from its first on, each once and in order; what is not kept it may miss, if it
  * is told.
  */
-final class TopicSpan implements Subscriber {
+final class SubscriptionChecker implements Subscriber {
   private static final Duration MIN_WORK = Duration.ofMillis(1);
   private static final Duration MAX_WORK = Duration.ofMillis(300);
   private static final Duration MAX_THOUGHT = Duration.ofSeconds(3);
   private static final double REFUSES = 0.3;
   private static final double DECIDES_LATER = 0.3;
 
-  private final ExploreStage stage;
-  private final TopicsLog log;
+  private final RunContext context;
+  private final TopicsChecker checker;
   private final String name;
-  private final Place place;
-  private final ExploreProcess<StackNode> process;
+  private final Cursor place;
+  private final SimulatedProcess<StackNode> process;
   private final StackNode node;
   private final boolean slow;
   private final Set<Long> heard = new HashSet<>();
@@ -49,7 +49,7 @@ final class TopicSpan implements Subscriber {
    * The topic of a subscription, and how far its subscriber has got; a durable one's goes on from
    * one span to the next.
    */
-  static final class Place {
+  static final class Cursor {
     private final String topic;
     private final Optional<Integer> kept;
     private final boolean durable;
@@ -60,7 +60,7 @@ final class TopicSpan implements Subscriber {
      *
      * @param kept how many messages the topic keeps, if that is fewer than there are
      */
-    Place(String topic, Optional<Integer> kept, boolean durable) {
+    Cursor(String topic, Optional<Integer> kept, boolean durable) {
       this.topic = topic;
       this.kept = kept;
       this.durable = durable;
@@ -75,15 +75,15 @@ final class TopicSpan implements Subscriber {
     }
   }
 
-  TopicSpan(
-      ExploreStage stage,
-      TopicsLog log,
+  SubscriptionChecker(
+      RunContext context,
+      TopicsChecker checker,
       String name,
-      Place place,
-      ExploreProcess<StackNode> process,
+      Cursor place,
+      SimulatedProcess<StackNode> process,
       boolean slow) {
-    this.stage = stage;
-    this.log = log;
+    this.context = context;
+    this.checker = checker;
     this.name = name;
     this.place = place;
     this.process = process;
@@ -112,7 +112,7 @@ final class TopicSpan implements Subscriber {
 
   void confirmed(Subscription begun) {
     subscription = Optional.of(begun);
-    confirmedAt = log.now();
+    confirmedAt = checker.now();
     first = begun.next();
     if (place.covered < 0) {
       place.covered = first - 1;
@@ -133,14 +133,14 @@ final class TopicSpan implements Subscriber {
   public void received(Event event, Runnable done) {
     received(event);
     if (slow) {
-      later(stage.random().between(MIN_WORK, MAX_WORK), done);
+      later(context.random().between(MIN_WORK, MAX_WORK), done);
     } else {
       done.run();
     }
   }
 
   private void later(Duration delay, Runnable task) {
-    stage
+    context
         .simulation()
         .at(
             delay,
@@ -155,16 +155,16 @@ final class TopicSpan implements Subscriber {
   public void received(Event event) {
     long number = event.sequence();
     if (over || !isConfirmed()) {
-      log.wrong("number %d came to %s outside of its subscription".formatted(number, this));
+      checker.violation("number %d came to %s outside of its subscription".formatted(number, this));
       return;
     }
-    log.delivered(place.topic, number, text(event), confirmedAt);
+    checker.delivered(place.topic, number, text(event), confirmedAt);
     if (!heard.add(number)) {
-      log.duplicated(number, toString());
+      checker.duplicated(number, toString());
     } else if (number < next) {
-      log.reordered(number, toString());
+      checker.reordered(number, toString());
     } else {
-      log.lost(number - next, this + ", before number " + number);
+      checker.lost(number - next, this + ", before number " + number);
       got(number, number);
     }
   }
@@ -181,12 +181,12 @@ final class TopicSpan implements Subscriber {
   public void missed(MissedMessages missed) {
     boolean isRepeated = place.durable && heard.isEmpty() && missed.from() < next;
     if (missed.from() != next && !isRepeated) {
-      log.wrong(
+      checker.violation(
           "%s waits for number %d, and has missed those from %d on"
               .formatted(this, next, missed.from()));
     }
     if (place.kept.isEmpty()) {
-      log.lost(missed.count(), this + ", though all is kept");
+      checker.lost(missed.count(), this + ", though all is kept");
     }
     lastMissed = missed.from() + missed.count() - 1;
     got(missed.from(), lastMissed);
@@ -196,23 +196,23 @@ final class TopicSpan implements Subscriber {
   public void ended(Failure reason) {
     over = true;
     if (!place.durable) {
-      log.wrong(this + " was ended: " + reason);
+      checker.violation(this + " was ended: " + reason);
     }
   }
 
   @Override
   public void offered(Event event, Consumer<Result<Bytes>> decide) {
-    if (stage.random().chance(REFUSES)) {
+    if (context.random().chance(REFUSES)) {
       decide.accept(Result.failed(Failure.Kind.REFUSED, "busy"));
-    } else if (stage.random().chance(DECIDES_LATER)) {
-      later(stage.random().between(MIN_WORK, MAX_THOUGHT), () -> accept(event, decide));
+    } else if (context.random().chance(DECIDES_LATER)) {
+      later(context.random().between(MIN_WORK, MAX_THOUGHT), () -> accept(event, decide));
     } else {
       accept(event, decide);
     }
   }
 
   private void accept(Event event, Consumer<Result<Bytes>> decide) {
-    log.handled(text(event));
+    checker.handled(text(event));
     decide.accept(Result.ok(event.payload()));
   }
 
@@ -225,13 +225,14 @@ final class TopicSpan implements Subscriber {
     if (!isConfirmed()) {
       return;
     }
-    log.checkBegin(place.topic, first, confirmedAt, toString());
-    long last = log.last(place.topic);
+    checker.checkBegin(place.topic, first, confirmedAt, toString());
+    long last = checker.last(place.topic);
     if (isAlive()) {
-      log.lost(last + 1 - next, this + ", at the end");
+      checker.lost(last + 1 - next, this + ", at the end");
     }
     place.kept.ifPresent(
-        kept -> log.lost(lastMissed - Math.max(0, last - kept), this + ", though they are kept"));
+        kept ->
+            checker.lost(lastMissed - Math.max(0, last - kept), this + ", though they are kept"));
   }
 
   @Override

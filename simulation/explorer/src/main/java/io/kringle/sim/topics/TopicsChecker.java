@@ -18,7 +18,7 @@ import java.util.function.LongSupplier;
  * text's for ever, whichever node tells it, and a text has one number, however often it is
  * published with the same key.
  */
-final class TopicsLog {
+final class TopicsChecker {
   private final LongSupplier now;
   private final Map<String, TreeMap<Long, String>> topics = new HashMap<>();
   private final Map<String, Long> numbers = new HashMap<>();
@@ -32,7 +32,7 @@ final class TopicsLog {
   private final List<Offered> offers = new ArrayList<>();
   private final Map<String, Offered> offersByText = new HashMap<>();
   private final Delays delays = new Delays();
-  private Optional<String> wrong = Optional.empty();
+  private Optional<String> violation = Optional.empty();
   private long published;
   private long delivered;
   private long lost;
@@ -44,7 +44,7 @@ final class TopicsLog {
   private long deadLetters;
   private long noAcceptor;
 
-  TopicsLog(LongSupplier now) {
+  TopicsChecker(LongSupplier now) {
     this.now = now;
   }
 
@@ -96,15 +96,15 @@ final class TopicsLog {
     String before = topics.computeIfAbsent(topic, any -> new TreeMap<>()).put(number, text);
     if (before != null && !before.equals(text)) {
       duplicated++;
-      wrong("%s has '%s' and '%s' under number %d".formatted(topic, before, text, number));
+      violation("%s has '%s' and '%s' under number %d".formatted(topic, before, text, number));
     }
     Long other = numbers.put(text, number);
     if (other != null && other != number) {
       duplicated++;
-      wrong("%s has '%s' under the numbers %d and %d".formatted(topic, text, other, number));
+      violation("%s has '%s' under the numbers %d and %d".formatted(topic, text, other, number));
     }
     if (!byText.containsKey(text)) {
-      wrong("%s has '%s', which was never published".formatted(topic, text));
+      violation("%s has '%s', which was never published".formatted(topic, text));
     }
   }
 
@@ -122,24 +122,24 @@ final class TopicsLog {
   void lost(long count, String subscriber) {
     if (count > 0) {
       lost += count;
-      wrong(count + " messages are lost to " + subscriber);
+      violation(count + " messages are lost to " + subscriber);
     }
   }
 
   void duplicated(long number, String subscriber) {
     duplicated++;
-    wrong("number " + number + " came again to " + subscriber);
+    violation("number " + number + " came again to " + subscriber);
   }
 
   void reordered(long number, String subscriber) {
     reordered++;
-    wrong("number " + number + " came late to " + subscriber);
+    violation("number " + number + " came late to " + subscriber);
   }
 
   void beyond(long count, String topic) {
     if (count > 0) {
       beyond += count;
-      wrong("%s has kept %d messages too many".formatted(topic, count));
+      violation("%s has kept %d messages too many".formatted(topic, count));
     }
   }
 
@@ -174,11 +174,11 @@ final class TopicsLog {
   }
 
   /** A group's dead letters have a message; returns its number on its topic. */
-  long buried(String text, String group) {
+  long deadLettered(String text, String group) {
     deadLetters++;
     Long number = numbers.get(text);
     if (number == null || !isPoison(text)) {
-      wrong("%s has given up '%s', which can be handled".formatted(group, text));
+      violation("%s has given up '%s', which can be handled".formatted(group, text));
     }
     return number == null ? 0 : number;
   }
@@ -225,7 +225,7 @@ final class TopicsLog {
   void handled(String text) {
     Offered offered = offersByText.get(text);
     if (offered == null) {
-      wrong("'" + text + "' was never offered");
+      violation("'" + text + "' was never offered");
     } else {
       offered.handled++;
     }
@@ -236,9 +236,9 @@ final class TopicsLog {
    *
    * @param isUnhandled whether it was told that certainly no subscriber has handled it
    */
-  void told(Offered offered, boolean isUnhandled, boolean wasRefused) {
+  void anycastCompleted(Offered offered, boolean isUnhandled, boolean wasRefused) {
     if (offered.answered) {
-      wrong("the origin of '" + offered.text + "' was told twice");
+      violation("the origin of '" + offered.text + "' was told twice");
     }
     offered.answered = true;
     offered.isUnhandled = isUnhandled;
@@ -253,28 +253,29 @@ final class TopicsLog {
 
   // ---- the verdict
 
-  void wrong(String what) {
-    wrong = wrong.or(() -> Optional.of(what));
+  void violation(String what) {
+    violation = violation.or(() -> Optional.of(what));
   }
 
   /** The first thing that must not be. */
-  Optional<String> wrong() {
+  Optional<String> violation() {
     for (Offered each : offers) {
       if (!each.idempotent && each.handled > each.acceptors) {
-        wrong("'%s' was handled %d times".formatted(each.text, each.handled));
+        violation("'%s' was handled %d times".formatted(each.text, each.handled));
       }
       if (!each.idempotent && each.isUnhandled && each.handled > 0) {
-        wrong("'%s' was handled, though its asker was told that it was not".formatted(each.text));
+        violation(
+            "'%s' was handled, though its asker was told that it was not".formatted(each.text));
       }
     }
     for (Publication each : publications) {
       if (mayBePublished.getOrDefault(each.text(), 0) == 0 && numbers.containsKey(each.text())) {
-        wrong(
+        violation(
             "'%s' was published, though its publisher was told that it was not"
                 .formatted(each.text()));
       }
     }
-    return wrong;
+    return violation;
   }
 
   Delays delays() {

@@ -27,17 +27,17 @@ import java.util.function.Consumer;
  *
  * @param <N> what runs in it
  */
-public final class ExploreProcess<N extends ExploredNode> {
-  private static final Duration SOONEST_RESTART = Duration.ofSeconds(1);
-  private static final Duration LATEST_RESTART = Duration.ofSeconds(5);
+public final class SimulatedProcess<N extends NodeUnderTest> {
+  private static final Duration MIN_RESTART_DELAY = Duration.ofSeconds(1);
+  private static final Duration MAX_RESTART_DELAY = Duration.ofSeconds(5);
 
-  private static final int MAX_STEPS_AT_ONCE = 100_000;
+  private static final int MAX_STEPS_PER_INSTANT = 100_000;
 
   /** Of one life, which takes some tens of thousands; more is a storm of messages. */
   private static final long MAX_STEPS = 5_000_000;
 
-  private final ExploreStage stage;
-  private final Explored<N> explored;
+  private final RunContext context;
+  private final NodeFactory<N> factory;
   private final int number;
   private final Endpoint endpoint;
   private final boolean keepsRecords;
@@ -47,11 +47,11 @@ public final class ExploreProcess<N extends ExploredNode> {
   /** What a crash leaves of the last writes. */
   private final SplittableRandom chance;
 
-  private final Consumer<ExploreProcess<N>> joined;
+  private final Consumer<SimulatedProcess<N>> joined;
   private Peer self;
   private Optional<Id> ringOnDisk = Optional.empty();
   private RememberedPeers remembered = new RememberedPeers();
-  private Optional<Life> life = Optional.empty();
+  private Optional<Instance> instance = Optional.empty();
   private boolean isTrying;
   private boolean isLeaving;
   private int failedJoins;
@@ -66,20 +66,20 @@ public final class ExploreProcess<N extends ExploredNode> {
    * @param seeds what it is configured with
    * @param joined told of it each time it has got into the ring
    */
-  ExploreProcess(
-      ExploreStage stage,
-      Explored<N> explored,
+  SimulatedProcess(
+      RunContext context,
+      NodeFactory<N> factory,
       int number,
       List<Endpoint> seeds,
-      Consumer<ExploreProcess<N>> joined) {
-    this.stage = stage;
-    this.explored = explored;
+      Consumer<SimulatedProcess<N>> joined) {
+    this.context = context;
+    this.factory = factory;
     this.number = number;
     this.endpoint = endpoint(number);
     this.seeds = List.copyOf(seeds);
     this.joined = joined;
-    this.keepsRecords = explored.keepsRecords();
-    this.self = new Peer(stage.random().id(), endpoint, stage.random().word());
+    this.keepsRecords = factory.keepsRecords();
+    this.self = new Peer(context.random().id(), endpoint, context.random().word());
     this.chance = new SplittableRandom(self.incarnation());
   }
 
@@ -103,20 +103,20 @@ public final class ExploreProcess<N extends ExploredNode> {
       damagedLogFound();
     }
     if (!keepsRecords) {
-      self = new Peer(self.id(), endpoint, stage.random().word());
+      self = new Peer(self.id(), endpoint, context.random().word());
     }
     remembered = new RememberedPeers(remembered.snapshot());
-    stage.story().tell(this + (ringOnDisk.isPresent() ? " returns" : " starts"));
+    context.log().add(this + (ringOnDisk.isPresent() ? " returns" : " starts"));
     begin(node -> enter(node, result -> entered(node, result)));
   }
 
   /** As a real node does, by {@link io.kringle.replication.protocol.Redundancy}. */
   private void damagedLogFound() {
-    if (explored.isReplaceable(self, disk)) {
-      stage.story().tell(this + " has a damaged log, and starts as a new member");
+    if (factory.isReplaceable(self, disk)) {
+      context.log().add(this + " has a damaged log, and starts as a new member");
       beNewMember();
     } else {
-      stage.story().tell(this + " has a damaged log, and goes on without what came after that");
+      context.log().add(this + " has a damaged log, and goes on without what came after that");
       disk.dropDamaged();
     }
   }
@@ -132,16 +132,16 @@ public final class ExploreProcess<N extends ExploredNode> {
   private void begin(Consumer<N> enter) {
     isTrying = true;
     isLeaving = false;
-    stage
+    context
         .simulation()
         .start(
             self,
             world -> {
-              Life begun = new Life(world);
+              Instance begun = new Instance(world);
               awakeFrom = -1;
-              life = Optional.of(begun);
+              instance = Optional.of(begun);
               begun.node.onOutdated(
-                  why -> later(Duration.ZERO, begun.node, () -> becomeNewMember(why)));
+                  reason -> later(Duration.ZERO, begun.node, () -> becomeNewMember(reason)));
               enter.accept(begun.node);
               return begun;
             });
@@ -154,14 +154,14 @@ public final class ExploreProcess<N extends ExploredNode> {
     if (result instanceof Result.Ok<Id> ok) {
       ringOnDisk = Optional.of(ok.value());
       isTrying = false;
-      stage.story().tell(this + " is active");
+      context.log().add(this + " is active");
       joined.accept(this);
     } else if (isTrying && result instanceof Result.Failed<Id> failed) {
       failedJoins++;
-      stage.story().tell(this + " gives up: " + failed.failure());
+      context.log().add(this + " gives up: " + failed.failure());
       later(Duration.ZERO, node, this::end);
-      Duration pause = stage.random().between(SOONEST_RESTART, LATEST_RESTART);
-      stage.simulation().at(pause, this::startIfWanted);
+      Duration pause = context.random().between(MIN_RESTART_DELAY, MAX_RESTART_DELAY);
+      context.simulation().at(pause, this::startIfWanted);
     }
   }
 
@@ -179,20 +179,20 @@ public final class ExploreProcess<N extends ExploredNode> {
     }
   }
 
-  private void later(Duration delay, N ofLife, Runnable task) {
-    stage
+  private void later(Duration delay, N owner, Runnable task) {
+    context
         .simulation()
         .at(
             delay,
             () -> {
-              if (node().filter(ofLife::equals).isPresent()) {
+              if (node().filter(owner::equals).isPresent()) {
                 task.run();
               }
             });
   }
 
-  private void becomeNewMember(String why) {
-    stage.story().tell(this + " is to be a new member: " + why);
+  private void becomeNewMember(String reason) {
+    context.log().add(this + " is to be a new member: " + reason);
     end();
     beNewMember();
     start();
@@ -201,16 +201,16 @@ public final class ExploreProcess<N extends ExploredNode> {
   /** As a real node is one: it knows its id, its ring and its peers, and nothing else. */
   private void beNewMember() {
     disk.lose();
-    self = new Peer(self.id(), endpoint, stage.random().word());
+    self = new Peer(self.id(), endpoint, context.random().word());
   }
 
   private void end() {
-    stage.simulation().kill(self.id());
-    lifeEnded();
+    context.simulation().kill(self.id());
+    instanceEnded();
   }
 
-  private void lifeEnded() {
-    life = Optional.empty();
+  private void instanceEnded() {
+    instance = Optional.empty();
     disk.crash(chance);
   }
 
@@ -227,8 +227,8 @@ public final class ExploreProcess<N extends ExploredNode> {
   /** Its machine goes, and no other node is told. */
   public void vanish() {
     if (isUp()) {
-      stage.simulation().vanish(self.id());
-      lifeEnded();
+      context.simulation().vanish(self.id());
+      instanceEnded();
     }
     isTrying = false;
   }
@@ -241,8 +241,8 @@ public final class ExploreProcess<N extends ExploredNode> {
    */
   public void loseDisk(boolean keepsId) {
     disk.lose();
-    Id id = keepsId ? self.id() : stage.random().id();
-    self = new Peer(id, endpoint, stage.random().word());
+    Id id = keepsId ? self.id() : context.random().id();
+    self = new Peer(id, endpoint, context.random().word());
     ringOnDisk = Optional.empty();
     remembered = new RememberedPeers();
   }
@@ -259,10 +259,10 @@ public final class ExploreProcess<N extends ExploredNode> {
   }
 
   /** It does nothing for a while, as during a long collection of garbage. */
-  public void pause(Duration lasts) {
+  public void pause(Duration duration) {
     if (isUp()) {
-      stage.simulation().pause(self.id(), lasts);
-      awakeFrom = Math.max(awakeFrom, stage.simulation().now() + lasts.toNanos());
+      context.simulation().pause(self.id(), duration);
+      awakeFrom = Math.max(awakeFrom, context.simulation().now() + duration.toNanos());
     }
   }
 
@@ -281,7 +281,7 @@ public final class ExploreProcess<N extends ExploredNode> {
   }
 
   private void drained(Result<Integer> result) {
-    stage.story().tell(this + " was to leave for good: " + result);
+    context.log().add(this + " was to leave for good: " + result);
     isLeaving = false;
     if (result instanceof Result.Ok<Integer> left) {
       end();
@@ -295,7 +295,7 @@ public final class ExploreProcess<N extends ExploredNode> {
 
   /** Whether a node runs in it. */
   public boolean isUp() {
-    return life.isPresent();
+    return instance.isPresent();
   }
 
   /** Whether it should be in the ring, or on its way, and is not yet. */
@@ -305,7 +305,7 @@ public final class ExploreProcess<N extends ExploredNode> {
 
   /** The node that runs in it; empty while it is down. */
   public Optional<N> node() {
-    return life.map(present -> present.node);
+    return instance.map(present -> present.node);
   }
 
   /** Its disk, to be made slow or full. */
@@ -315,7 +315,7 @@ public final class ExploreProcess<N extends ExploredNode> {
 
   /** Whether it is up and can be asked for something now. */
   public boolean isAwake() {
-    return isUp() && stage.simulation().now() > awakeFrom;
+    return isUp() && context.simulation().now() > awakeFrom;
   }
 
   /** Whether it is up, and on its way out. */
@@ -353,29 +353,29 @@ public final class ExploreProcess<N extends ExploredNode> {
   }
 
   /** The stack, with its invariants checked after its steps. */
-  private final class Life implements Inbound {
+  private final class Instance implements Inbound {
     private final N node;
-    private final int stepsPerCheck = CheckLevel.stepsPerCheck(stage.simulation().seed());
+    private final int stepsPerCheck = CheckLevel.stepsPerCheck(context.simulation().seed());
     private long checkedAt;
     private int stepsNow;
     private long steps;
 
-    Life(World world) {
+    Instance(World world) {
       World checked = new CheckedWorld(world, this::check);
       Peer present = self;
       node =
-          explored.assemble(
-              stage.filter().around(present, checked, () -> this), present, remembered, disk);
+          factory.assemble(
+              context.filter().around(present, checked, () -> this), present, remembered, disk);
     }
 
     private void check() {
       if (steps % stepsPerCheck == 0) {
         node.checkInvariants();
       }
-      long now = stage.simulation().now();
+      long now = context.simulation().now();
       stepsNow = now == checkedAt ? stepsNow + 1 : 1;
       checkedAt = now;
-      if (stepsNow > MAX_STEPS_AT_ONCE) {
+      if (stepsNow > MAX_STEPS_PER_INSTANT) {
         throw new IllegalStateException(self + " does one thing after the other in no time");
       }
       steps++;
@@ -397,8 +397,8 @@ public final class ExploreProcess<N extends ExploredNode> {
     }
 
     @Override
-    public void contactFailed(Endpoint door, String reason) {
-      node.contactFailed(door, reason);
+    public void contactFailed(Endpoint contact, String reason) {
+      node.contactFailed(contact, reason);
       check();
     }
   }

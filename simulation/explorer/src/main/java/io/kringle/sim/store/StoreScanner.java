@@ -2,11 +2,11 @@ package io.kringle.sim.store;
 
 import io.kringle.replication.Scan;
 import io.kringle.ring.Id;
-import io.kringle.sim.ExploreProcess;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.store.StoreHistory.Answer;
-import io.kringle.sim.store.StoreHistory.Question;
-import io.kringle.sim.store.StoreHistory.Told;
+import io.kringle.sim.store.StoreHistory.Observation;
+import io.kringle.sim.store.StoreHistory.Request;
 import io.kringle.store.StoreConfig;
 import io.kringle.testkit.history.Operation.Get;
 import io.kringle.testkit.history.Operation.Nothing;
@@ -25,7 +25,7 @@ import java.util.Optional;
  * lists, and those that it does not, which have no value. So the keys of a walk are each met once,
  * for the pages meet end to end.
  */
-final class StoreWalk {
+final class StoreScanner {
   private static final Comparator<Scan.Position> ORDER =
       Comparator.comparing(Scan.Position::id).thenComparing(Scan.Position::key);
 
@@ -39,16 +39,16 @@ final class StoreWalk {
    *
    * @param keys all that there are
    */
-  StoreWalk(int client, StoreHistory history, List<String> keys) {
+  StoreScanner(int client, StoreHistory history, List<String> keys) {
     this.client = client;
     this.history = history;
     this.keys = keys;
   }
 
   /** Asks for the next page; of a new walk if the last has come to its end. */
-  Question step(ExploreProcess<StackNode> at, int limit) {
+  Request step(SimulatedProcess<StackNode> at, int limit) {
     Scan scan = new Scan(from, "", limit);
-    Question request = history.ask(client, at, List.of());
+    Request request = history.begin(client, at, List.of());
     at.node()
         .orElseThrow()
         .records()
@@ -56,7 +56,7 @@ final class StoreWalk {
             scan,
             StoreConfig.DEFAULT.timeout(),
             result ->
-                request.told(
+                request.complete(
                     result.isOk() ? Answer.OK : Answer.UNAVAILABLE,
                     result.fold(page -> read(scan, page), failure -> List.of())));
     return request;
@@ -67,24 +67,24 @@ final class StoreWalk {
     return from.equals(Scan.START);
   }
 
-  private List<Told> read(Scan scan, Scan.Page page) {
+  private List<Observation> read(Scan scan, Scan.Page page) {
     Map<String, Outcome> listed = new HashMap<>();
     for (Scan.Listed each : page.records()) {
       Outcome read = new Read(each.version(), Optional.of(StoreCalls.text(each.value())));
       boolean isNew = listed.put(each.key(), read) == null;
       if (!isNew || !keys.contains(each.key()) || !isWithin(each.key(), scan, page)) {
-        history.wrong("%s lists '%s' of %s".formatted(scan, each.key(), page));
+        history.violation("%s lists '%s' of %s".formatted(scan, each.key(), page));
       }
     }
     boolean stands = page.next().filter(next -> ORDER.compare(next, scan.from()) <= 0).isPresent();
     if (stands || page.records().size() > scan.limit()) {
-      history.wrong("%s is answered by %s".formatted(scan, page));
+      history.violation("%s is answered by %s".formatted(scan, page));
     }
     from = page.next().orElse(Scan.START);
-    List<Told> told = new ArrayList<>();
+    List<Observation> told = new ArrayList<>();
     for (String key : keys) {
       if (isWithin(key, scan, page)) {
-        told.add(new Told(key, new Get(), listed.getOrDefault(key, new Nothing())));
+        told.add(new Observation(key, new Get(), listed.getOrDefault(key, new Nothing())));
       }
     }
     return told;

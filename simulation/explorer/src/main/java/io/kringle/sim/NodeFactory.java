@@ -7,7 +7,7 @@ import io.kringle.storage.SimulatedDisk;
 import java.util.List;
 
 /** Which layers an exploration is of, and what faults may do to them. */
-public interface Explored<N extends ExploredNode> {
+public interface NodeFactory<N extends NodeUnderTest> {
   /**
    * The layers of one life of a process.
    *
@@ -20,7 +20,7 @@ public interface Explored<N extends ExploredNode> {
   boolean keepsRecords();
 
   /** Whether nothing that was promised is lost if one of all processes loses its disk. */
-  boolean mayLoseDisk(ExploreProcess<N> process, List<ExploreProcess<N>> all);
+  boolean mayLoseDisk(SimulatedProcess<N> process, List<SimulatedProcess<N>> all);
 
   /** Whether of everything that a process has on its disk the others have enough without it. */
   boolean isReplaceable(Peer self, SimulatedDisk disk);

@@ -8,7 +8,7 @@ import io.kringle.testkit.Simulation;
  * @param simulation where the nodes live
  * @param random the choices of this seed
  * @param filter what stands between each node and its world
- * @param story what is done to the ring
+ * @param log what is done to the ring
  */
-public record ExploreStage(
-    Simulation simulation, SeededRandom random, WorldFilter filter, SimulationLog story) {}
+public record RunContext(
+    Simulation simulation, SeededRandom random, WorldFilter filter, SimulationLog log) {}

@@ -7,15 +7,15 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Result;
 import io.kringle.sim.ExploreNetwork;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
-import io.kringle.sim.stack.ExploredStack;
-import io.kringle.sim.stack.StackExploration;
+import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.stack.StackNodeFactory;
 import io.kringle.sim.stack.StackSettings;
 import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.TaskQueues.Outcome;
@@ -38,16 +38,16 @@ import java.util.function.Consumer;
  *   <li>Tasks are added, some of them for later; attempts take a while, and some fail. Some tasks
  *       are cancelled, or expire.
  *   <li>Healing: the nodes are one ring again, with all replicas equal.
- *   <li>Within {@link #MAX_HEALING} each acknowledged task has its outcome, as {@link TaskLog}
+ *   <li>Within {@link #MAX_HEALING} each acknowledged task has its outcome, as {@link TaskChecker}
  *       says.
  *   <li>In a fourth of the runs a {@link TenantFloodCheck} follows, and in half of them a {@link
  *       BacklogCheck}.
  * </ol>
  */
-final class ServicesRun {
+final class TasksRun {
   private static final String QUEUE = "mail";
   private static final Duration MAX_HEALING = Duration.ofMinutes(3);
-  private static final Duration LOOK = Duration.ofMillis(500);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final Duration SOONEST = Duration.ofMillis(1);
   private static final Duration MAX_RUN = Duration.ofMillis(800);
   private static final Duration MAX_DELAY = Duration.ofSeconds(5);
@@ -66,7 +66,7 @@ final class ServicesRun {
   private static final double CLOCKS_ARE_SET = 0.4;
   private static final double IS_SET = 0.3;
   private static final Duration FARTHEST = Duration.ofHours(3);
-  private static final Duration BETWEEN_CLOCKS = Duration.ofSeconds(4);
+  private static final Duration CLOCK_INTERVAL = Duration.ofSeconds(4);
   private static final double HAS_LIMIT = 0.3;
   private static final int LOWEST_LIMIT = 2;
   private static final int HIGHEST_LIMIT = 8;
@@ -80,14 +80,14 @@ final class ServicesRun {
   private static final int MAX_PARTITIONS = 8;
 
   private final ServicesPlan plan;
-  private final ExploreStage stage;
+  private final RunContext context;
   private final Simulation simulation;
   private final SeededRandom random;
-  private final StackExploration exploration;
-  private final ExploreRing<StackNode> ring;
-  private final TaskLog log;
-  private final SchedulesLog schedules;
-  private final CallsLog calls;
+  private final StackHarness harness;
+  private final SimulatedCluster<StackNode> ring;
+  private final TaskChecker checker;
+  private final ScheduleChecker schedules;
+  private final IdempotencyChecker calls;
 
   /** The lives of nodes that work on the queue already. */
   private final Set<StackNode> working = new HashSet<>();
@@ -104,52 +104,56 @@ final class ServicesRun {
    * @param codec of all messages
    * @param filter what stands between the nodes and the world
    */
-  ServicesRun(long seed, ServicesPlan plan, Codec codec, WorldFilter filter) {
+  TasksRun(long seed, ServicesPlan plan, Codec codec, WorldFilter filter) {
     this.plan = plan;
     random = new SeededRandom(seed);
     simulation = ExploreNetwork.of(seed, codec);
-    stage = new ExploreStage(simulation, random, filter, new SimulationLog(simulation));
-    log = new TaskLog(simulation::now);
+    context = new RunContext(simulation, random, filter, new SimulationLog(simulation));
+    checker = new TaskChecker(simulation::now);
     WorldFilter watched =
         filter.overCollections(
             (world, collections) ->
                 new ClaimChecker(
-                    new MixedReleases(collections, random.chance(IS_NEWER), codec, log),
+                    new MixedVersionChecker(collections, random.chance(IS_NEWER), codec, checker),
                     world,
                     codec,
-                    log));
-    ExploredStack stack =
-        new ExploredStack(codec, StackSettings.draw(random).stack(), watched, node -> {});
-    exploration = new StackExploration(stage, stack, plan.seeds().nodes(), LOOK);
-    ring = exploration.ring();
-    schedules = new SchedulesLog(simulation, log, QUEUE);
-    calls = new CallsLog(random, log);
+                    checker));
+    StackNodeFactory stack =
+        new StackNodeFactory(codec, StackSettings.draw(random).stack(), watched, node -> {});
+    harness = new StackHarness(context, stack, plan.seeds().nodes(), POLL_INTERVAL);
+    ring = harness.ring();
+    schedules = new ScheduleChecker(simulation, checker, QUEUE);
+    calls = new IdempotencyChecker(random, checker);
   }
 
   /** Runs it to its end. */
   ServicesOutcome run() {
-    Optional<String> wrong = exploration.verdict(this::wrong);
+    Optional<String> violation = harness.check(this::execute);
     return new ServicesOutcome(
-        simulation.seed(), wrong, log.counts(), simulation.traceHash(), stage.story().lines());
+        simulation.seed(),
+        violation,
+        checker.counts(),
+        simulation.traceHash(),
+        context.log().lines());
   }
 
-  private Optional<String> wrong() {
+  private Optional<String> execute() {
     Optional<String> unhealed =
-        exploration
+        harness
             .grow(plan.seeds().nodes())
             .or(this::createQueue)
             .or(this::workUnderFaults)
-            .or(() -> exploration.within(MAX_HEALING, this::unfinished))
+            .or(() -> harness.within(MAX_HEALING, this::unfinished))
             .or(() -> random.chance(IS_FLOODED) ? flood() : Optional.empty())
             .or(() -> random.chance(HAS_BACKLOG) ? backlog() : Optional.empty());
-    if (plan.seeds().faults().isEmpty() && log.counts().overlapping() > 0) {
-      log.wrong("two attempts of a task were under way without any fault");
+    if (plan.seeds().faults().isEmpty() && checker.counts().overlapping() > 0) {
+      checker.violation("two attempts of a task were under way without any fault");
     }
     int max = limits.running().map(each -> each * partitions).orElse(Integer.MAX_VALUE);
-    if (plan.seeds().faults().isEmpty() && log.maxConcurrency() > max) {
-      log.wrong(log.maxConcurrency() + " tasks ran at once, and the limit is " + max);
+    if (plan.seeds().faults().isEmpty() && checker.maxConcurrency() > max) {
+      checker.violation(checker.maxConcurrency() + " tasks ran at once, and the limit is " + max);
     }
-    return log.wrong().or(() -> unhealed);
+    return checker.violation().or(() -> unhealed);
   }
 
   private Optional<String> createQueue() {
@@ -158,7 +162,7 @@ final class ServicesRun {
     }
     partitions = random.between(2, MAX_PARTITIONS);
     List<Result<Boolean>> results = new ArrayList<>();
-    return exploration.within(
+    return harness.within(
         MAX_HEALING,
         () -> {
           if (results.contains(Result.ok(true))) {
@@ -175,41 +179,41 @@ final class ServicesRun {
   }
 
   private Optional<String> backlog() {
-    return exploration.unsettled(MAX_HEALING).or(() -> new BacklogCheck(stage, ring).violation());
+    return harness.unsettled(MAX_HEALING).or(() -> new BacklogCheck(context, ring).violation());
   }
 
   private Optional<String> workUnderFaults() {
     if (random.chance(HAS_LIMIT)) {
       limits = QueueLimits.NONE.withMaxRunning(random.between(LOWEST_LIMIT, HIGHEST_LIMIT));
     }
-    employ();
+    startWorkers();
     if (!plan.seeds().faults().isEmpty() && random.chance(CLOCKS_ARE_SET)) {
       setClocks();
     }
-    add(plan.seeds().lasts().dividedBy(plan.tasks()));
-    exploration.disturb(plan.seeds().faults(), plan.seeds().lasts());
+    add(plan.seeds().duration().dividedBy(plan.tasks()));
+    harness.injectFaults(plan.seeds().faults(), plan.seeds().duration());
     isQuiet = true;
-    return exploration.within(MAX_HEALING, exploration::unhealed);
+    return harness.within(MAX_HEALING, harness::unhealed);
   }
 
   private Optional<String> flood() {
-    return exploration.unsettled(MAX_HEALING).or(() -> new TenantFloodCheck(stage, ring).wrong());
+    return harness.unsettled(MAX_HEALING).or(() -> new TenantFloodCheck(context, ring).violation());
   }
 
   /** Has every node work on the queue, also those that come or start anew. */
-  private void employ() {
-    for (ExploreProcess<StackNode> process : ring.active()) {
+  private void startWorkers() {
+    for (SimulatedProcess<StackNode> process : ring.active()) {
       StackNode node = process.node().orElseThrow();
       if (working.add(node)) {
         node.tasks().work(QUEUE, random.between(1, MAX_CONCURRENCY), new Worker(process, node));
       }
     }
-    List<ExploreProcess<StackNode>> awake = ring.awake();
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty()) {
       schedules.define(random.pick(awake).node().orElseThrow());
       limit(random.pick(awake).node().orElseThrow());
     }
-    simulation.at(LOOK, this::employ);
+    simulation.at(POLL_INTERVAL, this::startWorkers);
   }
 
   /** Says it until all leaders know. */
@@ -222,21 +226,21 @@ final class ServicesRun {
   /** From when on what ran before has ended. */
   private boolean limited(boolean isDone) {
     isLimited = isDone;
-    simulation.at(MAX_RUN.multipliedBy(2), log::countAnew);
+    simulation.at(MAX_RUN.multipliedBy(2), checker::resetMaxConcurrency);
     return isDone;
   }
 
   /** Sets the time of day of a node now and again; all are put right in the end. */
   private void setClocks() {
     schedules.clockSet();
-    for (ExploreProcess<StackNode> process : ring.active()) {
+    for (SimulatedProcess<StackNode> process : ring.active()) {
       if (isQuiet || random.chance(IS_SET)) {
         Duration off = random.between(SOONEST, FARTHEST);
         Duration ahead = random.chance(0.5) ? off : off.negated();
         simulation.setTimeOfDay(process.self().id(), isQuiet ? Duration.ZERO : ahead);
       }
     }
-    simulation.at(BETWEEN_CLOCKS, this::setClocks);
+    simulation.at(CLOCK_INTERVAL, this::setClocks);
   }
 
   private void add(Duration mean) {
@@ -244,7 +248,7 @@ final class ServicesRun {
         random.about(mean),
         () -> {
           if (!isQuiet) {
-            List<ExploreProcess<StackNode>> awake = ring.awake();
+            List<SimulatedProcess<StackNode>> awake = ring.awake();
             if (!awake.isEmpty()) {
               addAt(random.pick(awake).node().orElseThrow());
               calls.call(random.pick(awake).node().orElseThrow());
@@ -255,7 +259,7 @@ final class ServicesRun {
   }
 
   private void addAt(StackNode node) {
-    TaskLog.Added task = log.add(options());
+    TaskChecker.Added task = checker.add(options());
     node.tasks()
         .enqueue(
             QUEUE,
@@ -264,7 +268,7 @@ final class ServicesRun {
             (Result<EnqueuedTask> result) ->
                 result.map(
                     enqueued -> {
-                      log.acknowledged(task, enqueued);
+                      checker.acknowledged(task, enqueued);
                       if (enqueued.isNew() && random.chance(IS_CANCELLED)) {
                         simulation.at(random.between(SOONEST, MAX_RUN), () -> cancel(task));
                       }
@@ -276,8 +280,8 @@ final class ServicesRun {
    * A cancelled attempt runs until its node hears of it, which the checks of lanes and limits would
    * count.
    */
-  private void cancel(TaskLog.Added task) {
-    List<ExploreProcess<StackNode>> awake = ring.awake();
+  private void cancel(TaskChecker.Added task) {
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty() && task.options.lane().isEmpty() && limits.equals(QueueLimits.NONE)) {
       task.mayBeCancelled = true;
       random
@@ -316,8 +320,8 @@ final class ServicesRun {
 
   /** Asks about the tasks without an outcome; one of them, or nothing. */
   private Optional<String> unfinished() {
-    List<ExploreProcess<StackNode>> awake = ring.awake();
-    for (TaskLog.Added task : log.open()) {
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    for (TaskChecker.Added task : checker.open()) {
       if (!awake.isEmpty()) {
         random
             .pick(awake)
@@ -330,12 +334,12 @@ final class ServicesRun {
                 (Result<Optional<TaskQueues.Status>> result) ->
                     result.map(
                         status -> {
-                          log.told(task, status);
+                          checker.statusReceived(task, status);
                           return status;
                         }));
       }
     }
-    List<TaskLog.Added> open = log.open();
+    List<TaskChecker.Added> open = checker.open();
     return open.isEmpty()
         ? awake.stream()
             .findFirst()
@@ -350,31 +354,34 @@ final class ServicesRun {
 
   /** Runs tasks at one life of a node. */
   private final class Worker implements TaskQueues.Performer {
-    private final ExploreProcess<StackNode> process;
-    private final StackNode life;
+    private final SimulatedProcess<StackNode> process;
+    private final StackNode instance;
 
-    Worker(ExploreProcess<StackNode> process, StackNode life) {
+    Worker(SimulatedProcess<StackNode> process, StackNode instance) {
       this.process = process;
-      this.life = life;
+      this.instance = instance;
     }
 
     private boolean isAlive() {
-      return process.node().filter(life::equals).isPresent();
+      return process.node().filter(instance::equals).isPresent();
     }
 
     @Override
     public void perform(Run run, Consumer<Outcome> done) {
-      if (SchedulesLog.isOfSchedule(run)) {
+      if (ScheduleChecker.isOfSchedule(run)) {
         schedules.begin(run);
         simulation.at(
             SOONEST,
-            () -> life.after(Duration.ZERO, () -> done.accept(new Outcome.Done(Optional.empty()))));
+            () ->
+                instance.after(
+                    Duration.ZERO, () -> done.accept(new Outcome.Done(Optional.empty()))));
         return;
       }
-      TaskLog.Attempt attempt = log.begin(run, () -> isAlive() && !revoked.contains(run.token()));
-      calls.affect(life, run);
+      TaskChecker.Attempt attempt =
+          checker.begin(run, () -> isAlive() && !revoked.contains(run.token()));
+      calls.affect(instance, run);
       if (schedules.areClocksRight()) {
-        log.checkTime(run);
+        checker.checkTime(run);
       }
       if (!isQuiet && random.chance(IS_FORGOTTEN)) {
         return;
@@ -383,8 +390,8 @@ final class ServicesRun {
           random.between(SOONEST, MAX_RUN),
           () -> {
             if (isAlive()) {
-              log.end(attempt, outcome());
-              life.after(Duration.ZERO, () -> done.accept(attempt.outcome.orElseThrow()));
+              checker.end(attempt, outcome());
+              instance.after(Duration.ZERO, () -> done.accept(attempt.outcome.orElseThrow()));
             }
           });
     }
@@ -401,7 +408,7 @@ final class ServicesRun {
     @Override
     public void revoked(Run run) {
       revoked.add(run.token());
-      log.over(run);
+      checker.over(run);
     }
   }
 }

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.Optional;
 
 /** What is to be said of a history that has come to its end. */
-final class StoreVerdict {
+final class StoreChecker {
   private static final int MAX_STEPS = 500_000;
 
-  private StoreVerdict() {}
+  private StoreChecker() {}
 
   /** Why no store that keeps its word could have given it, in words; empty if one could. */
   static Optional<String> contradiction(List<Operation> history) {
@@ -65,7 +65,7 @@ final class StoreVerdict {
     }
     boolean isForgotten = last.version() == 0 && last.value().isEmpty();
     return last.version() < acknowledged
-        && !(isForgotten && (mayBeGone || ofKey.stream().anyMatch(StoreVerdict::mayHaveDeleted)));
+        && !(isForgotten && (mayBeGone || ofKey.stream().anyMatch(StoreChecker::mayHaveDeleted)));
   }
 
   private static boolean isPassing(Write write) {

@@ -23,15 +23,15 @@ import java.util.stream.IntStream;
  *
  * @param <N> what runs in the processes
  */
-public final class ExploreRing<N extends ExploredNode> {
+public final class SimulatedCluster<N extends NodeUnderTest> {
   private static final int MAX_FOUNDERS = 3;
-  private static final Duration BETWEEN_STARTS = Duration.ofSeconds(1);
+  private static final Duration START_INTERVAL = Duration.ofSeconds(1);
 
-  private final ExploreStage stage;
-  private final Explored<N> explored;
+  private final RunContext context;
+  private final NodeFactory<N> factory;
   private final int max;
   private final int founders;
-  private final List<ExploreProcess<N>> processes = new ArrayList<>();
+  private final List<SimulatedProcess<N>> processes = new ArrayList<>();
   private boolean faultless = true;
 
   /**
@@ -39,19 +39,19 @@ public final class ExploreRing<N extends ExploredNode> {
    *
    * @param max how many there are at most
    */
-  public ExploreRing(ExploreStage stage, Explored<N> explored, int max) {
-    this.stage = stage;
-    this.explored = explored;
+  public SimulatedCluster(RunContext context, NodeFactory<N> factory, int max) {
+    this.context = context;
+    this.factory = factory;
     this.max = max;
-    this.founders = stage.random().between(1, Math.min(MAX_FOUNDERS, max));
+    this.founders = context.random().between(1, Math.min(MAX_FOUNDERS, max));
   }
 
   // ---- the processes
 
   /** The first process starts, and makes the ring. */
-  public void found() {
-    stage.story().tell(founders + " of the first nodes are the seeds of all");
-    newProcess().create(stage.random().id());
+  public void createRing() {
+    context.log().add(founders + " of the first nodes are the seeds of all");
+    newProcess().create(context.random().id());
   }
 
   /** How many processes there have ever been. */
@@ -66,57 +66,58 @@ public final class ExploreRing<N extends ExploredNode> {
     }
   }
 
-  private ExploreProcess<N> newProcess() {
-    List<Endpoint> seeds = IntStream.range(0, founders).mapToObj(ExploreProcess::endpoint).toList();
-    ExploreProcess<N> added =
-        new ExploreProcess<>(stage, explored, processes.size(), seeds, this::joined);
+  private SimulatedProcess<N> newProcess() {
+    List<Endpoint> seeds =
+        IntStream.range(0, founders).mapToObj(SimulatedProcess::endpoint).toList();
+    SimulatedProcess<N> added =
+        new SimulatedProcess<>(context, factory, processes.size(), seeds, this::joined);
     processes.add(added);
     return added;
   }
 
   /** All that there have ever been. */
-  public List<ExploreProcess<N>> processes() {
+  public List<SimulatedProcess<N>> processes() {
     return List.copyOf(processes);
   }
 
   /** Those in which a node runs. */
-  public List<ExploreProcess<N>> up() {
-    return processes.stream().filter(ExploreProcess::isUp).toList();
+  public List<SimulatedProcess<N>> up() {
+    return processes.stream().filter(SimulatedProcess::isUp).toList();
   }
 
   /** Those that are in the ring. */
-  public List<ExploreProcess<N>> active() {
-    return processes.stream().filter(ExploreProcess::isActive).toList();
+  public List<SimulatedProcess<N>> active() {
+    return processes.stream().filter(SimulatedProcess::isActive).toList();
   }
 
   /** Those that are active, and not in the middle of a pause. */
-  public List<ExploreProcess<N>> awake() {
-    return active().stream().filter(ExploreProcess::isAwake).toList();
+  public List<SimulatedProcess<N>> awake() {
+    return active().stream().filter(SimulatedProcess::isAwake).toList();
   }
 
   /** How often a node was not let in. */
   public int failedJoins() {
-    return processes.stream().mapToInt(ExploreProcess::failedJoins).sum();
+    return processes.stream().mapToInt(SimulatedProcess::failedJoins).sum();
   }
 
   /** Those that are up, in the order of their ids: once round the ring. */
-  public List<ExploreProcess<N>> upInOrder() {
+  public List<SimulatedProcess<N>> upInOrder() {
     return up().stream().sorted(Comparator.comparing(up -> up.self().id())).toList();
   }
 
   /** Whether others are configured with it. */
-  public boolean isFounder(ExploreProcess<N> process) {
+  public boolean isFounder(SimulatedProcess<N> process) {
     return process.number() < founders;
   }
 
   /** Whether the ring goes on if this process loses its disk. */
-  public boolean mayLoseDisk(ExploreProcess<N> process) {
+  public boolean mayLoseDisk(SimulatedProcess<N> process) {
     boolean isRemembered =
         !isFounder(process)
             || processes.stream()
                 .anyMatch(
                     other -> isFounder(other) && !other.equals(process) && other.knowsItsRing());
-    return isRemembered && explored.mayLoseDisk(process, processes);
+    return isRemembered && factory.mayLoseDisk(process, processes);
   }
 
   // ---- what is to hold
@@ -131,26 +132,26 @@ public final class ExploreRing<N extends ExploredNode> {
    * are needed, all that are down, now and whenever one has left after all.
    */
   public void faultsEnd() {
-    if (explored.needsAllProcesses()) {
+    if (factory.needsAllProcesses()) {
       startAll();
     } else {
-      processes.stream().filter(this::isFounder).forEach(ExploreProcess::startIfDown);
+      processes.stream().filter(this::isFounder).forEach(SimulatedProcess::startIfDown);
     }
   }
 
   private void startAll() {
-    processes.forEach(ExploreProcess::startIfDown);
-    stage.simulation().at(BETWEEN_STARTS, this::startAll);
+    processes.forEach(SimulatedProcess::startIfDown);
+    context.simulation().at(START_INTERVAL, this::startAll);
   }
 
   /**
    * Without faults a join is consistent at any moment: an active node is the only owner of its arc,
    * since all around it know it by then.
    */
-  private void joined(ExploreProcess<N> newcomer) {
+  private void joined(SimulatedProcess<N> newcomer) {
     if (faultless) {
       Arc arc = arc(newcomer);
-      for (ExploreProcess<N> other : active()) {
+      for (SimulatedProcess<N> other : active()) {
         if (!other.equals(newcomer) && arc(other).overlaps(arc)) {
           throw new IllegalStateException(
               newcomer + " is active too early: " + other + " owns a part of its arc");
@@ -159,13 +160,13 @@ public final class ExploreRing<N extends ExploredNode> {
     }
   }
 
-  private static Arc arc(ExploreProcess<?> process) {
+  private static Arc arc(SimulatedProcess<?> process) {
     return process.node().orElseThrow().ring().leafSet().arc();
   }
 
   /** Why the processes that are up are not one ring yet; empty if they are. */
   public Optional<String> disagreement() {
-    for (ExploreProcess<N> process : processes) {
+    for (SimulatedProcess<N> process : processes) {
       if (process.isTrying() || process.isUp() && !process.isActive()) {
         return Optional.of(process + " is not in the ring");
       }
@@ -176,12 +177,12 @@ public final class ExploreRing<N extends ExploredNode> {
   private List<RingView> views() {
     return active().stream()
         .flatMap(process -> process.node().stream())
-        .map(ExploredNode::ring)
+        .map(NodeUnderTest::ring)
         .toList();
   }
 
   /** The nodes that are in the ring. */
   public List<Peer> peers() {
-    return active().stream().map(ExploreProcess::self).toList();
+    return active().stream().map(SimulatedProcess::self).toList();
   }
 }

@@ -19,9 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Two schedules of a queue, what they have added, and whether that is as it was promised. */
-final class SchedulesLog {
+final class ScheduleChecker {
   /** The bodies of their tasks begin so. */
-  private static final String MARK = "of schedule ";
+  private static final String BODY_PREFIX = "of schedule ";
 
   private static final String OFTEN = "often";
   private static final String BY_DATE = "each minute";
@@ -31,7 +31,7 @@ final class SchedulesLog {
   private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
 
   private final Simulation simulation;
-  private final TaskLog log;
+  private final TaskChecker checker;
   private final String queue;
   private final Set<String> defined = new HashSet<>();
 
@@ -44,9 +44,9 @@ final class SchedulesLog {
   private long lastAdded;
   private Optional<Instant> last = Optional.empty();
 
-  SchedulesLog(Simulation simulation, TaskLog log, String queue) {
+  ScheduleChecker(Simulation simulation, TaskChecker checker, String queue) {
     this.simulation = simulation;
-    this.log = log;
+    this.checker = checker;
     this.queue = queue;
   }
 
@@ -73,14 +73,14 @@ final class SchedulesLog {
               queue,
               name,
               schedule,
-              Bytes.utf8(MARK + name),
+              Bytes.utf8(BODY_PREFIX + name),
               TaskOptions.DEFAULT,
               result -> result.map(status -> defined.add(status.name())));
     }
   }
 
   static boolean isOfSchedule(Run run) {
-    return run.body().toUtf8().startsWith(MARK);
+    return run.body().toUtf8().startsWith(BODY_PREFIX);
   }
 
   /** A task begins that one of them has added. */
@@ -89,23 +89,23 @@ final class SchedulesLog {
       return;
     }
     if (areClocksRight) {
-      log.checkTime(run);
+      checker.checkTime(run);
     }
     String other = byTime.putIfAbsent(run.time(), run.id());
     if (other != null && !other.equals(run.id())) {
-      log.wrong("there were two tasks for " + Instant.ofEpochMilli(run.time()));
+      checker.violation("there were two tasks for " + Instant.ofEpochMilli(run.time()));
     }
   }
 
   /** Asks how the one that adds tasks often goes on; why it does not, or nothing. */
   Optional<String> stopped(StackNode node) {
     Schedules schedules = node.tasks().schedules();
-    schedules.find(queue, OFTEN, result -> told(node, result));
+    schedules.find(queue, OFTEN, result -> statusReceived(node, result));
     boolean goesOn = defined.contains(OFTEN) && simulation.now() - lastAdded < MAX_PAUSE.toNanos();
     return goesOn ? Optional.empty() : Optional.of("a schedule has added nothing for " + MAX_PAUSE);
   }
 
-  private void told(StackNode node, Result<Optional<ScheduleStatus>> result) {
+  private void statusReceived(StackNode node, Result<Optional<ScheduleStatus>> result) {
     Optional<ScheduleStatus> status =
         result.fold(found -> found, failure -> Optional.<ScheduleStatus>empty());
     if (status.isPresent() && !status.get().last().equals(last)) {
@@ -122,7 +122,7 @@ final class SchedulesLog {
 
   private boolean known(ScheduleStatus schedule, Optional<TaskQueues.Status> task) {
     if (task.isEmpty()) {
-      log.wrong("the queue knows nothing of the last task of " + schedule);
+      checker.violation("the queue knows nothing of the last task of " + schedule);
     }
     return task.isPresent();
   }

@@ -4,8 +4,8 @@ import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.testkit.SimulatedNetwork;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /** The replicas of all nodes, seen from above. */
-final class RingReplicas {
-  private final ExploreRing<StackNode> ring;
+final class ReplicaChecker {
+  private final SimulatedCluster<StackNode> ring;
   private final SimulatedNetwork network;
 
   /** One node's replica of an arc. */
@@ -27,14 +27,14 @@ final class RingReplicas {
     }
   }
 
-  RingReplicas(ExploreRing<StackNode> ring, SimulatedNetwork network) {
+  ReplicaChecker(SimulatedCluster<StackNode> ring, SimulatedNetwork network) {
     this.ring = ring;
     this.network = network;
   }
 
-  private static List<Replica> of(List<ExploreProcess<StackNode>> processes) {
+  private static List<Replica> of(List<SimulatedProcess<StackNode>> processes) {
     List<Replica> replicas = new ArrayList<>();
-    for (ExploreProcess<StackNode> process : processes) {
+    for (SimulatedProcess<StackNode> process : processes) {
       process
           .node()
           .ifPresent(
@@ -52,8 +52,8 @@ final class RingReplicas {
    * should be answered soon, whatever it is. Reading and deleting need no room; but a question is
    * not asked what it is, so that where a majority has none, those do not count either.
    */
-  Predicate<ExploreProcess<StackNode>> areWithinReach() {
-    Map<Peer, ExploreProcess<StackNode>> awake = new HashMap<>();
+  Predicate<SimulatedProcess<StackNode>> areWithinReach() {
+    Map<Peer, SimulatedProcess<StackNode>> awake = new HashMap<>();
     ring.awake().forEach(process -> awake.put(process.self(), process));
     List<ArcStatus> arcs = newest(of(ring.up()));
     return asker ->
@@ -62,7 +62,7 @@ final class RingReplicas {
   }
 
   private boolean isWithinReach(
-      Peer asker, ArcStatus arc, Map<Peer, ExploreProcess<StackNode>> awake) {
+      Peer asker, ArcStatus arc, Map<Peer, SimulatedProcess<StackNode>> awake) {
     List<Peer> connected = new ArrayList<>();
     for (Peer member : arc.members()) {
       boolean reachable =
@@ -74,7 +74,7 @@ final class RingReplicas {
         connected.add(member);
       }
     }
-    return ExploredStack.isMajority(connected.size(), arc);
+    return StackNodeFactory.isMajority(connected.size(), arc);
   }
 
   private boolean areConnected(Id one, Id other) {

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /** What was asked of a queue and what it did, and whether that is as it was promised. */
-final class TaskLog {
+final class TaskChecker {
   /** A clock may run so much faster than the true time. */
   private static final double FASTEST_CLOCK = 1.1;
 
@@ -33,7 +33,7 @@ final class TaskLog {
   /** The unique keys of tasks that are done. */
   private final Set<String> keysDone = new HashSet<>();
 
-  private Optional<String> wrong = Optional.empty();
+  private Optional<String> violation = Optional.empty();
   private long runs;
   private final Set<Long> running = new HashSet<>();
   private int maxConcurrency;
@@ -42,7 +42,7 @@ final class TaskLog {
   private long dead;
   private long lost;
 
-  TaskLog(LongSupplier now) {
+  TaskChecker(LongSupplier now) {
     this.now = now;
   }
 
@@ -112,12 +112,12 @@ final class TaskLog {
     task.acknowledgedAt = now.getAsLong();
   }
 
-  void wrong(String what) {
-    wrong = wrong.or(() -> Optional.of(what));
+  void violation(String what) {
+    violation = violation.or(() -> Optional.of(what));
   }
 
-  Optional<String> wrong() {
-    return wrong;
+  Optional<String> violation() {
+    return violation;
   }
 
   /**
@@ -134,15 +134,15 @@ final class TaskLog {
       throw new IllegalStateException("no one has asked for " + run);
     }
     if (!task.ranAs.orElse(run.id()).equals(run.id())) {
-      wrong(task.body + " was added twice, as " + task.ranAs.orElse("") + " and " + run.id());
+      violation(task.body + " was added twice, as " + task.ranAs.orElse("") + " and " + run.id());
     }
     task.ranAs = Optional.of(run.id());
     long waited = (long) ((now.getAsLong() - task.at) * FASTEST_CLOCK);
     if (waited < task.options.delay().toNanos()) {
-      wrong("%s began %d ms early".formatted(task.body, early(task, waited)));
+      violation("%s began %d ms early".formatted(task.body, early(task, waited)));
     }
     if (run.attempt() > task.options.maxAttempts()) {
-      wrong(run + " is one attempt too many");
+      violation(run + " is one attempt too many");
     }
     List<Attempt> before = attempts.computeIfAbsent(run.id(), none -> new ArrayList<>());
     // A node that was paused may begin an attempt long after another one has taken its place.
@@ -150,7 +150,7 @@ final class TaskLog {
       checkLane(task);
     }
     if (before.stream().anyMatch(each -> each.counts() && each.run.attempt() == run.attempt())) {
-      wrong(run + " is an attempt that another one was already");
+      violation(run + " is an attempt that another one was already");
     }
     if (before.stream().anyMatch(each -> each.outcome.isEmpty() && each.isAtWork.getAsBoolean())) {
       overlapping++;
@@ -168,7 +168,7 @@ final class TaskLog {
           .filter(other -> other.hasBegun && other.options.lane().equals(task.options.lane()))
           .filter(other -> other.at > task.acknowledgedAt)
           .findFirst()
-          .ifPresent(other -> wrong(task.body + " began after " + other.body + " of its lane"));
+          .ifPresent(other -> violation(task.body + " began after " + other.body + " of its lane"));
     }
   }
 
@@ -176,7 +176,7 @@ final class TaskLog {
   void checkTime(Run run) {
     long now = Simulation.BEGIN.toEpochMilli() + Duration.ofNanos(this.now.getAsLong()).toMillis();
     if (run.time() > now) {
-      wrong("%s began %d ms before its time".formatted(run, run.time() - now));
+      violation("%s began %d ms before its time".formatted(run, run.time() - now));
     }
   }
 
@@ -196,7 +196,7 @@ final class TaskLog {
   }
 
   /** Forgets how many there were. */
-  void countAnew() {
+  void resetMaxConcurrency() {
     maxConcurrency = running.size();
   }
 
@@ -211,7 +211,7 @@ final class TaskLog {
   }
 
   /** The queue says this of an acknowledged task. */
-  void told(Added task, Optional<Status> status) {
+  void statusReceived(Added task, Optional<Status> status) {
     if (task.hasOutcome) {
       return;
     }
@@ -219,7 +219,7 @@ final class TaskLog {
     if (status.isEmpty()) {
       lost++;
       task.hasOutcome = true;
-      wrong(task.body + " was acknowledged, and the queue knows nothing of it");
+      violation(task.body + " was acknowledged, and the queue knows nothing of it");
     } else if (status.get().state() != TaskState.WAITING
         && status.get().state() != TaskState.RUNNING) {
       task.hasOutcome = true;
@@ -232,7 +232,8 @@ final class TaskLog {
       return;
     }
     if (status.state() == TaskState.CANCELLED ? !task.mayBeCancelled : task.isCancelled) {
-      wrong("%s has another outcome than its callers were told: %s".formatted(task.body, status));
+      violation(
+          "%s has another outcome than its callers were told: %s".formatted(task.body, status));
     } else if (status.state() == TaskState.EXPIRED) {
       checkExpiry(task, status);
     } else if (status.state() != TaskState.CANCELLED) {
@@ -245,7 +246,7 @@ final class TaskLog {
         attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
     if (hasBegun || task.options.expireAfter().isEmpty()) {
       lost++;
-      wrong(task.body + " has expired, though it had begun or had no limit");
+      violation(task.body + " has expired, though it had begun or had no limit");
     }
   }
 
@@ -257,13 +258,13 @@ final class TaskLog {
             .anyMatch(each -> each.outcome.filter(Outcome.Done.class::isInstance).isPresent());
     if (isDone && !hasSucceeded) {
       lost++;
-      wrong("%s is done by an attempt that has not succeeded: %s".formatted(task.body, status));
+      violation("%s is done by an attempt that has not succeeded: %s".formatted(task.body, status));
     }
     if (!isDone && status.attempt() != task.options.maxAttempts()) {
-      wrong("%s was given up with attempts left: %s".formatted(task.body, status));
+      violation("%s was given up with attempts left: %s".formatted(task.body, status));
     }
     if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {
-      wrong("two tasks with one unique key are done, the second of them " + task.body);
+      violation("two tasks with one unique key are done, the second of them " + task.body);
     }
     done += isDone ? 1 : 0;
     dead += isDone ? 0 : 1;

@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * field, and among the tasks an item of a new type. All nodes have to run these tasks, and to leave
  * that item alone. Older nodes have to keep that field wherever they change or move an item.
  */
-final class MixedReleases extends ForwardingCollections {
+final class MixedVersionChecker extends ForwardingCollections {
   /** Before all tasks of the usual priority, where a new leader looks for them. */
   static final String NEW_KEY = "t100000000";
 
@@ -44,20 +44,21 @@ final class MixedReleases extends ForwardingCollections {
 
   private final boolean isNewer;
   private final Codec codec;
-  private final TaskLog log;
+  private final TaskChecker checker;
 
   /** Items that this node has removed, or a caller has defined anew: a new thing may be there. */
-  private final Set<Place> replaced = new HashSet<>();
+  private final Set<ItemKey> replaced = new HashSet<>();
 
   private boolean isDefining;
 
-  private record Place(Id collection, String key) {}
+  private record ItemKey(Id collection, String key) {}
 
-  MixedReleases(ItemCollections collections, boolean isNewer, Codec codec, TaskLog log) {
+  MixedVersionChecker(
+      ItemCollections collections, boolean isNewer, Codec codec, TaskChecker checker) {
     super(collections);
     this.isNewer = isNewer;
     this.codec = codec;
-    this.log = log;
+    this.checker = checker;
   }
 
   @Override
@@ -70,7 +71,7 @@ final class MixedReleases extends ForwardingCollections {
   @Override
   public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
     if (change.removed().contains(NEW_KEY)) {
-      log.wrong("a node has removed an item that it does not know");
+      checker.violation("a node has removed an item that it does not know");
     }
     if (!isNewer) {
       checkFields(collection, change);
@@ -79,15 +80,15 @@ final class MixedReleases extends ForwardingCollections {
   }
 
   private void checkFields(Id collection, Change change) {
-    change.removed().forEach(key -> replaced.add(new Place(collection, key)));
+    change.removed().forEach(key -> replaced.add(new ItemKey(collection, key)));
     for (Item put : change.puts()) {
       Message item = codec.decode(put.value().array());
       if (isDefining && item instanceof TaskItem.Recurring) {
-        replaced.add(new Place(collection, put.key()));
+        replaced.add(new ItemKey(collection, put.key()));
       }
       if (!isNew(item)
-          && earlier(collection, change, put.key(), item).anyMatch(MixedReleases::isNew)) {
-        log.wrong("a node has dropped a field that it does not know of " + item);
+          && earlier(collection, change, put.key(), item).anyMatch(MixedVersionChecker::isNew)) {
+        checker.violation("a node has dropped a field that it does not know of " + item);
       }
     }
   }
@@ -99,7 +100,9 @@ final class MixedReleases extends ForwardingCollections {
           .flatMap(place -> stored(collection, place))
           .filter(old -> old instanceof TaskItem.Waiting same && same.id().equals(task.id()));
     }
-    return replaced.contains(new Place(collection, key)) ? Stream.empty() : stored(collection, key);
+    return replaced.contains(new ItemKey(collection, key))
+        ? Stream.empty()
+        : stored(collection, key);
   }
 
   private Stream<Message> stored(Id collection, String key) {

@@ -3,11 +3,11 @@ package io.kringle.sim.topics;
 import io.kringle.Retention;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
-import io.kringle.sim.topics.TopicSpan.Place;
+import io.kringle.sim.topics.SubscriptionChecker.Cursor;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,14 +17,14 @@ import java.util.Optional;
  * All listeners to the topics: subscribers of every topic, and for each topic that keeps all its
  * messages a group that shares it.
  */
-final class TopicsAudience {
+final class TopicConsumers {
   private static final int MEMBERS = 3;
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
   private static final double IS_DURABLE = 0.3;
 
-  private final ExploreStage stage;
-  private final ExploreRing<StackNode> ring;
-  private final TopicsLog log;
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
+  private final TopicsChecker checker;
   private final List<String> topics;
   private final Retention limited;
   private final boolean isPoisoned;
@@ -38,16 +38,16 @@ final class TopicsAudience {
    * @param limited how much every second topic keeps
    * @param isPoisoned whether groups meet messages that they cannot handle
    */
-  TopicsAudience(
-      ExploreStage stage,
-      ExploreRing<StackNode> ring,
-      TopicsLog log,
+  TopicConsumers(
+      RunContext context,
+      SimulatedCluster<StackNode> ring,
+      TopicsChecker checker,
       List<String> topics,
       Retention limited,
       boolean isPoisoned) {
-    this.stage = stage;
+    this.context = context;
     this.ring = ring;
-    this.log = log;
+    this.checker = checker;
     this.topics = topics;
     this.limited = limited;
     this.isPoisoned = isPoisoned;
@@ -62,13 +62,13 @@ final class TopicsAudience {
     for (int i = 0; i < count; i++) {
       TopicsSubscriber subscriber = subscriber(i);
       subscribers.add(subscriber);
-      stage.story().tell(subscriber.toString());
+      context.log().add(subscriber.toString());
       subscriber.begin();
     }
     for (int topic = 0; topic < topics.size(); topic++) {
       if (!isLimited(topic)) {
         beginGroup(
-            new TopicsGroup(log, topics.get(topic), "sharers of topic " + topic, isPoisoned));
+            new TopicsGroup(checker, topics.get(topic), "sharers of topic " + topic, isPoisoned));
       }
     }
     if (isPoisoned) {
@@ -77,33 +77,33 @@ final class TopicsAudience {
   }
 
   private void readLetters() {
-    List<ExploreProcess<StackNode>> awake = ring.awake();
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
     if (!awake.isEmpty()) {
       StackNode reader = awake.get(0).node().orElseThrow();
       groups.forEach(group -> group.readLetters(reader.topics()));
     }
-    stage.simulation().at(LOOK, this::readLetters);
+    context.simulation().at(POLL_INTERVAL, this::readLetters);
   }
 
   private TopicsSubscriber subscriber(int number) {
-    boolean durable = stage.random().chance(IS_DURABLE);
-    Place place = place(number % topics.size(), durable);
-    Start from = stage.random().chance(0.5) ? new Start.Now() : new Start.Oldest();
+    boolean durable = context.random().chance(IS_DURABLE);
+    Cursor place = place(number % topics.size(), durable);
+    Start from = context.random().chance(0.5) ? new Start.Now() : new Start.Oldest();
     SubscribeOptions plain =
-        SubscribeOptions.DEFAULT.from(from).buffer(stage.random().between(1, 64), 1_000);
+        SubscribeOptions.DEFAULT.from(from).buffer(context.random().between(1, 64), 1_000);
     SubscribeOptions options = durable ? plain.durable("durable " + number) : plain;
-    return new TopicsSubscriber(number, stage, ring, log, place, options);
+    return new TopicsSubscriber(number, context, ring, checker, place, options);
   }
 
-  private Place place(int topic, boolean durable) {
+  private Cursor place(int topic, boolean durable) {
     Optional<Integer> kept = isLimited(topic) ? Optional.of(limited.items()) : Optional.empty();
-    return new Place(topics.get(topic), kept, durable);
+    return new Cursor(topics.get(topic), kept, durable);
   }
 
   private void beginGroup(TopicsGroup group) {
     groups.add(group);
     for (int i = 0; i < MEMBERS; i++) {
-      TopicsMember member = new TopicsMember(stage, ring, log, group);
+      TopicsMember member = new TopicsMember(context, ring, checker, group);
       members.add(member);
       member.begin();
     }
@@ -121,9 +121,9 @@ final class TopicsAudience {
       TopicsSubscriber reader =
           new TopicsSubscriber(
               subscribers.size(),
-              stage,
+              context,
               ring,
-              log,
+              checker,
               place(topic, false),
               SubscribeOptions.DEFAULT.from(new Start.Oldest()));
       reader.settle();

@@ -1,9 +1,9 @@
 package io.kringle.sim.stack;
 
-import io.kringle.sim.ExploreProcess;
-import io.kringle.sim.ExploreRing;
-import io.kringle.sim.ExploreStage;
 import io.kringle.sim.Failures;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.faults.RandomFaults;
 import io.kringle.testkit.Simulation;
@@ -17,36 +17,37 @@ import java.util.function.Supplier;
  * One ring of nodes with all their layers that grows, is disturbed, and has to heal: what the
  * explorations of the store and of topics have in common.
  */
-public final class StackExploration {
+public final class StackHarness {
   private static final Duration MAX_GROWTH = Duration.ofSeconds(60);
 
   /** As long as it may take to find out that a node is away, and more. */
-  private static final Duration LASTING = Duration.ofSeconds(10);
+  private static final Duration STABLE_PERIOD = Duration.ofSeconds(10);
 
-  private final ExploreStage stage;
+  private final RunContext context;
   private final Simulation simulation;
-  private final ExploredStack stack;
-  private final ExploreRing<StackNode> ring;
-  private final RingReplicas replicas;
-  private final Duration look;
+  private final StackNodeFactory stack;
+  private final SimulatedCluster<StackNode> ring;
+  private final ReplicaChecker replicas;
+  private final Duration pollInterval;
 
   /**
    * A ring that has not begun.
    *
    * @param nodes how many there are in the beginning; in the end at most twice as many
-   * @param look after which time it is looked again whether something has healed
+   * @param pollInterval after which time it is looked again whether something has healed
    */
-  public StackExploration(ExploreStage stage, ExploredStack stack, int nodes, Duration look) {
-    this.stage = stage;
-    this.simulation = stage.simulation();
-    this.look = look;
+  public StackHarness(
+      RunContext context, StackNodeFactory stack, int nodes, Duration pollInterval) {
+    this.context = context;
+    this.simulation = context.simulation();
+    this.pollInterval = pollInterval;
     this.stack = stack;
-    ring = new ExploreRing<>(stage, stack, 2 * nodes);
-    replicas = new RingReplicas(ring, simulation.network());
+    ring = new SimulatedCluster<>(context, stack, 2 * nodes);
+    replicas = new ReplicaChecker(ring, simulation.network());
   }
 
   /** The processes. */
-  public ExploreRing<StackNode> ring() {
+  public SimulatedCluster<StackNode> ring() {
     return ring;
   }
 
@@ -54,7 +55,7 @@ public final class StackExploration {
    * Whether a node, as things are now, can reach a majority of every arc: then what it is asked
    * should be answered soon.
    */
-  public Predicate<ExploreProcess<StackNode>> areWithinReach() {
+  public Predicate<SimulatedProcess<StackNode>> areWithinReach() {
     return replicas.areWithinReach();
   }
 
@@ -64,23 +65,23 @@ public final class StackExploration {
    * <p>Justification of the broad catch: whatever a step of a node throws is a failure of this
    * seed, to be reported like the others.
    */
-  public Optional<String> verdict(Supplier<Optional<String>> run) {
-    Optional<String> wrong;
+  public Optional<String> check(Supplier<Optional<String>> run) {
+    Optional<String> violation;
     try {
-      wrong = run.get();
+      violation = run.get();
     } catch (RuntimeException broken) {
-      wrong = Optional.of("a step failed: " + Failures.describe(broken));
+      violation = Optional.of("a step failed: " + Failures.describe(broken));
     }
-    if (wrong.isPresent()) {
-      replicas.describe().forEach(stage.story()::tell);
-      stage.story().tell(wrong.get());
+    if (violation.isPresent()) {
+      replicas.describe().forEach(context.log()::add);
+      context.log().add(violation.get());
     }
-    return wrong;
+    return violation;
   }
 
   /** The nodes become a ring, without faults. */
   public Optional<String> grow(int nodes) {
-    ring.found();
+    ring.createRing();
     for (int i = 1; i < nodes; i++) {
       ring.add();
     }
@@ -89,18 +90,18 @@ public final class StackExploration {
   }
 
   /** Faults happen, until all of them have stopped. An operator watches the ring from then on. */
-  public void disturb(Set<FaultKind> faults, Duration lasts) {
-    RandomFaults<StackNode> all = new RandomFaults<>(stage, ring, faults);
-    DiskFaults disks = new DiskFaults(stage, ring);
-    ForgetfulDiskFaults forgetful = new ForgetfulDiskFaults(stage, ring, stack);
+  public void injectFaults(Set<FaultKind> faults, Duration duration) {
+    RandomFaults<StackNode> all = new RandomFaults<>(context, ring, faults);
+    DiskFaults disks = new DiskFaults(context, ring);
+    DiskRollbackFaults forgetful = new DiskRollbackFaults(context, ring, stack);
     all.add(disks.kinds());
     all.add(forgetful.kinds());
-    all.add(new SuspensionFaults(stage, ring).kinds());
-    all.add(new RestartFaults(stage, ring).kinds());
-    all.rage(lasts, node -> {});
+    all.add(new SuspensionFaults(context, ring).kinds());
+    all.add(new RestartFaults(context, ring).kinds());
+    all.run(duration, node -> {});
     forgetful.end();
-    disks.mend();
-    new SimulatedOperator(stage, ring).begin();
+    disks.restore();
+    new SimulatedOperator(context, ring).begin();
   }
 
   /** Why the nodes are not one ring with equal replicas; empty if they are. */
@@ -115,16 +116,17 @@ public final class StackExploration {
   public Optional<String> unsettled(Duration limit) {
     long begun = simulation.now();
     long since = begun;
-    Optional<String> wrong = Optional.empty();
-    while (simulation.now() - since < LASTING.toNanos()
+    Optional<String> violation = Optional.empty();
+    while (simulation.now() - since < STABLE_PERIOD.toNanos()
         && simulation.now() - begun < limit.toNanos()) {
-      simulation.run(look);
-      wrong = asleep().or(ring::disagreement);
-      if (wrong.isPresent()) {
+      simulation.run(pollInterval);
+      violation = asleep().or(ring::disagreement);
+      if (violation.isPresent()) {
         since = simulation.now();
       }
     }
-    return wrong.map(reason -> "not one ring after %d s: %s".formatted(limit.toSeconds(), reason));
+    return violation.map(
+        reason -> "not one ring after %d s: %s".formatted(limit.toSeconds(), reason));
   }
 
   private Optional<String> asleep() {
@@ -135,12 +137,12 @@ public final class StackExploration {
   }
 
   /** What is still wrong after this time; empty once it is not. */
-  public Optional<String> within(Duration limit, Supplier<Optional<String>> wrong) {
+  public Optional<String> within(Duration limit, Supplier<Optional<String>> violation) {
     long end = simulation.now() + limit.toNanos();
-    Optional<String> still = wrong.get();
+    Optional<String> still = violation.get();
     while (still.isPresent() && simulation.now() < end) {
-      simulation.run(look);
-      still = wrong.get();
+      simulation.run(pollInterval);
+      still = violation.get();
     }
     return still.map(reason -> "not healed after %d s: %s".formatted(limit.toSeconds(), reason));
   }
