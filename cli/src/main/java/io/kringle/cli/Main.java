@@ -2,7 +2,7 @@ package io.kringle.cli;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.Version;
+import io.kringle.cli.support.VersionProvider;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     name = "kringle",
     description = "A ring of nodes that routes by key, keeps records and carries topics.",
     mixinStandardHelpOptions = true,
-    versionProvider = Version.class,
+    versionProvider = VersionProvider.class,
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
@@ -63,7 +63,7 @@ public final class Main implements Runnable {
     PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     try {
-      String[] typed = Arguments.utf8(arguments);
+      String[] typed = Utf8Arguments.utf8(arguments);
       int exit = line(out, err, Commands.neededBy(typed)).execute(typed);
       out.flush();
       System.out.flush();

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.Kringle;
 import io.kringle.cli.client.EventStreamReader;
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandJson;
-import io.kringle.cli.support.Output;
+import io.kringle.cli.support.JsonValues;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpRequest;
@@ -33,7 +33,7 @@ class MessagesOverHttpTest {
     // Whatever can come between two pieces of a message does.
     node =
         Kringle.builder().http("127.0.0.1:0").set("http-gateway.heartbeat", "1ms").startAndWait();
-    HttpNode http = new HttpNode(URI.create("http://" + node.httpEndpoint().orElseThrow()));
+    NodeClient http = new NodeClient(URI.create("http://" + node.httpEndpoint().orElseThrow()));
     HttpRequest request = HttpRequest.newBuilder(http.base().resolve("/v1/topics/t")).build();
     events = new EventStreamReader(http.stream(request).body());
     assertThat(events.next())
@@ -102,7 +102,7 @@ class MessagesOverHttpTest {
 
   private static String printed(String value) {
     ObjectNode line = CommandJson.MAPPER.createObjectNode();
-    Output.putValue(line, value.getBytes(StandardCharsets.UTF_8));
+    JsonValues.putValue(line, value.getBytes(StandardCharsets.UTF_8));
     return line.toString();
   }
 

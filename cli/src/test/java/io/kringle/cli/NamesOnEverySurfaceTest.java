@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.kringle.Kringle;
 import io.kringle.KringleException;
 import io.kringle.SubscribeOptions;
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import java.net.URI;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -29,12 +29,12 @@ class NamesOnEverySurfaceTest {
   private static final int MAX_SIZE = 60;
 
   private static Kringle node;
-  private static HttpNode http;
+  private static NodeClient http;
 
   @BeforeContainer
   static void start() {
     node = Kringle.builder().http("127.0.0.1:0").startAndWait();
-    http = new HttpNode(URI.create("http://" + node.httpEndpoint().orElseThrow()));
+    http = new NodeClient(URI.create("http://" + node.httpEndpoint().orElseThrow()));
   }
 
   @AfterContainer
@@ -69,14 +69,14 @@ class NamesOnEverySurfaceTest {
       throws InterruptedException {
     byte[] value = key.getBytes(StandardCharsets.UTF_8);
     HttpResponse<byte[]> put =
-        http.send(http.request(HttpNode.key(key)).PUT(BodyPublishers.ofByteArray(value)).build());
+        http.send(http.request(NodeClient.key(key)).PUT(BodyPublishers.ofByteArray(value)).build());
     assertThat(put.statusCode()).isBetween(200, 201);
     assertThat(join(node.store().get(key)).value()).hasValue(value);
 
     join(node.store().put(key, "from Java: " + key));
-    HttpResponse<byte[]> got = http.send(http.request(HttpNode.key(key)).GET().build());
+    HttpResponse<byte[]> got = http.send(http.request(NodeClient.key(key)).GET().build());
     assertThat(got.body()).asString(StandardCharsets.UTF_8).isEqualTo("from Java: " + key);
-    assertThat(http.getJson("/v1/locate/" + HttpNode.segment(key)).path("key").asText())
+    assertThat(http.getJson("/v1/locate/" + NodeClient.segment(key)).path("key").asText())
         .isEqualTo(key);
   }
 
@@ -106,8 +106,10 @@ class NamesOnEverySurfaceTest {
   void aTopicIsOneAsWell(@ForAll("names") String topic) throws InterruptedException {
     HttpResponse<byte[]> published =
         http.send(
-            http.request(HttpNode.topic(topic)).POST(BodyPublishers.ofString("over HTTP")).build());
-    long sequence = HttpNode.json(published).path("sequence").asLong();
+            http.request(NodeClient.topic(topic))
+                .POST(BodyPublishers.ofString("over HTTP"))
+                .build());
+    long sequence = NodeClient.json(published).path("sequence").asLong();
     assertThat(join(node.topics().publish(topic, "in Java")).sequence()).isEqualTo(sequence + 1);
   }
 }

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.cli.client.EventStreamReader;
-import io.kringle.cli.client.HttpNode;
 import io.kringle.cli.client.IdleTimeoutStream;
+import io.kringle.cli.client.NodeClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -25,7 +25,7 @@ class SilentNodeTest {
   @Test
   void aStreamThatDoesNotBeginIsGivenUp() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-      HttpNode node = new HttpNode(URI.create("http://127.0.0.1:" + silent.getLocalPort()));
+      NodeClient node = new NodeClient(URI.create("http://127.0.0.1:" + silent.getLocalPort()));
 
       assertThatThrownBy(() -> node.stream(node.request("/v1/watch").build(), TIMEOUT))
           .isInstanceOf(HttpTimeoutException.class);

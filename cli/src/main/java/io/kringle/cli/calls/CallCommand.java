@@ -1,14 +1,14 @@
 package io.kringle.cli.calls;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.Body;
 import io.kringle.cli.support.CommandJson;
-import io.kringle.cli.support.DurationOption;
+import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.Output;
+import io.kringle.cli.support.JsonValues;
+import io.kringle.cli.support.Payloads;
 import io.kringle.cli.support.RawOutput;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
             + " no such service.",
     mixinStandardHelpOptions = true)
 final class CallCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "SERVICE", description = "The name of the service.")
   private String service = "";
@@ -46,7 +46,7 @@ final class CallCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      converter = DurationOption.class,
+      converter = DurationConverter.class,
       description = "How long to wait for the answer, such as 500ms or 5s (the default).")
   private Duration timeout = Duration.ofSeconds(5);
 
@@ -62,19 +62,19 @@ final class CallCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("service", service);
     ArgumentChecks.name("key", key);
-    HttpNode http = node.connect();
-    String path = HttpNode.service(service) + "/" + HttpNode.segment(key);
+    NodeClient http = node.connect();
+    String path = NodeClient.service(service) + "/" + NodeClient.segment(key);
     HttpRequest.Builder request =
         http.request(path + "?timeout=" + timeout.toMillis() + "ms")
-            .timeout(timeout.plus(HttpNode.ANSWER_TIMEOUT))
-            .POST(HttpRequest.BodyPublishers.ofByteArray(Body.of(body)));
+            .timeout(timeout.plus(NodeClient.ANSWER_TIMEOUT))
+            .POST(HttpRequest.BodyPublishers.ofByteArray(Payloads.of(body)));
     once.ifPresent(
         name -> request.header("Idempotency-Key", ArgumentChecks.header("--once", name)));
-    HttpResponse<byte[]> answer = HttpNode.expect(http.send(request.build()), 200);
+    HttpResponse<byte[]> answer = NodeClient.expect(http.send(request.build()), 200);
     if (node.json()) {
       ObjectNode object =
           CommandJson.MAPPER.createObjectNode().put("service", service).put("key", key);
-      Output.putValue(object, answer.body());
+      JsonValues.putValue(object, answer.body());
       System.out.println(object);
     } else {
       RawOutput.print(answer.body());

@@ -1,10 +1,10 @@
 package io.kringle.cli.calls;
 
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Query;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.worker.CommandWork;
+import io.kringle.cli.worker.CommandWorker;
 import io.kringle.cli.worker.Executables;
 import io.kringle.cli.worker.GraceOption;
 import java.util.List;
@@ -32,7 +32,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class ServeCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final GraceOption grace = new GraceOption();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the service.")
@@ -86,9 +86,9 @@ final class ServeCommand implements Callable<Integer> {
     query.add("needs", needs);
     query.add("anywhere", Optional.of(isAnywhere).filter(is -> is));
     Executables.require(command.get(0));
-    return new CommandWork(
+    return new CommandWorker(
             node.connect(),
-            CommandWork.Kind.SERVING,
+            CommandWorker.Kind.SERVING,
             service,
             concurrency,
             command,
@@ -96,6 +96,6 @@ final class ServeCommand implements Callable<Integer> {
                 Map.of(
                     "KRINGLE_KEY", request.path("key").asText(),
                     "KRINGLE_REQUEST", request.path("request").asText()))
-        .forever(HttpNode.service(service), query, grace.time());
+        .forever(NodeClient.service(service), query, grace.time());
   }
 }

@@ -13,7 +13,7 @@ public final class Query {
             text.append(text.isEmpty() ? '?' : '&')
                 .append(name)
                 .append('=')
-                .append(HttpNode.segment(String.valueOf(given))));
+                .append(NodeClient.segment(String.valueOf(given))));
   }
 
   @Override

@@ -24,7 +24,7 @@ public final class ReconnectingStream {
   /** Four times what a node lets pass between signs of life, unless it is told otherwise. */
   private static final Duration SILENCE = Duration.ofMinutes(1);
 
-  private final HttpNode http;
+  private final NodeClient http;
   private final Function<HttpRequest.Builder, HttpRequest.Builder> prepare;
   private final String path;
   private final Consumer<EventStreamReader.Event> print;
@@ -35,7 +35,7 @@ public final class ReconnectingStream {
    * @param prepare finishes each request
    */
   public ReconnectingStream(
-      HttpNode http,
+      NodeClient http,
       String path,
       Function<HttpRequest.Builder, HttpRequest.Builder> prepare,
       Consumer<EventStreamReader.Event> print) {
@@ -104,10 +104,11 @@ public final class ReconnectingStream {
   /** What the node says against it: later it may say otherwise, unless the request is at fault. */
   private CommandFailure refusal(HttpResponse<InputStream> response) throws IOException {
     try (InputStream body = response.body()) {
-      String reason = HttpNode.problem(response.statusCode(), response.uri(), body.readAllBytes());
+      String reason =
+          NodeClient.problem(response.statusCode(), response.uri(), body.readAllBytes());
       String line = "the node at " + http.base() + " refused: " + reason;
       if (response.statusCode() >= 400 && response.statusCode() < 500) {
-        throw new CommandFailure(HttpNode.exit(response.statusCode()), line);
+        throw new CommandFailure(NodeClient.exit(response.statusCode()), line);
       }
       return new CommandFailure(Exit.UNAVAILABLE, line);
     }

@@ -2,11 +2,11 @@ package io.kringle.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.load.BulkLoader;
 import io.kringle.cli.load.LoadBatch;
 import io.kringle.cli.load.LoadCounts;
-import io.kringle.cli.load.Loader;
-import io.kringle.cli.node.RingPicture;
+import io.kringle.cli.node.RingDiagram;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.Terminal;
@@ -73,7 +73,7 @@ final class Demo {
   }
 
   private void draw() throws InterruptedException {
-    say(RingPicture.of(ring.https().get(0).getJson("/v1/ring/nodes")));
+    say(RingDiagram.of(ring.https().get(0).getJson("/v1/ring/nodes")));
   }
 
   private List<UnicodeRecords.Row> load() throws InterruptedException {
@@ -85,7 +85,7 @@ final class Demo {
     Progress progress =
         new Progress("loaded", done -> (double) done / records.size(), out, terminal);
     LoadCounts counts = new LoadCounts();
-    Loader loader = new Loader(ring.https(), LoadBatch.Target.RECORDS, counts, progress);
+    BulkLoader loader = new BulkLoader(ring.https(), LoadBatch.Target.RECORDS, counts, progress);
     for (int i = 0; i < records.size(); i++) {
       loader.put(i + 1L, records.get(i).key(), records.get(i).value());
     }
@@ -100,18 +100,18 @@ final class Demo {
   private void lookUp(List<UnicodeRecords.Row> records) throws InterruptedException {
     chapter("Lookups are routed from any node to the owner of the key");
     Map<Integer, AtomicLong> byHops = new ConcurrentSkipListMap<>();
-    List<HttpNode> nodes = ring.https();
-    InFlight lookups = new InFlight(IN_FLIGHT);
+    List<NodeClient> nodes = ring.https();
+    BoundedOperations lookups = new BoundedOperations(IN_FLIGHT);
     for (int i = 0; i < LOOKUPS; i++) {
-      HttpNode node = nodes.get(i % nodes.size());
+      NodeClient node = nodes.get(i % nodes.size());
       String key = records.get((int) ((long) i * records.size() / LOOKUPS)).key();
       lookups.submit(
           () ->
-              node.sendAsync(node.request("/v1/locate/" + HttpNode.segment(key)).GET().build())
+              node.sendAsync(node.request("/v1/locate/" + NodeClient.segment(key)).GET().build())
                   .thenAccept(
                       place -> {
                         int hops =
-                            HttpNode.json(HttpNode.expect(place, 200)).path("hops").asInt(-1);
+                            NodeClient.json(NodeClient.expect(place, 200)).path("hops").asInt(-1);
                         byHops.computeIfAbsent(hops, none -> new AtomicLong()).incrementAndGet();
                       }));
     }
@@ -132,11 +132,11 @@ final class Demo {
     int expected = NODES * UPDATES_PER_NODE;
     chapter("Five nodes update one record " + UPDATES_PER_NODE + " times each, all at once");
     DemoCounter counter = new DemoCounter("counter");
-    List<HttpNode> nodes = ring.https();
+    List<NodeClient> nodes = ring.https();
     counter.create(nodes.get(0));
-    InFlight updates = new InFlight(expected);
+    BoundedOperations updates = new BoundedOperations(expected);
     for (int i = 0; i < expected; i++) {
-      HttpNode node = nodes.get(i % nodes.size());
+      NodeClient node = nodes.get(i % nodes.size());
       updates.submit(() -> counter.increment(node));
     }
     updates.await();
@@ -150,7 +150,7 @@ final class Demo {
     DemoCounter counter = new DemoCounter(HOT);
     counter.create(ring.https().get(0));
     String leader = leaderOf(HOT, ring.https().get(0));
-    List<HttpNode> survivors =
+    List<NodeClient> survivors =
         ring.live().stream().filter(name -> !name.equals(leader)).map(ring::http).toList();
     DemoTraffic traffic = new DemoTraffic(counter, survivors);
     traffic.start();
@@ -196,8 +196,8 @@ final class Demo {
     }
   }
 
-  private String leaderOf(String key, HttpNode node) throws InterruptedException {
-    JsonNode place = node.getJson("/v1/locate/" + HttpNode.segment(key));
+  private String leaderOf(String key, NodeClient node) throws InterruptedException {
+    JsonNode place = node.getJson("/v1/locate/" + NodeClient.segment(key));
     return ring.nameOf(place.path("leader").path("id").asText());
   }
 
@@ -219,13 +219,13 @@ final class Demo {
   }
 
   private static void compare(
-      List<UnicodeRecords.Row> records, List<HttpNode> nodes, LongConsumer progress)
+      List<UnicodeRecords.Row> records, List<NodeClient> nodes, LongConsumer progress)
       throws InterruptedException {
-    InFlight reads = new InFlight(BATCHES);
+    BoundedOperations reads = new BoundedOperations(BATCHES);
     AtomicLong compared = new AtomicLong();
     for (int i = 0; i < records.size(); i += BATCH) {
       List<UnicodeRecords.Row> some = records.subList(i, Math.min(records.size(), i + BATCH));
-      HttpNode node = nodes.get(i / BATCH % nodes.size());
+      NodeClient node = nodes.get(i / BATCH % nodes.size());
       ArrayNode operations = CommandJson.MAPPER.createArrayNode();
       some.forEach(record -> operations.addObject().put("get", record.key()));
       reads.submit(
@@ -233,7 +233,7 @@ final class Demo {
               node.sendAsync(node.batch(operations))
                   .thenAccept(
                       response -> {
-                        compare(some, HttpNode.json(HttpNode.expect(response, 200)));
+                        compare(some, NodeClient.json(NodeClient.expect(response, 200)));
                         progress.accept(compared.addAndGet(some.size()));
                       }));
     }

@@ -1,6 +1,6 @@
 package io.kringle.cli.demo;
 
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.store.Conditions;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -31,29 +31,30 @@ final class DemoCounter {
     return conflicts.get();
   }
 
-  void create(HttpNode node) throws InterruptedException {
-    HttpNode.expect(
-        node.send(node.request(HttpNode.key(key)).PUT(BodyPublishers.ofString("0")).build()),
+  void create(NodeClient node) throws InterruptedException {
+    NodeClient.expect(
+        node.send(node.request(NodeClient.key(key)).PUT(BodyPublishers.ofString("0")).build()),
         200,
         201);
   }
 
-  long read(HttpNode node) throws InterruptedException {
-    return number(HttpNode.expect(node.send(node.request(HttpNode.key(key)).GET().build()), 200));
+  long read(NodeClient node) throws InterruptedException {
+    return number(
+        NodeClient.expect(node.send(node.request(NodeClient.key(key)).GET().build()), 200));
   }
 
   /** One increment that certainly took effect, tried again on every conflict. */
-  CompletableFuture<Void> increment(HttpNode node) {
+  CompletableFuture<Void> increment(NodeClient node) {
     return attempt(node, 1);
   }
 
-  private CompletableFuture<Void> attempt(HttpNode node, int attempt) {
-    return node.sendAsync(node.request(HttpNode.key(key)).GET().build())
-        .thenCompose(read -> node.sendAsync(successor(node, HttpNode.expect(read, 200))))
+  private CompletableFuture<Void> attempt(NodeClient node, int attempt) {
+    return node.sendAsync(node.request(NodeClient.key(key)).GET().build())
+        .thenCompose(read -> node.sendAsync(successor(node, NodeClient.expect(read, 200))))
         .thenCompose(
             written -> {
               if (written.statusCode() != 412) {
-                HttpNode.expect(written, 200);
+                NodeClient.expect(written, 200);
                 return CompletableFuture.completedFuture(null);
               }
               DemoFailure.unless(
@@ -72,15 +73,15 @@ final class DemoCounter {
   }
 
   /** The write that follows what was read, on the condition that it still stands. */
-  HttpRequest successor(HttpNode node, HttpResponse<byte[]> read) {
-    return node.request(HttpNode.key(key))
-        .header("If-Match", Conditions.etag(HttpNode.version(read).orElseThrow()))
+  HttpRequest successor(NodeClient node, HttpResponse<byte[]> read) {
+    return node.request(NodeClient.key(key))
+        .header("If-Match", Conditions.etag(NodeClient.version(read).orElseThrow()))
         .PUT(BodyPublishers.ofString(String.valueOf(number(read) + 1)))
         .build();
   }
 
-  HttpRequest reading(HttpNode node) {
-    return node.request(HttpNode.key(key)).GET().build();
+  HttpRequest reading(NodeClient node) {
+    return node.request(NodeClient.key(key)).GET().build();
   }
 
   private static long number(HttpResponse<byte[]> response) {

@@ -1,7 +1,7 @@
 package io.kringle.cli.demo;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.testkit.JvmNode;
 import io.kringle.testkit.Pause;
 import java.io.IOException;
@@ -32,7 +32,7 @@ final class DemoRing implements AutoCloseable {
 
   private final String main;
   private final Path directory;
-  private final HttpClient client = HttpNode.newClient();
+  private final HttpClient client = NodeClient.newClient();
   private final Map<String, JvmNode> processes = new LinkedHashMap<>();
   private final List<JvmNode> everStarted = new ArrayList<>();
   private boolean closed;
@@ -149,11 +149,11 @@ final class DemoRing implements AutoCloseable {
         .toList();
   }
 
-  HttpNode http(String name) {
-    return new HttpNode(URI.create("http://" + process(name).http()), client);
+  NodeClient http(String name) {
+    return new NodeClient(URI.create("http://" + process(name).http()), client);
   }
 
-  List<HttpNode> https() {
+  List<NodeClient> https() {
     return live().stream().map(this::http).toList();
   }
 

@@ -1,7 +1,7 @@
 package io.kringle.cli.demo;
 
 import io.kringle.cli.client.EventStreamReader;
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpRequest;
@@ -19,10 +19,10 @@ final class DemoSubscribers implements AutoCloseable {
   private final Map<String, ConcurrentLinkedQueue<String>> messages = new ConcurrentHashMap<>();
   private final Map<String, ConcurrentLinkedQueue<String>> anycasts = new ConcurrentHashMap<>();
 
-  void subscribe(String name, HttpNode node, String topic) throws InterruptedException {
+  void subscribe(String name, NodeClient node, String topic) throws InterruptedException {
     messages.put(name, new ConcurrentLinkedQueue<>());
     anycasts.put(name, new ConcurrentLinkedQueue<>());
-    HttpRequest request = node.endless(HttpNode.topic(topic) + "?accept=anycast").GET().build();
+    HttpRequest request = node.endless(NodeClient.topic(topic) + "?accept=anycast").GET().build();
     try {
       HttpResponse<InputStream> stream = node.stream(request);
       DemoFailure.unless(

@@ -1,6 +1,6 @@
 package io.kringle.cli.demo;
 
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.testkit.Pause;
 import java.io.PrintStream;
 import java.net.http.HttpRequest;
@@ -18,7 +18,7 @@ import java.util.function.BooleanSupplier;
 final class DemoTopics {
   static final int ANYCASTS = 100;
 
-  private static final String TOPIC = HttpNode.topic("news");
+  private static final String TOPIC = NodeClient.topic("news");
   private static final String MESSAGE = "fresh kringles";
   private static final Duration LIMIT = Duration.ofSeconds(10);
 
@@ -49,8 +49,8 @@ final class DemoTopics {
   }
 
   private void publish(DemoSubscribers subscribers) throws InterruptedException {
-    HttpNode node = ring.http(names.get(0));
-    HttpNode.expect(
+    NodeClient node = ring.http(names.get(0));
+    NodeClient.expect(
         node.send(node.request(TOPIC).POST(BodyPublishers.ofString(MESSAGE)).build()), 202);
     await(
         () -> names.stream().noneMatch(name -> subscribers.messages(name).isEmpty()),
@@ -59,9 +59,9 @@ final class DemoTopics {
 
   private void anycast(DemoSubscribers subscribers) throws InterruptedException {
     ConcurrentLinkedQueue<String> replies = new ConcurrentLinkedQueue<>();
-    InFlight offers = new InFlight(10);
+    BoundedOperations offers = new BoundedOperations(10);
     for (int i = 0; i < ANYCASTS; i++) {
-      HttpNode node = ring.http(names.get(i % names.size()));
+      NodeClient node = ring.http(names.get(i % names.size()));
       HttpRequest offer =
           node.request(TOPIC + "/anycast").POST(BodyPublishers.ofString("job " + i)).build();
       offers.submit(
@@ -71,7 +71,7 @@ final class DemoTopics {
                       reply ->
                           replies.add(
                               new String(
-                                  HttpNode.expect(reply, 200).body(), StandardCharsets.UTF_8))));
+                                  NodeClient.expect(reply, 200).body(), StandardCharsets.UTF_8))));
     }
     offers.await();
     await(

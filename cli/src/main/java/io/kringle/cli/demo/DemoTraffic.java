@@ -1,6 +1,6 @@
 package io.kringle.cli.demo;
 
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import java.net.http.HttpResponse;
 import java.util.List;
@@ -14,14 +14,14 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class DemoTraffic {
   private final DemoCounter counter;
-  private final List<HttpNode> nodes;
+  private final List<NodeClient> nodes;
   private final Pace reads = new Pace();
   private final Pace updates = new Pace();
   private final AtomicInteger unknown = new AtomicInteger();
   private final List<Thread> threads;
   private volatile boolean running = true;
 
-  DemoTraffic(DemoCounter counter, List<HttpNode> nodes) {
+  DemoTraffic(DemoCounter counter, List<NodeClient> nodes) {
     this.counter = counter;
     this.nodes = List.copyOf(nodes);
     this.threads =
@@ -58,7 +58,7 @@ final class DemoTraffic {
 
   private void read() {
     for (int turn = 0; running; turn++) {
-      HttpNode node = nodes.get(turn % nodes.size());
+      NodeClient node = nodes.get(turn % nodes.size());
       try {
         if (node.send(counter.reading(node)).statusCode() == 200) {
           reads.success();
@@ -73,7 +73,7 @@ final class DemoTraffic {
 
   private void update() {
     for (int turn = 0; running; turn++) {
-      HttpNode node = nodes.get(turn % nodes.size());
+      NodeClient node = nodes.get(turn % nodes.size());
       boolean sent = false;
       try {
         HttpResponse<byte[]> read = node.send(counter.reading(node));

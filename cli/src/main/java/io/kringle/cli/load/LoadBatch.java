@@ -2,11 +2,11 @@ package io.kringle.cli.load;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.Output;
+import io.kringle.cli.support.JsonValues;
 import io.kringle.ring.Bytes;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -29,7 +29,7 @@ public final class LoadBatch {
 
   private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
 
-  private final HttpNode node;
+  private final NodeClient node;
   private final Target target;
   private final Duration firstPause;
   private final Settled settled;
@@ -41,7 +41,8 @@ public final class LoadBatch {
    * @param settled told of each row that is stored or refused
    * @param retried called for each row that is put a second time
    */
-  LoadBatch(HttpNode node, Target target, Duration firstPause, Settled settled, Runnable retried) {
+  LoadBatch(
+      NodeClient node, Target target, Duration firstPause, Settled settled, Runnable retried) {
     this.node = node;
     this.target = target;
     this.firstPause = firstPause;
@@ -75,7 +76,7 @@ public final class LoadBatch {
         (node, rows) -> {
           ArrayNode operations = CommandJson.MAPPER.createArrayNode();
           for (Row row : rows) {
-            Output.putBytes(operations.addObject().put("put", row.key()), row.value().array());
+            JsonValues.putBytes(operations.addObject().put("put", row.key()), row.value().array());
           }
           return node.batch(operations);
         };
@@ -84,7 +85,7 @@ public final class LoadBatch {
      * The request that puts rows there; doing so again does no harm. It is answered by {@code
      * results}, one for each row, with a {@code status} and perhaps a {@code detail}.
      */
-    HttpRequest request(HttpNode node, List<Row> rows);
+    HttpRequest request(NodeClient node, List<Row> rows);
 
     /**
      * Whether all rows must take effect in their order, rather than only those of one key. Such a
@@ -114,12 +115,12 @@ public final class LoadBatch {
       String why = failure == null ? "no answer" : String.valueOf(failure.getMessage());
       return new Left(rows, "the node at " + node.base() + " cannot be reached: " + why);
     } else if (isToBePutAgain(response.statusCode())) {
-      return new Left(rows, HttpNode.problem(response));
+      return new Left(rows, NodeClient.problem(response));
     } else if (response.statusCode() != 200) {
-      rows.forEach(row -> settled.refused(row, HttpNode.problem(response)));
+      rows.forEach(row -> settled.refused(row, NodeClient.problem(response)));
       return new Left(List.of(), "");
     }
-    JsonNode results = HttpNode.json(response).path("results");
+    JsonNode results = NodeClient.json(response).path("results");
     List<Row> untaken = new ArrayList<>();
     String reason = "";
     for (int i = 0; i < rows.size(); i++) {

@@ -1,12 +1,12 @@
 package io.kringle.cli.load;
 
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
-import io.kringle.cli.support.Source;
+import io.kringle.cli.support.ProgressInputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.util.List;
@@ -15,8 +15,8 @@ import java.util.function.BooleanSupplier;
 
 /** A load from its first row to its summary. Interrupted, it says how far it came. */
 public final class LoadRun {
-  private final NodeAddress node;
-  private final Source source;
+  private final ClientOptions node;
+  private final ProgressInputStream source;
   private final LoadBatch.Target target;
   private final boolean tellsNew;
   private final LoadCounts counts = new LoadCounts();
@@ -26,7 +26,8 @@ public final class LoadRun {
    *
    * @param tellsNew whether the summary has how many rows were not there before
    */
-  public LoadRun(NodeAddress node, Source source, LoadBatch.Target target, boolean tellsNew) {
+  public LoadRun(
+      ClientOptions node, ProgressInputStream source, LoadBatch.Target target, boolean tellsNew) {
     this.node = node;
     this.source = source;
     this.target = target;
@@ -35,7 +36,7 @@ public final class LoadRun {
 
   /** Gives rows to the loader. */
   public interface Rows {
-    void feed(Loader loader) throws IOException, InterruptedException;
+    void feed(BulkLoader loader) throws IOException, InterruptedException;
   }
 
   /**
@@ -46,13 +47,13 @@ public final class LoadRun {
    */
   public int load(Rows rows, BooleanSupplier isWorthTelling)
       throws IOException, InterruptedException {
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     // Fails early if the node is unreachable or the token invalid; 403 is a valid, narrower token.
-    HttpNode.expect(http.send(http.request("/v1/ring").GET().build()), 200, 403);
+    NodeClient.expect(http.send(http.request("/v1/ring").GET().build()), 200, 403);
     // What is read and not stored yet is not done.
     Progress progress =
         Progress.onStandardError("loaded", stored -> source.share() * counts.share());
-    Loader loader = new Loader(List.of(http), target, counts, progress);
+    BulkLoader loader = new BulkLoader(List.of(http), target, counts, progress);
     long start = System.nanoTime();
     Thread interrupted = new Thread(() -> conclude(loader, progress, start));
     Runtime.getRuntime().addShutdownHook(interrupted);
@@ -76,13 +77,13 @@ public final class LoadRun {
     }
   }
 
-  private void conclude(Loader loader, Progress progress, long start) {
+  private void conclude(BulkLoader loader, Progress progress, long start) {
     progress.finish();
     summarize(loader, (System.nanoTime() - start) / 1e9, System.err);
   }
 
-  private void summarize(Loader loader, double seconds, PrintStream report) {
-    for (Loader.Refusal refusal : loader.refusals()) {
+  private void summarize(BulkLoader loader, double seconds, PrintStream report) {
+    for (BulkLoader.Refusal refusal : loader.refusals()) {
       report.println("  line " + refusal.line() + ": " + refusal.reason());
     }
     long unnamed = counts.refused() - loader.refusals().size();

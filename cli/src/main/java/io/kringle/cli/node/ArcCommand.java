@@ -1,7 +1,7 @@
 package io.kringle.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.Exit;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -14,19 +14,19 @@ import picocli.CommandLine.Mixin;
     mixinStandardHelpOptions = true,
     subcommands = {ArcCommand.ListCommand.class, ArcRecoverCommand.class})
 final class ArcCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Override
   public Integer call() throws InterruptedException {
     return list(node);
   }
 
-  private static int list(NodeAddress node) throws InterruptedException {
+  private static int list(ClientOptions node) throws InterruptedException {
     JsonNode ring = node.connect().getJson("/v1/ring/nodes");
     if (node.json()) {
       ring.path("arcs").forEach(System.out::println);
     } else {
-      System.out.print(ArcLines.of(ring));
+      System.out.print(ArcFormatter.of(ring));
     }
     return Exit.DONE;
   }
@@ -37,7 +37,7 @@ final class ArcCommand implements Callable<Integer> {
       description = "Show every arc of the ring with its group and how that is.",
       mixinStandardHelpOptions = true)
   static final class ListCommand implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Override
     public Integer call() throws InterruptedException {

@@ -2,8 +2,8 @@ package io.kringle.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
@@ -32,7 +32,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
   /** Below what stands behind the name of a line. */
   private static final int MARGIN = 9;
 
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "ARC", description = "The arc's number, as 'arc list' shows it.")
   private String arc = "";
@@ -48,17 +48,17 @@ final class ArcRecoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentChecks.arc(arc);
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     ObjectNode body =
         CommandJson.MAPPER
             .createObjectNode()
             .put("acceptDataLoss", accepted)
             .put("acceptIncomplete", halfFilled);
     HttpRequest request =
-        http.request("/v1/arcs/" + HttpNode.segment(arc) + "/recover")
+        http.request("/v1/arcs/" + NodeClient.segment(arc) + "/recover")
             .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
             .build();
-    JsonNode found = HttpNode.json(HttpNode.expect(http.send(request), 200));
+    JsonNode found = NodeClient.json(NodeClient.expect(http.send(request), 200));
     System.out.println(node.json() ? found.toString() : text(found));
     if (found.path("recovered").asBoolean()) {
       return Exit.DONE;
@@ -69,7 +69,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
   /** What {@code /v1/arcs/…/recover} tells, in lines that fit a terminal. */
   static String text(JsonNode found) {
     StringBuilder text = new StringBuilder();
-    text.append(LineWrapper.lines("arc      ", MARGIN, "  ", ArcLines.range(found)));
+    text.append(LineWrapper.lines("arc      ", MARGIN, "  ", ArcFormatter.range(found)));
     text.append("records  about ").append(found.path("records").asLong()).append('\n');
     text.append("last     entry ")
         .append(found.path("lastIndex").asLong())
@@ -78,7 +78,7 @@ final class ArcRecoverCommand implements Callable<Integer> {
         .append('\n');
     String first = "members  ";
     for (JsonNode member : found.path("members")) {
-      List<String> facts = new ArrayList<>(ArcLines.peer(member));
+      List<String> facts = new ArrayList<>(ArcFormatter.peer(member));
       facts.add(member.path("state").asText());
       text.append(LineWrapper.lines(first, MARGIN + 2, "  ", facts));
       first = " ".repeat(MARGIN);

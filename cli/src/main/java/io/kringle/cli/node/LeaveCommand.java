@@ -2,11 +2,11 @@ package io.kringle.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
-import io.kringle.cli.support.DurationOption;
+import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
 import io.kringle.testkit.Pause;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Option;
 final class LeaveCommand implements Callable<Integer> {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Option(names = "--force", description = "Leave even if arcs have too few copies then.")
   private boolean force;
@@ -40,7 +40,7 @@ final class LeaveCommand implements Callable<Integer> {
       names = "--within",
       paramLabel = "TIME",
       description = "How long it may take; after that the node stays (default: 10m).",
-      converter = DurationOption.class)
+      converter = DurationConverter.class)
   private Duration within = Duration.ofMinutes(10);
 
   @Option(names = "--cancel", description = "Have a node that is leaving stay.")
@@ -48,10 +48,10 @@ final class LeaveCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     if (cancel) {
       HttpRequest stay = http.request("/v1/leave").DELETE().build();
-      JsonNode now = HttpNode.json(HttpNode.expect(http.send(stay), 200));
+      JsonNode now = NodeClient.json(NodeClient.expect(http.send(stay), 200));
       System.out.println(node.json() ? now.toString() : now.path("state").asText());
       return Exit.DONE;
     }
@@ -65,14 +65,14 @@ final class LeaveCommand implements Callable<Integer> {
             .header("Content-Type", "application/json")
             .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
             .build();
-    JsonNode begun = HttpNode.json(HttpNode.expect(http.send(request), 202));
+    JsonNode begun = NodeClient.json(NodeClient.expect(http.send(request), 202));
     begun
         .path("obstacles")
         .forEach(obstacle -> System.err.println("kringle: warning: " + obstacle.asText()));
     return follow(http, begun);
   }
 
-  private int follow(HttpNode http, JsonNode begun) throws InterruptedException {
+  private int follow(NodeClient http, JsonNode begun) throws InterruptedException {
     int all = Math.max(1, begun.path("initialArcs").asInt());
     Progress progress = Progress.of("arcs given away", all);
     JsonNode now = begun;
@@ -91,7 +91,7 @@ final class LeaveCommand implements Callable<Integer> {
   }
 
   /** Until nothing answers at its address any more. */
-  private static void awaitEnd(HttpNode http) throws InterruptedException {
+  private static void awaitEnd(NodeClient http) throws InterruptedException {
     boolean answers = true;
     while (answers) {
       try {

@@ -1,8 +1,8 @@
 package io.kringle.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.LineWrapper;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = "Show the id of a key, its arc, its daddy node and the other replicas.",
     mixinStandardHelpOptions = true)
 final class LocateCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "K", description = "The key.")
   private String key = "";
@@ -28,7 +28,7 @@ final class LocateCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("key", key);
-    JsonNode place = node.connect().getJson("/v1/locate/" + HttpNode.segment(key));
+    JsonNode place = node.connect().getJson("/v1/locate/" + NodeClient.segment(key));
     if (node.json()) {
       System.out.println(place);
       return Exit.DONE;
@@ -42,9 +42,9 @@ final class LocateCommand implements Callable<Integer> {
     StringBuilder text = new StringBuilder();
     text.append("key      ").append(TerminalEscapes.text(key)).append('\n');
     text.append("id       ").append(place.path("id").asText()).append('\n');
-    text.append(line("arc      ", ArcLines.range(place.path("arc"))));
+    text.append(line("arc      ", ArcFormatter.range(place.path("arc"))));
     text.append("term    ").append(place.path("term").asLong()).append('\n');
-    text.append(line("daddy    ", ArcLines.peer(place.path("leader"))));
+    text.append(line("daddy    ", ArcFormatter.peer(place.path("leader"))));
     String first = "members  ";
     for (JsonNode member : place.path("members")) {
       text.append(line(first, member(member)));
@@ -55,7 +55,7 @@ final class LocateCommand implements Callable<Integer> {
       facts.add("being filled");
       text.append(line(first, facts));
     }
-    text.append(LineWrapper.words("health   ", first.length(), ArcLines.health(place)));
+    text.append(LineWrapper.words("health   ", first.length(), ArcFormatter.health(place)));
     return text.toString();
   }
 
@@ -64,7 +64,7 @@ final class LocateCommand implements Callable<Integer> {
   }
 
   private static List<String> member(JsonNode member) {
-    List<String> facts = new ArrayList<>(ArcLines.peer(member));
+    List<String> facts = new ArrayList<>(ArcFormatter.peer(member));
     long lag = member.path("lag").asLong();
     if (lag > 0) {
       facts.add(lag + " entries behind");

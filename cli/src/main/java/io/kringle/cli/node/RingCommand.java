@@ -1,7 +1,7 @@
 package io.kringle.cli.node;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.support.Exit;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -13,12 +13,12 @@ import picocli.CommandLine.Mixin;
     description = "Show every node of the ring with what it owns, and every arc with its group.",
     mixinStandardHelpOptions = true)
 final class RingCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Override
   public Integer call() throws InterruptedException {
     JsonNode nodes = node.connect().getJson("/v1/ring/nodes");
-    System.out.println(node.json() ? nodes.toString() : RingPicture.of(nodes));
+    System.out.println(node.json() ? nodes.toString() : RingDiagram.of(nodes));
     return Exit.DONE;
   }
 }

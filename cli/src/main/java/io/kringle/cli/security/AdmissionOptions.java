@@ -1,6 +1,6 @@
 package io.kringle.cli.security;
 
-import io.kringle.cli.support.DurationOption;
+import io.kringle.cli.support.DurationConverter;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.RingKey.Admission;
@@ -21,7 +21,7 @@ final class AdmissionOptions {
   @Option(
       names = "--expires",
       paramLabel = "TIME",
-      converter = DurationOption.class,
+      converter = DurationConverter.class,
       description = "How long a certificate is valid (default: 90d).")
   private Duration expires = Duration.ofDays(90);
 

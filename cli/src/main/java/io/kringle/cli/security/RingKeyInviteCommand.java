@@ -1,7 +1,7 @@
 package io.kringle.cli.security;
 
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.DurationOption;
+import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.identity.Invitation;
@@ -48,7 +48,7 @@ final class RingKeyInviteCommand implements Callable<Integer> {
   @Option(
       names = "--within",
       paramLabel = "TIME",
-      converter = DurationOption.class,
+      converter = DurationConverter.class,
       description = "How long the invitation holds (default: 1h).")
   private Duration within = Duration.ofHours(1);
 

@@ -2,8 +2,8 @@ package io.kringle.cli.security;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Query;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandJson;
@@ -52,7 +52,7 @@ final class TokenCommand implements Runnable {
       },
       mixinStandardHelpOptions = true)
   static final class Create implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(paramLabel = "NAME", description = "What the token is called in logs and lists.")
     private String name = "";
@@ -92,12 +92,12 @@ final class TokenCommand implements Runnable {
       addPrefixes(wanted, "keys", keys);
       addPrefixes(wanted, "topics", topics);
       life.ifPresent(time -> wanted.put("expires", time));
-      HttpNode http = node.connect();
+      NodeClient http = node.connect();
       HttpRequest request =
           http.request(PATH)
               .POST(HttpRequest.BodyPublishers.ofByteArray(CommandJson.bytes(wanted)))
               .build();
-      JsonNode made = HttpNode.json(HttpNode.expect(http.send(request), 201));
+      JsonNode made = NodeClient.json(NodeClient.expect(http.send(request), 201));
       System.out.println(node.json() ? made.toString() : made.path("token").asText());
       return Exit.DONE;
     }
@@ -119,11 +119,11 @@ final class TokenCommand implements Runnable {
           "Show the tokens of the ring: what they are for, and not the tokens themselves.",
       mixinStandardHelpOptions = true)
   static final class ListTokens implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Override
     public Integer call() throws InterruptedException {
-      HttpNode http = node.connect();
+      NodeClient http = node.connect();
       Optional<String> after = Optional.of("");
       while (after.isPresent()) {
         Query query = new Query();
@@ -174,7 +174,7 @@ final class TokenCommand implements Runnable {
       description = "End a token; every node refuses it within 10 s. Exit 3 if there is none such.",
       mixinStandardHelpOptions = true)
   static final class Revoke implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(paramLabel = "ID", description = "Its id, as the list shows it.")
     private String id = "";
@@ -182,9 +182,9 @@ final class TokenCommand implements Runnable {
     @Override
     public Integer call() throws InterruptedException {
       ArgumentChecks.name("id", id);
-      HttpNode http = node.connect();
-      HttpRequest.Builder request = http.request(PATH + "/" + HttpNode.segment(id));
-      HttpNode.expect(http.send(request.DELETE().build()), 204);
+      NodeClient http = node.connect();
+      HttpRequest.Builder request = http.request(PATH + "/" + NodeClient.segment(id));
+      NodeClient.expect(http.send(request.DELETE().build()), 204);
       return Exit.DONE;
     }
   }

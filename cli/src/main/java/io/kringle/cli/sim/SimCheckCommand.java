@@ -5,7 +5,7 @@ import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.Source;
+import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.testkit.history.HistoryLine;
 import io.kringle.testkit.history.HistoryReader;
 import io.kringle.testkit.history.Linearizability;
@@ -113,7 +113,7 @@ final class SimCheckCommand implements Callable<Integer> {
   }
 
   private Map<Optional<Long>, List<Operation>> read() {
-    try (InputStream in = Source.open(file)) {
+    try (InputStream in = ProgressInputStream.open(file)) {
       return HistoryReader.read(in);
     } catch (MalformedHistoryException malformed) {
       throw CommandFailure.usage("'" + file + "' is no history: " + malformed.getMessage());

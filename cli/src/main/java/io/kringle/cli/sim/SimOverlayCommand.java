@@ -1,7 +1,7 @@
 package io.kringle.cli.sim;
 
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.DurationOption;
+import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
 import io.kringle.sim.overlay.OverlayPlan;
@@ -50,7 +50,7 @@ final class SimOverlayCommand implements Callable<Integer> {
   @Option(
       names = "--duration",
       paramLabel = "D",
-      converter = DurationOption.class,
+      converter = DurationConverter.class,
       defaultValue = "60s",
       description =
           "The virtual time that the lookups are spread over, such as 500ms, 90s, 5m or 2h;"
@@ -67,7 +67,7 @@ final class SimOverlayCommand implements Callable<Integer> {
   @Option(
       names = "--session",
       paramLabel = "D",
-      converter = DurationOption.class,
+      converter = DurationConverter.class,
       description =
           "How long a node stays on average before it vanishes and another comes; for ever by"
               + " default.")

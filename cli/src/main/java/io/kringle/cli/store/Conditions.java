@@ -1,6 +1,6 @@
 package io.kringle.cli.store;
 
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import java.net.http.HttpResponse;
@@ -17,7 +17,7 @@ public final class Conditions {
   }
 
   static void printVersion(boolean json, String key, HttpResponse<?> response) {
-    long version = HttpNode.version(response).orElse(0L);
+    long version = NodeClient.version(response).orElse(0L);
     System.out.println(
         json
             ? CommandJson.MAPPER

@@ -1,7 +1,7 @@
 package io.kringle.cli.store;
 
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import java.net.http.HttpRequest;
@@ -19,7 +19,7 @@ import picocli.CommandLine.Parameters;
     description = "Delete a key; exit 3 if it has no value, 4 if the condition is not met.",
     mixinStandardHelpOptions = true)
 final class DeleteCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "K", description = "The key.")
   private String key = "";
@@ -33,10 +33,10 @@ final class DeleteCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("key", key);
-    HttpNode http = node.connect();
-    HttpRequest.Builder request = http.request(HttpNode.key(key)).DELETE();
+    NodeClient http = node.connect();
+    HttpRequest.Builder request = http.request(NodeClient.key(key)).DELETE();
     version.ifPresent(at -> request.header("If-Match", Conditions.etag(at)));
-    HttpResponse<byte[]> response = HttpNode.expect(http.send(request.build()), 200, 204);
+    HttpResponse<byte[]> response = NodeClient.expect(http.send(request.build()), 200, 204);
     Conditions.printVersion(node.json(), key, response);
     return Exit.DONE;
   }

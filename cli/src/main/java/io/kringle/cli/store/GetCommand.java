@@ -1,10 +1,10 @@
 package io.kringle.cli.store;
 
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.Output;
+import io.kringle.cli.support.JsonValues;
 import io.kringle.cli.support.RawOutput;
 import java.net.http.HttpResponse;
 import java.util.concurrent.Callable;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class GetCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "K", description = "The key.")
   private String key = "";
@@ -35,12 +35,13 @@ final class GetCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("key", key);
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     HttpResponse<byte[]> response =
-        http.send(http.request(HttpNode.key(key) + (staleOk ? "?stale-ok" : "")).GET().build());
-    HttpNode.expect(response, 200);
+        http.send(http.request(NodeClient.key(key) + (staleOk ? "?stale-ok" : "")).GET().build());
+    NodeClient.expect(response, 200);
     if (node.json()) {
-      System.out.println(Output.entry(key, HttpNode.version(response).orElse(0L), response.body()));
+      System.out.println(
+          JsonValues.entry(key, NodeClient.version(response).orElse(0L), response.body()));
     } else {
       RawOutput.print(response.body());
     }

@@ -1,11 +1,11 @@
 package io.kringle.cli.store;
 
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.load.BulkLoader;
 import io.kringle.cli.load.LoadBatch;
 import io.kringle.cli.load.LoadRun;
-import io.kringle.cli.load.Loader;
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Source;
+import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.cli.support.TerminalEscapes;
 import java.io.IOException;
 import java.util.List;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 final class LoadCommand implements Callable<Integer> {
   private static final int NAMED_FIELDS = 20;
 
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "FILE", description = "The file; - for standard input.")
   private String file = "";
@@ -52,13 +52,15 @@ final class LoadCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException {
-    try (Source source = Source.open(file)) {
-      Rows rows = Rows.read(source, field);
+    try (ProgressInputStream source = ProgressInputStream.open(file)) {
+      RowReader rows = RowReader.read(source, field);
       LoadRun run = new LoadRun(node, source, LoadBatch.Target.RECORDS, false);
       int exit =
           run.load(
               loader -> {
-                for (Optional<Rows.Row> row = rows.next(); row.isPresent(); row = rows.next()) {
+                for (Optional<RowReader.Row> row = rows.next();
+                    row.isPresent();
+                    row = rows.next()) {
                   store(row.get(), loader);
                 }
               },
@@ -81,13 +83,13 @@ final class LoadCommand implements Callable<Integer> {
             + (fields.size() > NAMED_FIELDS ? ", …" : ""));
   }
 
-  private void store(Rows.Row row, Loader loader) throws InterruptedException {
-    if (row instanceof Rows.Refused refused) {
+  private void store(RowReader.Row row, BulkLoader loader) throws InterruptedException {
+    if (row instanceof RowReader.Refused refused) {
       loader.refuse(refused.line(), refused.reason());
-    } else if (row instanceof Rows.Keyless without) {
+    } else if (row instanceof RowReader.Keyless without) {
       keyless = keyless.or(() -> Optional.of(without.fields()));
       loader.refuse(without.line(), "no field '" + field + "' to take the key from");
-    } else if (row instanceof Rows.Good good) {
+    } else if (row instanceof RowReader.Good good) {
       hasKeys = true;
       loader.put(good.line(), good.key(), good.value());
     }

@@ -1,11 +1,11 @@
 package io.kringle.cli.store;
 
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.Body;
-import io.kringle.cli.support.DurationOption;
+import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Payloads;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     description = "Store a value under a key; exit 4 if the condition is not met.",
     mixinStandardHelpOptions = true)
 final class PutCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "K", description = "The key: 1 to 1024 bytes of UTF-8.")
   private String key = "";
@@ -38,7 +38,7 @@ final class PutCommand implements Callable<Integer> {
   @Option(
       names = "--ttl",
       paramLabel = "TIME",
-      converter = DurationOption.class,
+      converter = DurationConverter.class,
       description = "Delete it after this time, such as 500ms, 90s, 5m or 2h.")
   private Optional<Duration> timeToLive = Optional.empty();
 
@@ -59,18 +59,18 @@ final class PutCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("key", key);
-    HttpNode http = node.connect();
-    byte[] bytes = Body.of(value);
+    NodeClient http = node.connect();
+    byte[] bytes = Payloads.of(value);
     HttpRequest.Builder request =
         http.request(
-                HttpNode.key(key)
+                NodeClient.key(key)
                     + timeToLive.map(life -> "?ttl=" + life.toMillis() + "ms").orElse(""))
             .PUT(HttpRequest.BodyPublishers.ofByteArray(bytes));
     onlyIf.version.ifPresent(version -> request.header("If-Match", Conditions.etag(version)));
     if (onlyIf.absent) {
       request.header("If-None-Match", "*");
     }
-    HttpResponse<byte[]> response = HttpNode.expect(http.send(request.build()), 200, 201, 204);
+    HttpResponse<byte[]> response = NodeClient.expect(http.send(request.build()), 200, 201, 204);
     Conditions.printVersion(node.json(), key, response);
     return Exit.DONE;
   }

@@ -2,11 +2,11 @@ package io.kringle.cli.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.Output;
+import io.kringle.cli.support.JsonValues;
 import io.kringle.cli.support.TerminalEscapes;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
 final class ScanCommand implements Callable<Integer> {
   private static final int PAGE = 500;
 
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Option(names = "--prefix", paramLabel = "P", description = "Only keys that begin with this.")
   private String prefix = "";
@@ -42,7 +42,7 @@ final class ScanCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentChecks.atLeast(1, "--limit", limit);
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     String next = "";
     long printed = 0;
     do {
@@ -51,7 +51,7 @@ final class ScanCommand implements Callable<Integer> {
               "/v1/kv?limit="
                   + Math.max(1, Math.min(PAGE, limit - printed))
                   + "&prefix="
-                  + HttpNode.segment(prefix)
+                  + NodeClient.segment(prefix)
                   + next);
       for (JsonNode entry : page.path("records")) {
         if (printed < limit) {
@@ -72,7 +72,7 @@ final class ScanCommand implements Callable<Integer> {
             ? Base64.getDecoder().decode(entry.path("base64").asText())
             : entry.path("value").asText().getBytes(StandardCharsets.UTF_8);
     if (node.json()) {
-      ObjectNode line = Output.entry(key, entry.path("version").asLong(), value);
+      ObjectNode line = JsonValues.entry(key, entry.path("version").asLong(), value);
       out.println(line);
     } else if (values) {
       out.print(TerminalEscapes.text(key) + "\t");

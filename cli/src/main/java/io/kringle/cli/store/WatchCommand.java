@@ -2,13 +2,13 @@ package io.kringle.cli.store;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.EventStreamReader;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.ReconnectingStream;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
-import io.kringle.cli.support.Output;
+import io.kringle.cli.support.JsonValues;
 import io.kringle.cli.support.TerminalEscapes;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -28,7 +28,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class WatchCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "K", arity = "0..1", description = "The key.")
   private String key = "";
@@ -50,7 +50,9 @@ final class WatchCommand implements Callable<Integer> {
     }
     String path =
         "/v1/watch?"
-            + (isPrefix ? "prefix=" + HttpNode.segment(prefix) : "key=" + HttpNode.segment(key));
+            + (isPrefix
+                ? "prefix=" + NodeClient.segment(prefix)
+                : "key=" + NodeClient.segment(key));
     return new ReconnectingStream(node.connect(), path, request -> request, this::print).forever();
   }
 
@@ -64,7 +66,7 @@ final class WatchCommand implements Callable<Integer> {
         line.put("key", data.path("key").asText()).put("version", data.path("version").asLong());
       }
       if (type.equals("put")) {
-        Output.putValue(line, Output.value(data));
+        JsonValues.putValue(line, JsonValues.value(data));
       }
       out.println(line);
     } else if (type.equals("put") || type.equals("deleted")) {
@@ -73,7 +75,8 @@ final class WatchCommand implements Callable<Integer> {
               + "\t"
               + TerminalEscapes.text(data.path("key").asText())
               + "\t");
-      byte[] text = type.equals("put") ? Output.value(data) : type.getBytes(StandardCharsets.UTF_8);
+      byte[] text =
+          type.equals("put") ? JsonValues.value(data) : type.getBytes(StandardCharsets.UTF_8);
       out.write(text, 0, text.length);
       out.println();
     } else if (type.equals("reset")) {

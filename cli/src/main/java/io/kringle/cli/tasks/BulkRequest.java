@@ -1,8 +1,8 @@
 package io.kringle.cli.tasks;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Plural;
 import java.net.http.HttpRequest;
@@ -12,17 +12,17 @@ import java.net.http.HttpResponse;
 final class BulkRequest {
   private BulkRequest() {}
 
-  static HttpResponse<byte[]> send(NodeAddress node, String method, String path)
+  static HttpResponse<byte[]> send(ClientOptions node, String method, String path)
       throws InterruptedException {
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     return http.send(
         http.endless(path).method(method, HttpRequest.BodyPublishers.noBody()).build());
   }
 
   /** Sends a request, and prints the count that the response has in a field. */
-  static int count(NodeAddress node, String method, String path, String field)
+  static int count(ClientOptions node, String method, String path, String field)
       throws InterruptedException {
-    JsonNode result = HttpNode.json(HttpNode.expect(send(node, method, path), 200));
+    JsonNode result = NodeClient.json(NodeClient.expect(send(node, method, path), 200));
     System.out.println(
         node.json()
             ? result.toString()

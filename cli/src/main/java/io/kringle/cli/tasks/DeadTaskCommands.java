@@ -1,7 +1,7 @@
 package io.kringle.cli.tasks;
 
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
@@ -33,12 +33,12 @@ final class DeadTaskCommands {
       if (isAll == id.isPresent()) {
         throw CommandFailure.usage("give either the ID of a dead task or --all");
       }
-      return HttpNode.queue(queue);
+      return NodeClient.queue(queue);
     }
 
     String idSegment() {
       ArgumentChecks.name("id", id.orElseThrow());
-      return HttpNode.segment(id.orElseThrow());
+      return NodeClient.segment(id.orElseThrow());
     }
   }
 
@@ -48,7 +48,7 @@ final class DeadTaskCommands {
       description = "Retry a dead task, or all of them; exit 3 if there is no task with that ID.",
       mixinStandardHelpOptions = true)
   static final class Retry implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
     @Mixin private final Selection tasks = new Selection();
 
     @Override
@@ -57,9 +57,9 @@ final class DeadTaskCommands {
       if (tasks.isAll) {
         return BulkRequest.count(node, "POST", queue + "/dead:retry", "retried");
       }
-      HttpNode http = node.connect();
+      NodeClient http = node.connect();
       HttpRequest.Builder request = http.request(queue + "/tasks/" + tasks.idSegment() + "/retry");
-      HttpNode.expect(http.send(request.POST(HttpRequest.BodyPublishers.noBody()).build()), 204);
+      NodeClient.expect(http.send(request.POST(HttpRequest.BodyPublishers.noBody()).build()), 204);
       return Exit.DONE;
     }
   }
@@ -70,7 +70,7 @@ final class DeadTaskCommands {
       description = "Remove a dead task, or all of them; exit 3 if no dead task has that ID.",
       mixinStandardHelpOptions = true)
   static final class Remove implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
     @Mixin private final Selection tasks = new Selection();
 
     @Override
@@ -79,8 +79,8 @@ final class DeadTaskCommands {
       if (tasks.isAll) {
         return BulkRequest.count(node, "DELETE", dead, "removed");
       }
-      HttpNode http = node.connect();
-      HttpNode.expect(
+      NodeClient http = node.connect();
+      NodeClient.expect(
           http.send(http.request(dead + "/" + tasks.idSegment()).DELETE().build()), 204);
       return Exit.DONE;
     }

@@ -2,8 +2,8 @@ package io.kringle.cli.tasks;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.KringleQueue;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Query;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
@@ -50,7 +50,7 @@ final class QueueCommand implements Runnable {
       description = "Show each queue that has had tasks, and why they wait.",
       mixinStandardHelpOptions = true)
   static final class ListQueues implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Override
     public Integer call() throws InterruptedException {
@@ -83,7 +83,7 @@ final class QueueCommand implements Runnable {
               + " then hold per partition. A queue that is simply used has one partition.",
       mixinStandardHelpOptions = true)
   static final class Create implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(paramLabel = "Q", description = "The queue.")
     private String queue = "";
@@ -98,11 +98,11 @@ final class QueueCommand implements Runnable {
     @Override
     public Integer call() throws InterruptedException {
       ArgumentChecks.name("queue", queue);
-      HttpNode http = node.connect();
+      NodeClient http = node.connect();
       Query query = new Query();
       query.add("partitions", partitions);
-      HttpRequest.Builder request = http.request(HttpNode.queue(queue) + query);
-      HttpNode.expect(http.send(request.PUT(HttpRequest.BodyPublishers.noBody()).build()), 204);
+      HttpRequest.Builder request = http.request(NodeClient.queue(queue) + query);
+      NodeClient.expect(http.send(request.PUT(HttpRequest.BodyPublishers.noBody()).build()), 204);
       return Exit.DONE;
     }
   }
@@ -113,16 +113,16 @@ final class QueueCommand implements Runnable {
       description = "Have no task of a queue begin; those that have begun go on.",
       mixinStandardHelpOptions = true)
   static final class Pause implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(paramLabel = "Q", description = "The queue.")
     private String queue = "";
 
     @Override
     public Integer call() throws InterruptedException {
-      HttpNode http = node.connect();
+      NodeClient http = node.connect();
       HttpRequest.Builder request = http.request(path(queue));
-      HttpNode.expect(http.send(request.PUT(HttpRequest.BodyPublishers.noBody()).build()), 204);
+      NodeClient.expect(http.send(request.PUT(HttpRequest.BodyPublishers.noBody()).build()), 204);
       return Exit.DONE;
     }
   }
@@ -133,15 +133,15 @@ final class QueueCommand implements Runnable {
       description = "Have the tasks of a queue begin again.",
       mixinStandardHelpOptions = true)
   static final class Resume implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(paramLabel = "Q", description = "The queue.")
     private String queue = "";
 
     @Override
     public Integer call() throws InterruptedException {
-      HttpNode http = node.connect();
-      HttpNode.expect(http.send(http.request(path(queue)).DELETE().build()), 204);
+      NodeClient http = node.connect();
+      NodeClient.expect(http.send(http.request(path(queue)).DELETE().build()), 204);
       return Exit.DONE;
     }
   }
@@ -155,7 +155,7 @@ final class QueueCommand implements Runnable {
               + " With several partitions, the limits apply to each partition.",
       mixinStandardHelpOptions = true)
   static final class Limit implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(paramLabel = "Q", description = "The queue.")
     private String queue = "";
@@ -187,20 +187,20 @@ final class QueueCommand implements Runnable {
     @Override
     public Integer call() throws InterruptedException {
       ArgumentChecks.name("queue", queue);
-      HttpNode http = node.connect();
+      NodeClient http = node.connect();
       Query query = new Query();
       if (!wish.isNone) {
         query.add("running", wish.limits.running);
         query.add("rate", wish.limits.rate);
       }
-      HttpRequest.Builder request = http.request(HttpNode.queue(queue) + "/limits" + query);
-      HttpNode.expect(http.send(request.PUT(HttpRequest.BodyPublishers.noBody()).build()), 204);
+      HttpRequest.Builder request = http.request(NodeClient.queue(queue) + "/limits" + query);
+      NodeClient.expect(http.send(request.PUT(HttpRequest.BodyPublishers.noBody()).build()), 204);
       return Exit.DONE;
     }
   }
 
   private static String path(String queue) {
     ArgumentChecks.name("queue", queue);
-    return HttpNode.queue(queue) + "/pause";
+    return NodeClient.queue(queue) + "/pause";
   }
 }

@@ -1,7 +1,7 @@
 package io.kringle.cli.tasks;
 
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import java.util.concurrent.Callable;
@@ -21,7 +21,7 @@ final class QueueRemovalCommands {
               + " limits stay.",
       mixinStandardHelpOptions = true)
   static final class Purge implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(paramLabel = "Q", description = "The queue.")
     private String queue = "";
@@ -29,7 +29,7 @@ final class QueueRemovalCommands {
     @Override
     public Integer call() throws InterruptedException {
       ArgumentChecks.name("queue", queue);
-      return BulkRequest.count(node, "POST", HttpNode.queue(queue) + "/purge", "removed");
+      return BulkRequest.count(node, "POST", NodeClient.queue(queue) + "/purge", "removed");
     }
   }
 
@@ -41,7 +41,7 @@ final class QueueRemovalCommands {
               + " tasks; exit 3 if there is no such queue.",
       mixinStandardHelpOptions = true)
   static final class Delete implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(paramLabel = "Q", description = "The queue.")
     private String queue = "";
@@ -49,7 +49,7 @@ final class QueueRemovalCommands {
     @Override
     public Integer call() throws InterruptedException {
       ArgumentChecks.name("queue", queue);
-      HttpNode.expect(BulkRequest.send(node, "DELETE", HttpNode.queue(queue)), 204);
+      NodeClient.expect(BulkRequest.send(node, "DELETE", NodeClient.queue(queue)), 204);
       return Exit.DONE;
     }
   }

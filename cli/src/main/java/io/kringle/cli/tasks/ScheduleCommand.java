@@ -1,8 +1,8 @@
 package io.kringle.cli.tasks;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Plural;
@@ -48,12 +48,12 @@ public final class ScheduleCommand implements Runnable {
     String path() {
       ArgumentChecks.name("queue", queue);
       ArgumentChecks.name("schedule", name);
-      return schedules(queue) + "/" + HttpNode.segment(name);
+      return schedules(queue) + "/" + NodeClient.segment(name);
     }
   }
 
   private static String schedules(String queue) {
-    return HttpNode.queue(queue) + "/schedules";
+    return NodeClient.queue(queue) + "/schedules";
   }
 
   /** A schedule in a line. */
@@ -79,7 +79,7 @@ public final class ScheduleCommand implements Runnable {
       description = "Show the schedules of a queue, or of all queues.",
       mixinStandardHelpOptions = true)
   static final class ListSchedules implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(arity = "0..1", paramLabel = "Q", description = "The queue.")
     private String queue = "";
@@ -102,14 +102,14 @@ public final class ScheduleCommand implements Runnable {
       description = "Have a schedule add no tasks; exit 3 if there is none such.",
       mixinStandardHelpOptions = true)
   static final class Pause implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
     @Mixin private final Named named = new Named();
 
     @Override
     public Integer call() throws InterruptedException {
-      HttpNode http = node.connect();
+      NodeClient http = node.connect();
       HttpRequest.Builder request = http.request(named.path() + "/pause");
-      HttpNode.expect(http.send(request.PUT(HttpRequest.BodyPublishers.noBody()).build()), 204);
+      NodeClient.expect(http.send(request.PUT(HttpRequest.BodyPublishers.noBody()).build()), 204);
       return Exit.DONE;
     }
   }
@@ -120,13 +120,13 @@ public final class ScheduleCommand implements Runnable {
       description = "Have a schedule go on; exit 3 if there is none such.",
       mixinStandardHelpOptions = true)
   static final class Resume implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
     @Mixin private final Named named = new Named();
 
     @Override
     public Integer call() throws InterruptedException {
-      HttpNode http = node.connect();
-      HttpNode.expect(http.send(http.request(named.path() + "/pause").DELETE().build()), 204);
+      NodeClient http = node.connect();
+      NodeClient.expect(http.send(http.request(named.path() + "/pause").DELETE().build()), 204);
       return Exit.DONE;
     }
   }
@@ -137,13 +137,13 @@ public final class ScheduleCommand implements Runnable {
       description = "End a schedule; its tasks stay. Exit 3 if there is none such.",
       mixinStandardHelpOptions = true)
   static final class Remove implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
     @Mixin private final Named named = new Named();
 
     @Override
     public Integer call() throws InterruptedException {
-      HttpNode http = node.connect();
-      HttpNode.expect(http.send(http.request(named.path()).DELETE().build()), 204);
+      NodeClient http = node.connect();
+      NodeClient.expect(http.send(http.request(named.path()).DELETE().build()), 204);
       return Exit.DONE;
     }
   }

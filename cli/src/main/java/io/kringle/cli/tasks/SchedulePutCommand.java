@@ -1,11 +1,11 @@
 package io.kringle.cli.tasks;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Query;
-import io.kringle.cli.support.Body;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Payloads;
 import java.net.http.HttpRequest;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = "Have a task added to a queue again and again; say --cron, --every or --once.",
     mixinStandardHelpOptions = true)
 final class SchedulePutCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final ScheduleCommand.Named named = new ScheduleCommand.Named();
 
   @Parameters(
@@ -64,7 +64,7 @@ final class SchedulePutCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     Query query = new Query();
     query.add("cron", cron);
     query.add("zone", zone);
@@ -74,9 +74,9 @@ final class SchedulePutCommand implements Callable<Integer> {
     query.add("overlaps", Optional.of(overlaps));
     HttpRequest request =
         http.request(named.path() + query)
-            .PUT(HttpRequest.BodyPublishers.ofByteArray(Body.ofTask(body)))
+            .PUT(HttpRequest.BodyPublishers.ofByteArray(Payloads.ofTask(body)))
             .build();
-    JsonNode schedule = HttpNode.json(HttpNode.expect(http.send(request), 200));
+    JsonNode schedule = NodeClient.json(NodeClient.expect(http.send(request), 200));
     System.out.println(node.json() ? schedule.toString() : ScheduleCommand.line(schedule));
     return Exit.DONE;
   }

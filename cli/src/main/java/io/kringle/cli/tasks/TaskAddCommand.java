@@ -1,12 +1,12 @@
 package io.kringle.cli.tasks;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Query;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.Body;
 import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Payloads;
 import java.net.http.HttpRequest;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
         "Add a task to a queue, and print its id. Times are such as 500ms, 90s, 5m or 2h.",
     mixinStandardHelpOptions = true)
 final class TaskAddCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "Q", description = "The queue.")
   private String queue = "";
@@ -46,15 +46,15 @@ final class TaskAddCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("queue", queue);
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     Query query = new Query();
     terms.addTo(query);
     query.add("unique", unique);
     HttpRequest request =
-        http.request(HttpNode.tasks(queue) + query)
-            .POST(HttpRequest.BodyPublishers.ofByteArray(Body.ofTask(body)))
+        http.request(NodeClient.tasks(queue) + query)
+            .POST(HttpRequest.BodyPublishers.ofByteArray(Payloads.ofTask(body)))
             .build();
-    JsonNode task = HttpNode.json(HttpNode.expect(http.send(request), 200, 201));
+    JsonNode task = NodeClient.json(NodeClient.expect(http.send(request), 200, 201));
     System.out.println(node.json() ? task.toString() : task.path("id").asText());
     return Exit.DONE;
   }

@@ -1,8 +1,8 @@
 package io.kringle.cli.tasks;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
@@ -55,7 +55,7 @@ final class TaskCommand implements Runnable {
     String path() {
       ArgumentChecks.name("queue", queue);
       ArgumentChecks.name("id", id);
-      return HttpNode.tasks(queue) + "/" + HttpNode.segment(id);
+      return NodeClient.tasks(queue) + "/" + NodeClient.segment(id);
     }
   }
 
@@ -65,7 +65,7 @@ final class TaskCommand implements Runnable {
       description = "Show what is known of a task; exit 3 if that is nothing.",
       mixinStandardHelpOptions = true)
   static final class Show implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
     @Mixin private final Named named = new Named();
 
     @Option(names = "--body", description = "Print only the body, byte for byte.")
@@ -113,13 +113,13 @@ final class TaskCommand implements Runnable {
       description = "Cancel a task that has no outcome yet; exit 3 if the queue knows none such.",
       mixinStandardHelpOptions = true)
   static final class Cancel implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
     @Mixin private final Named named = new Named();
 
     @Override
     public Integer call() throws InterruptedException {
-      HttpNode http = node.connect();
-      HttpNode.expect(http.send(http.request(named.path()).DELETE().build()), 204);
+      NodeClient http = node.connect();
+      NodeClient.expect(http.send(http.request(named.path()).DELETE().build()), 204);
       return Exit.DONE;
     }
   }

@@ -1,8 +1,8 @@
 package io.kringle.cli.tasks;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Query;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
@@ -22,7 +22,7 @@ import picocli.CommandLine.Parameters;
 final class TaskListCommand implements Callable<Integer> {
   private static final int PAGE = 100;
 
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "Q", description = "The queue.")
   private String queue = "";
@@ -43,7 +43,7 @@ final class TaskListCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("queue", queue);
     ArgumentChecks.atLeast(1, "--limit", limit);
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     Optional<String> after = Optional.empty();
     long left = limit;
     int listed = PAGE;
@@ -52,7 +52,7 @@ final class TaskListCommand implements Callable<Integer> {
       query.add("kind", Optional.of(kind));
       query.add("after", after);
       query.add("limit", Optional.of(Math.min(left, PAGE)));
-      JsonNode tasks = http.getJson(HttpNode.tasks(queue) + query).path("tasks");
+      JsonNode tasks = http.getJson(NodeClient.tasks(queue) + query).path("tasks");
       for (JsonNode task : tasks) {
         System.out.println(node.json() ? task.toString() : line(task));
         after = Optional.of(task.path("id").asText());

@@ -3,16 +3,16 @@ package io.kringle.cli.tasks;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.KringleQueue;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Query;
+import io.kringle.cli.load.BulkLoader;
 import io.kringle.cli.load.LoadBatch;
 import io.kringle.cli.load.LoadRun;
-import io.kringle.cli.load.Loader;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandJson;
-import io.kringle.cli.support.Output;
-import io.kringle.cli.support.Source;
+import io.kringle.cli.support.JsonValues;
+import io.kringle.cli.support.ProgressInputStream;
 import io.kringle.ring.Bytes;
 import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
@@ -38,7 +38,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class TaskLoadCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "Q", description = "The queue.")
   private String queue = "";
@@ -62,8 +62,8 @@ final class TaskLoadCommand implements Callable<Integer> {
     ArgumentChecks.name("queue", queue);
     Query query = new Query();
     terms.addTo(query);
-    String path = HttpNode.tasks(queue) + ":batch" + query;
-    try (Source source = Source.open(file)) {
+    String path = NodeClient.tasks(queue) + ":batch" + query;
+    try (ProgressInputStream source = ProgressInputStream.open(file)) {
       InputStream lines = new BufferedInputStream(source);
       return new LoadRun(node, source, new Queue(path), true)
           .load(loader -> feed(lines, loader), () -> true);
@@ -78,11 +78,11 @@ final class TaskLoadCommand implements Callable<Integer> {
     }
 
     @Override
-    public HttpRequest request(HttpNode http, List<LoadBatch.Row> rows) {
+    public HttpRequest request(NodeClient http, List<LoadBatch.Row> rows) {
       ObjectNode body = CommandJson.MAPPER.createObjectNode();
       ArrayNode tasks = body.putArray("tasks");
       for (LoadBatch.Row row : rows) {
-        Output.putBytes(tasks.addObject().put("unique", row.key()), row.value().array());
+        JsonValues.putBytes(tasks.addObject().put("unique", row.key()), row.value().array());
       }
       return http.request(path)
           .POST(HttpRequest.BodyPublishers.ofByteArray(CommandJson.bytes(body)))
@@ -90,7 +90,7 @@ final class TaskLoadCommand implements Callable<Integer> {
     }
   }
 
-  private void feed(InputStream in, Loader loader) throws IOException, InterruptedException {
+  private void feed(InputStream in, BulkLoader loader) throws IOException, InterruptedException {
     Optional<LineKeys> byContent = unique.map(LineKeys::new);
     String load = UUID.randomUUID().toString();
     long number = 1;

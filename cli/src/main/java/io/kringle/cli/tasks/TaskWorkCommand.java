@@ -1,10 +1,10 @@
 package io.kringle.cli.tasks;
 
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Query;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.worker.CommandWork;
+import io.kringle.cli.worker.CommandWorker;
 import io.kringle.cli.worker.Executables;
 import io.kringle.cli.worker.GraceOption;
 import java.util.List;
@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class TaskWorkCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
   @Mixin private final GraceOption grace = new GraceOption();
 
   @Parameters(index = "0", paramLabel = "Q", description = "The queue.")
@@ -62,9 +62,9 @@ final class TaskWorkCommand implements Callable<Integer> {
     Query query = new Query();
     query.add("needs", needs);
     Executables.require(command.get(0));
-    return new CommandWork(
+    return new CommandWorker(
             node.connect(),
-            CommandWork.Kind.WORKING_ON,
+            CommandWorker.Kind.WORKING_ON,
             queue,
             concurrency,
             command,
@@ -72,6 +72,6 @@ final class TaskWorkCommand implements Callable<Integer> {
                 Map.of(
                     "KRINGLE_TASK", task.path("task").asText(),
                     "KRINGLE_ATTEMPT", task.path("attempt").asText()))
-        .forever(HttpNode.queue(queue) + "/work", query, grace.time());
+        .forever(NodeClient.queue(queue) + "/work", query, grace.time());
   }
 }

@@ -2,14 +2,14 @@ package io.kringle.cli.topics;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
-import io.kringle.cli.support.DurationOption;
+import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.Output;
+import io.kringle.cli.support.JsonValues;
 import io.kringle.cli.support.RawOutput;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 final class AnycastCommand implements Callable<Integer> {
   private static final List<String> ORDERS = List.of("near", "random", "round-robin");
 
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "T", description = "The topic.")
   private String topic = "";
@@ -50,7 +50,7 @@ final class AnycastCommand implements Callable<Integer> {
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      converter = DurationOption.class,
+      converter = DurationConverter.class,
       description = "How long acceptors are looked for, such as 500ms or 5s (the default).")
   private Duration timeout = Duration.ofSeconds(5);
 
@@ -75,18 +75,18 @@ final class AnycastCommand implements Callable<Integer> {
           "--order must be near, random or round-robin, was '" + order + "'");
     }
     acceptors.ifPresent(count -> ArgumentChecks.atLeast(1, "--acceptors", count));
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     HttpRequest request =
-        http.request(HttpNode.topic(topic) + "/anycast" + query())
-            .timeout(timeout.plus(HttpNode.ANSWER_TIMEOUT))
+        http.request(NodeClient.topic(topic) + "/anycast" + query())
+            .timeout(timeout.plus(NodeClient.ANSWER_TIMEOUT))
             .POST(HttpRequest.BodyPublishers.ofByteArray(message.getBytes(StandardCharsets.UTF_8)))
             .build();
-    HttpResponse<byte[]> reply = HttpNode.expect(http.send(request), 200);
+    HttpResponse<byte[]> reply = NodeClient.expect(http.send(request), 200);
     if (acceptors.isPresent()) {
-      return replies(HttpNode.json(reply), acceptors.get());
+      return replies(NodeClient.json(reply), acceptors.get());
     } else if (node.json()) {
       ObjectNode object = CommandJson.MAPPER.createObjectNode().put("topic", topic);
-      Output.putValue(object, reply.body());
+      JsonValues.putValue(object, reply.body());
       System.out.println(object);
     } else {
       RawOutput.print(reply.body());
@@ -96,7 +96,7 @@ final class AnycastCommand implements Callable<Integer> {
 
   private String query() {
     return "?order="
-        + HttpNode.segment(order)
+        + NodeClient.segment(order)
         + "&timeout="
         + timeout.toMillis()
         + "ms"

@@ -1,8 +1,8 @@
 package io.kringle.cli.topics;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import java.net.http.HttpRequest;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = "Send a message to every node of the ring, and print how many heard it.",
     mixinStandardHelpOptions = true)
 final class BroadcastCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "M", description = "The message.")
   private String message = "";
@@ -35,12 +35,12 @@ final class BroadcastCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     hops.ifPresent(max -> ArgumentChecks.atLeast(1, "--flood", max));
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     HttpRequest request =
         http.request("/v1/broadcast" + hops.map(max -> "?flood=" + max).orElse(""))
             .POST(HttpRequest.BodyPublishers.ofByteArray(message.getBytes(StandardCharsets.UTF_8)))
             .build();
-    JsonNode answer = HttpNode.json(HttpNode.expect(http.send(request), 200, 202));
+    JsonNode answer = NodeClient.json(NodeClient.expect(http.send(request), 200, 202));
     System.out.println(node.json() ? answer.toString() : text(answer));
     return Exit.DONE;
   }

@@ -1,8 +1,8 @@
 package io.kringle.cli.topics;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.TerminalEscapes;
@@ -26,7 +26,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class DeadLettersCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "T", description = "The topic.")
   private String topic = "";
@@ -45,14 +45,15 @@ final class DeadLettersCommand implements Callable<Integer> {
     ArgumentChecks.name("topic", topic);
     ArgumentChecks.name("group", group);
     republish.ifPresent(number -> ArgumentChecks.atLeast(1, "--republish", number));
-    HttpNode http = node.connect();
-    String path = HttpNode.topic(topic) + "/groups/" + HttpNode.segment(group) + "/dead-letters";
+    NodeClient http = node.connect();
+    String path =
+        NodeClient.topic(topic) + "/groups/" + NodeClient.segment(group) + "/dead-letters";
     if (republish.isPresent()) {
       HttpRequest request =
           http.request(path + "?message=" + republish.get())
               .POST(HttpRequest.BodyPublishers.noBody())
               .build();
-      JsonNode published = HttpNode.json(HttpNode.expect(http.send(request), 200));
+      JsonNode published = NodeClient.json(NodeClient.expect(http.send(request), 200));
       System.out.println(
           node.json()
               ? published.toString()
@@ -63,7 +64,7 @@ final class DeadLettersCommand implements Callable<Integer> {
     return Exit.DONE;
   }
 
-  private void list(HttpNode http, String path) throws InterruptedException {
+  private void list(NodeClient http, String path) throws InterruptedException {
     long after = 0;
     JsonNode page = page(http, path, after);
     while (!page.path("messages").isEmpty()) {
@@ -75,9 +76,10 @@ final class DeadLettersCommand implements Callable<Integer> {
     }
   }
 
-  private static JsonNode page(HttpNode http, String path, long after) throws InterruptedException {
+  private static JsonNode page(NodeClient http, String path, long after)
+      throws InterruptedException {
     HttpRequest request = http.request(path + "?after=" + after).GET().build();
-    return HttpNode.json(HttpNode.expect(http.send(request), 200));
+    return NodeClient.json(NodeClient.expect(http.send(request), 200));
   }
 
   private static String line(JsonNode message) {

@@ -1,8 +1,8 @@
 package io.kringle.cli.topics;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import java.net.http.HttpRequest;
@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     description = "Publish a message to every subscriber of a topic.",
     mixinStandardHelpOptions = true)
 final class PublishCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(index = "0", paramLabel = "T", description = "The topic.")
   private String topic = "";
@@ -40,12 +40,12 @@ final class PublishCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     ArgumentChecks.name("topic", topic);
     key.ifPresent(value -> ArgumentChecks.header("--key", value));
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     HttpRequest.Builder request =
-        http.request(HttpNode.topic(topic))
+        http.request(NodeClient.topic(topic))
             .POST(HttpRequest.BodyPublishers.ofByteArray(message.getBytes(StandardCharsets.UTF_8)));
     key.ifPresent(value -> request.header("Idempotency-Key", value));
-    JsonNode taken = HttpNode.json(HttpNode.expect(http.send(request.build()), 202));
+    JsonNode taken = NodeClient.json(NodeClient.expect(http.send(request.build()), 202));
     System.out.println(
         node.json()
             ? taken.toString()

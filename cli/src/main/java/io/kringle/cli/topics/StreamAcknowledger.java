@@ -1,6 +1,6 @@
 package io.kringle.cli.topics;
 
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class StreamAcknowledger {
   private static final Executor SOON = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
-  private final HttpNode node;
+  private final NodeClient node;
 
   /** Where the stream's messages are acknowledged; empty: nowhere. Guarded by this, as the rest. */
   private String path = "";
@@ -25,7 +25,7 @@ final class StreamAcknowledger {
   private String told = "";
   private boolean isTelling;
 
-  StreamAcknowledger(HttpNode node) {
+  StreamAcknowledger(NodeClient node) {
     this.node = node;
   }
 

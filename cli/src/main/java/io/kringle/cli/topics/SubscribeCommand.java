@@ -2,15 +2,15 @@ package io.kringle.cli.topics;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.EventStreamReader;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.ReconnectingStream;
 import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.Output;
+import io.kringle.cli.support.JsonValues;
 import java.net.http.HttpRequest;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
     },
     mixinStandardHelpOptions = true)
 final class SubscribeCommand implements Callable<Integer> {
-  @Mixin private final NodeAddress node = new NodeAddress();
+  @Mixin private final ClientOptions node = new ClientOptions();
 
   @Parameters(paramLabel = "T", description = "The topic.")
   private String topic = "";
@@ -79,14 +79,14 @@ final class SubscribeCommand implements Callable<Integer> {
     ArgumentChecks.name("topic", topic);
     ArgumentChecks.beginning(from);
     attempts.ifPresent(number -> ArgumentChecks.atLeast(1, "--max-attempts", number));
-    HttpNode http = node.connect();
+    NodeClient http = node.connect();
     boolean keepsPlace = durable.isPresent() || !group.isEmpty();
     acknowledging = Optional.of(http).filter(there -> keepsPlace).map(StreamAcknowledger::new);
     String path =
-        HttpNode.topic(topic)
-            + ("?from=" + HttpNode.segment(from))
-            + durable.map(name -> "&durable=" + HttpNode.segment(name)).orElse("")
-            + (group.isEmpty() ? "" : "&group=" + HttpNode.segment(group))
+        NodeClient.topic(topic)
+            + ("?from=" + NodeClient.segment(from))
+            + durable.map(name -> "&durable=" + NodeClient.segment(name)).orElse("")
+            + (group.isEmpty() ? "" : "&group=" + NodeClient.segment(group))
             + attempts.map(number -> "&max-attempts=" + number).orElse("")
             + (keepsPlace ? "&acknowledge" : "")
             + (acceptAnycast ? "&accept=anycast" : "");
@@ -109,7 +109,7 @@ final class SubscribeCommand implements Callable<Integer> {
       if (!event.delivery().isEmpty()) {
         object.put("delivery", Long.parseLong(event.delivery()));
       }
-      Output.putValue(object, event.bytes());
+      JsonValues.putValue(object, event.bytes());
       System.out.println(object);
     } else {
       printText(event);

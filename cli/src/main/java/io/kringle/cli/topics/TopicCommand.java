@@ -2,10 +2,10 @@ package io.kringle.cli.topics;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.DurationText;
-import io.kringle.cli.client.HttpNode;
-import io.kringle.cli.client.NodeAddress;
+import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.DurationOption;
+import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
 import java.net.http.HttpRequest;
 import java.time.Duration;
@@ -48,7 +48,7 @@ final class TopicCommand implements Runnable {
       },
       mixinStandardHelpOptions = true)
   static final class Retain implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(paramLabel = "T", description = "The topic.")
     private String topic = "";
@@ -63,7 +63,7 @@ final class TopicCommand implements Runnable {
         names = "--age",
         paramLabel = "TIME",
         description = "How old a message may be; " + DurationText.EXAMPLES + ".",
-        converter = DurationOption.class)
+        converter = DurationConverter.class)
     private Optional<Duration> age = Optional.empty();
 
     @Override
@@ -75,12 +75,12 @@ final class TopicCommand implements Runnable {
       items.ifPresent(number -> query.add("items=" + number));
       bytes.ifPresent(number -> query.add("bytes=" + number));
       age.ifPresent(time -> query.add("age=" + time.toMillis() + "ms"));
-      HttpNode http = node.connect();
+      NodeClient http = node.connect();
       HttpRequest request =
-          http.request(HttpNode.topic(topic) + "/retention?" + String.join("&", query))
+          http.request(NodeClient.topic(topic) + "/retention?" + String.join("&", query))
               .PUT(HttpRequest.BodyPublishers.noBody())
               .build();
-      JsonNode kept = HttpNode.json(HttpNode.expect(http.send(request), 200));
+      JsonNode kept = NodeClient.json(NodeClient.expect(http.send(request), 200));
       System.out.println(
           node.json()
               ? kept.toString()
@@ -102,7 +102,7 @@ final class TopicCommand implements Runnable {
       },
       mixinStandardHelpOptions = true)
   static final class Forget implements Callable<Integer> {
-    @Mixin private final NodeAddress node = new NodeAddress();
+    @Mixin private final ClientOptions node = new ClientOptions();
 
     @Parameters(index = "0", paramLabel = "T", description = "The topic.")
     private String topic = "";
@@ -114,9 +114,9 @@ final class TopicCommand implements Runnable {
     public Integer call() throws InterruptedException {
       ArgumentChecks.name("topic", topic);
       ArgumentChecks.name("subscription's name", name);
-      HttpNode http = node.connect();
-      String path = HttpNode.topic(topic) + "/durable/" + HttpNode.segment(name);
-      HttpNode.expect(http.send(http.request(path).DELETE().build()), 204);
+      NodeClient http = node.connect();
+      String path = NodeClient.topic(topic) + "/durable/" + NodeClient.segment(name);
+      NodeClient.expect(http.send(http.request(path).DELETE().build()), 204);
       return Exit.DONE;
     }
   }

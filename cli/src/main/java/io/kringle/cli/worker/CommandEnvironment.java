@@ -1,6 +1,6 @@
 package io.kringle.cli.worker;
 
-import io.kringle.cli.client.TokenOption;
+import io.kringle.cli.client.TokenResolver;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -29,7 +29,7 @@ final class CommandEnvironment {
         restore(environment, saved.getKey().substring(SAVED.length()), saved.getValue());
       }
     }
-    environment.remove(TokenOption.VARIABLE);
+    environment.remove(TokenResolver.VARIABLE);
     for (Map.Entry<String, String> variable : added.entrySet()) {
       if (variable.getValue().indexOf('\0') >= 0) {
         throw new CommandRun.FailedException(

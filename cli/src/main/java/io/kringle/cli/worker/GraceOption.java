@@ -1,6 +1,6 @@
 package io.kringle.cli.worker;
 
-import io.kringle.cli.support.DurationOption;
+import io.kringle.cli.support.DurationConverter;
 import java.time.Duration;
 import picocli.CommandLine.Option;
 
@@ -9,7 +9,7 @@ public final class GraceOption {
   @Option(
       names = "--grace",
       paramLabel = "TIME",
-      converter = DurationOption.class,
+      converter = DurationConverter.class,
       description = "After a SIGTERM, commands that run have so long to finish. Default: 20s.")
   private Duration time = Duration.ofSeconds(20);
 

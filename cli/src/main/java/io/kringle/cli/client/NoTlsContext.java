@@ -15,8 +15,8 @@ import javax.net.ssl.TrustManager;
  * For an HTTP client of a node that speaks plain HTTP. Without it the client prepares for TLS when
  * it is made, and reads all certificates of the JDK: a third of the work of a short command.
  */
-final class NoTls extends SSLContext {
-  NoTls() {
+final class NoTlsContext extends SSLContext {
+  NoTlsContext() {
     super(new Nothing(), null, "none");
   }
 

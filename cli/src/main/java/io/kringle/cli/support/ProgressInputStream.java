@@ -7,19 +7,19 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** A file, or standard input, that knows how far it has been read. */
-public final class Source extends FilterInputStream {
+public final class ProgressInputStream extends FilterInputStream {
   private final long size;
   private volatile long read;
 
-  private Source(InputStream in, long size) {
+  private ProgressInputStream(InputStream in, long size) {
     super(in);
     this.size = size;
   }
 
   /** Opens a file; {@code -} is standard input. */
-  public static Source open(String file) throws IOException {
+  public static ProgressInputStream open(String file) throws IOException {
     if (file.equals("-")) {
-      return new Source(System.in, 0);
+      return new ProgressInputStream(System.in, 0);
     }
     Path path = Path.of(file);
     if (!Files.isReadable(path) || Files.isDirectory(path)) {
@@ -29,7 +29,8 @@ public final class Source extends FilterInputStream {
               : Files.exists(path) ? "permission denied" : "there is none";
       throw CommandFailure.usage("cannot read the file '" + file + "': " + reason);
     }
-    return new Source(Files.newInputStream(path), Files.isRegularFile(path) ? Files.size(path) : 0);
+    return new ProgressInputStream(
+        Files.newInputStream(path), Files.isRegularFile(path) ? Files.size(path) : 0);
   }
 
   /** Which part has been read, 0 to 1; NaN if the size is not known. */

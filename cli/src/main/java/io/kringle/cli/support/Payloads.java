@@ -8,8 +8,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /** What a command sends to a node: an argument, or all of standard input. */
-public final class Body {
-  private Body() {}
+public final class Payloads {
+  private Payloads() {}
 
   /** The bytes of an argument; of standard input if there is none. */
   public static byte[] of(Optional<String> argument) {

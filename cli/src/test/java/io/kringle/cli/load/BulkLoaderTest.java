@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
@@ -32,7 +32,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The loader with a node that answers as the test says. */
-class LoaderTest {
+class BulkLoaderTest {
   private final Map<String, String> stored = new ConcurrentHashMap<>();
   private final List<String> order = new CopyOnWriteArrayList<>();
   private final AtomicInteger rows = new AtomicInteger();
@@ -45,7 +45,7 @@ class LoaderTest {
   private IntUnaryOperator status = number -> 200;
 
   private HttpServer server;
-  private Loader loader;
+  private BulkLoader loader;
 
   @BeforeEach
   void start() throws IOException {
@@ -55,8 +55,8 @@ class LoaderTest {
     server.start();
     URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     loader =
-        new Loader(
-            List.of(new HttpNode(base)),
+        new BulkLoader(
+            List.of(new NodeClient(base)),
             LoadBatch.Target.RECORDS,
             counts,
             done -> {},
@@ -124,7 +124,7 @@ class LoaderTest {
     LoadBatch.Target ordered =
         new LoadBatch.Target() {
           @Override
-          public HttpRequest request(HttpNode node, List<LoadBatch.Row> batch) {
+          public HttpRequest request(NodeClient node, List<LoadBatch.Row> batch) {
             return RECORDS.request(node, batch);
           }
 
@@ -135,7 +135,8 @@ class LoaderTest {
         };
     URI base = URI.create("http://127.0.0.1:" + server.getAddress().getPort());
     loader =
-        new Loader(List.of(new HttpNode(base)), ordered, counts, done -> {}, Duration.ofMillis(1));
+        new BulkLoader(
+            List.of(new NodeClient(base)), ordered, counts, done -> {}, Duration.ofMillis(1));
     // The first batch is the first row alone.
     status = number -> number <= 3 ? 503 : 200;
     List<String> values = IntStream.range(0, 50).mapToObj(String::valueOf).toList();

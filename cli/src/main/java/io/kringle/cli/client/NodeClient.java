@@ -27,7 +27,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 
 /** A node as seen through its HTTP address. Thread-safe. */
-public final class HttpNode {
+public final class NodeClient {
   public static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(15);
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
@@ -39,11 +39,11 @@ public final class HttpNode {
   private final HttpClient client;
   private final Optional<String> token;
 
-  public HttpNode(URI base) {
+  public NodeClient(URI base) {
     this(base, newClient());
   }
 
-  public HttpNode(URI base, HttpClient client) {
+  public NodeClient(URI base, HttpClient client) {
     this(base, client, Optional.empty());
   }
 
@@ -52,14 +52,14 @@ public final class HttpNode {
    *
    * @param token is shown with each request
    */
-  HttpNode(URI base, HttpClient client, Optional<String> token) {
+  NodeClient(URI base, HttpClient client, Optional<String> token) {
     this.base = base;
     this.client = client;
     this.token = token;
   }
 
   public static HttpClient newClient() {
-    return newClient(new NoTls());
+    return newClient(new NoTlsContext());
   }
 
   static HttpClient newClient(SSLContext tls) {

@@ -9,12 +9,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Asynchronous operations, a bounded number of them at a time. One thread submits. */
-final class InFlight {
+final class BoundedOperations {
   private final int limit;
   private final Semaphore slots;
   private final AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
 
-  InFlight(int limit) {
+  BoundedOperations(int limit) {
     this.limit = limit;
     this.slots = new Semaphore(limit);
   }

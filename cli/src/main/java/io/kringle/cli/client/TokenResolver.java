@@ -6,10 +6,10 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** The token that commands show to a node. No message has it in it. */
-public final class TokenOption {
+public final class TokenResolver {
   public static final String VARIABLE = "KRINGLE_TOKEN";
 
-  private TokenOption() {}
+  private TokenResolver() {}
 
   /**
    * The token: as given, else from a file, else from the environment; empty if there is none.
@@ -22,7 +22,7 @@ public final class TokenOption {
     }
     Optional<String> token =
         given
-            .or(() -> file.map(TokenOption::read))
+            .or(() -> file.map(TokenResolver::read))
             .or(() -> Optional.ofNullable(System.getenv(VARIABLE)).filter(text -> !text.isEmpty()));
     // The HTTP client would refuse it with a message that quotes it.
     if (token.filter(text -> !text.matches("[A-Za-z0-9._~+/=-]+")).isPresent()) {

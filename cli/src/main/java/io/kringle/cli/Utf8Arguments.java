@@ -18,10 +18,10 @@ import java.util.Optional;
  * Arguments as UTF-8, whatever the locale. The JVM decodes them by the locale before {@code main}
  * runs, and replaces what does not fit; on Linux the bytes themselves can still be had.
  */
-final class Arguments {
+final class Utf8Arguments {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
 
-  private Arguments() {}
+  private Utf8Arguments() {}
 
   /**
    * The arguments that were typed.

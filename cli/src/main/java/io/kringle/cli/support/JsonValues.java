@@ -13,11 +13,11 @@ import java.util.Base64;
 import java.util.Optional;
 
 /** The JSON that commands print with {@code --json}: one object to a line. */
-public final class Output {
+public final class JsonValues {
   private static final ObjectReader STRICT =
       CommandJson.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
-  private Output() {}
+  private JsonValues() {}
 
   /** A record; see {@link #putValue}. */
   public static ObjectNode entry(String key, long version, byte[] value) {
@@ -33,7 +33,7 @@ public final class Output {
    * no two values look alike.
    */
   public static void putValue(ObjectNode object, byte[] value) {
-    Optional<String> json = text(value).filter(Output::isJson);
+    Optional<String> json = text(value).filter(JsonValues::isJson);
     if (json.isPresent()) {
       object.putRawValue("value", new RawValue(json.get()));
     } else {

@@ -12,12 +12,12 @@ import io.kringle.cli.support.LineWrapper;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
-class RingPictureTest {
+class RingDiagramTest {
 
   @Test
   void eachNodeStandsWhereItsIdIsAndOwnsTheLettersAroundIt() throws JsonProcessingException {
     String picture =
-        RingPicture.of(
+        RingDiagram.of(
             CommandJson.MAPPER.readTree(
                 """
                 {"nodes": [
@@ -42,7 +42,7 @@ class RingPictureTest {
   @Test
   void anArcStandsBelowTheNodes() throws JsonProcessingException {
     String picture =
-        RingPicture.of(
+        RingDiagram.of(
             CommandJson.MAPPER.readTree(
                 """
                 {"nodes": [], "arcs": [
@@ -97,8 +97,8 @@ class RingPictureTest {
     }
     arc.putArray("problems").add("a member is " + "quite ".repeat(20) + "slow").add("and more");
 
-    Golden.check("ring.txt", RingPicture.of(ring) + "\n");
-    assertThat(RingPicture.of(ring).lines().filter(line -> line.length() > LineWrapper.WIDTH))
+    Golden.check("ring.txt", RingDiagram.of(ring) + "\n");
+    assertThat(RingDiagram.of(ring).lines().filter(line -> line.length() > LineWrapper.WIDTH))
         .isEmpty();
   }
 
@@ -138,7 +138,7 @@ class RingPictureTest {
 
   @Test
   void aWalkThatWasNotAnsweredByAllSaysSo() throws JsonProcessingException {
-    assertThat(RingPicture.of(CommandJson.MAPPER.readTree("{\"nodes\": [], \"partial\": true}")))
+    assertThat(RingDiagram.of(CommandJson.MAPPER.readTree("{\"nodes\": [], \"partial\": true}")))
         .endsWith("0 nodes; not all answered");
   }
 }

@@ -6,7 +6,7 @@ import java.util.Properties;
 import picocli.CommandLine.IVersionProvider;
 
 /** What was built, as the build wrote it down in {@code version.properties}. */
-public final class Version implements IVersionProvider {
+public final class VersionProvider implements IVersionProvider {
   /** What a build without the kringle script writes. */
   private static final String NO_COMMIT = "-";
 
@@ -15,7 +15,7 @@ public final class Version implements IVersionProvider {
   @Override
   public String[] getVersion() throws IOException {
     Properties built = new Properties();
-    try (InputStream in = Version.class.getResourceAsStream(RESOURCE)) {
+    try (InputStream in = VersionProvider.class.getResourceAsStream(RESOURCE)) {
       if (in != null) {
         built.load(in);
       }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import picocli.CommandLine.Option;
 
 /** The options of every command that talks to a node. */
-public final class NodeAddress {
+public final class ClientOptions {
   private static final String DEFAULT = "http://127.0.0.1:7070";
 
   private static final int MAX_PORT = 0xFFFF;
@@ -50,14 +50,14 @@ public final class NodeAddress {
   @Option(names = "--json", description = "Print JSON, for machines.")
   private boolean json;
 
-  public HttpNode connect() {
-    String text = url.or(NodeAddress::inEnvironment).orElse(DEFAULT);
+  public NodeClient connect() {
+    String text = url.or(ClientOptions::inEnvironment).orElse(DEFAULT);
     URI address = parse(text);
     HttpClient client =
         address.getScheme().equals("https")
-            ? HttpNode.newClient(TrustedIssuers.context(issuers))
-            : HttpNode.newClient();
-    return new HttpNode(address, client, TokenOption.find(token, tokenFile));
+            ? NodeClient.newClient(TrustedIssuers.context(issuers))
+            : NodeClient.newClient();
+    return new NodeClient(address, client, TokenResolver.find(token, tokenFile));
   }
 
   /** An empty variable is as good as none. */

@@ -14,13 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class TokenOptionTest {
+class TokenResolverTest {
   @TempDir Path directory;
 
   private Optional<String> read(String permissions, String content) throws IOException {
     Path file = Files.writeString(directory.resolve("token"), content);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString(permissions));
-    return TokenOption.find(Optional.empty(), Optional.of(file));
+    return TokenResolver.find(Optional.empty(), Optional.of(file));
   }
 
   @Test
@@ -40,10 +40,10 @@ class TokenOptionTest {
 
   @Test
   void whatCannotBeATokenIsNotShown() {
-    assertThatThrownBy(() -> TokenOption.find(Optional.of("se\ncret"), Optional.empty()))
+    assertThatThrownBy(() -> TokenResolver.find(Optional.of("se\ncret"), Optional.empty()))
         .isInstanceOf(CommandFailure.class)
         .hasMessageNotContaining("cret");
-    assertThatThrownBy(() -> TokenOption.find(Optional.of("a"), Optional.of(directory)))
+    assertThatThrownBy(() -> TokenResolver.find(Optional.of("a"), Optional.of(directory)))
         .hasMessageContaining("--token and --token-file");
   }
 }

@@ -19,7 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Comma-separated values (RFC 4180) with a header line; every value becomes a JSON string. */
-final class CsvRows implements Rows {
+final class CsvRowReader implements RowReader {
   private final MappingIterator<List<String>> rows;
   private final String field;
   private final List<String> header;
@@ -29,7 +29,7 @@ final class CsvRows implements Rows {
 
   private boolean isTold;
 
-  CsvRows(Reader reader, String field) throws IOException {
+  CsvRowReader(Reader reader, String field) throws IOException {
     CsvMapper mapper =
         CsvMapper.builder()
             .enable(CsvParser.Feature.WRAP_AS_ARRAY, CsvParser.Feature.SKIP_EMPTY_LINES)
@@ -48,7 +48,7 @@ final class CsvRows implements Rows {
   private static Optional<Row> flaw(List<String> header) {
     Set<String> names = new HashSet<>();
     for (String name : header) {
-      if (Rows.hasLoneSurrogate(name)) {
+      if (RowReader.hasLoneSurrogate(name)) {
         return Optional.of(new Refused(1, "the header is not UTF-8"));
       }
       if (!names.add(name)) {
@@ -87,7 +87,7 @@ final class CsvRows implements Rows {
     }
     Map<String, String> object = new LinkedHashMap<>();
     for (int i = 0; i < values.size(); i++) {
-      if (Rows.hasLoneSurrogate(values.get(i))) {
+      if (RowReader.hasLoneSurrogate(values.get(i))) {
         return new Refused(line, "not UTF-8");
       }
       object.put(header.get(i), values.get(i));

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-class ArgumentsTest {
+class Utf8ArgumentsTest {
 
   private static Optional<byte[]> commandLine(String words, Charset charset) {
     return Optional.of(words.getBytes(charset));
@@ -23,7 +23,7 @@ class ArgumentsTest {
   @CsvSource({"ANSI_X3.4-1968, ??", "ANSI_X3.4-1968, \uFFFD\uFFFD", "ISO-8859-1, Ã¼"})
   void theBytesCountAndNotWhatTheLocaleMakesOfThem(String encoding, String decoded) {
     String[] typed =
-        Arguments.utf8(
+        Utf8Arguments.utf8(
             commandLine("java\0-cp\0x\0Main\0put\0\0ü\0", StandardCharsets.UTF_8),
             encoding,
             "put",
@@ -36,7 +36,7 @@ class ArgumentsTest {
   @Test
   void theReplacementCharacterItselfMayBeTyped() {
     assertThat(
-            Arguments.utf8(
+            Utf8Arguments.utf8(
                 commandLine("java\0Main\0\uFFFD\0", StandardCharsets.UTF_8), "UTF-8", "\uFFFD"))
         .containsExactly("\uFFFD");
   }
@@ -46,7 +46,7 @@ class ArgumentsTest {
   void bytesThatAreNotUtf8AreRefusedByName(String encoding) {
     Optional<byte[]> latin1 = commandLine("java\0put\0k\0caf\u00e9\0", StandardCharsets.ISO_8859_1);
 
-    assertThatThrownBy(() -> Arguments.utf8(latin1, encoding, "put", "k", "caf\uFFFD"))
+    assertThatThrownBy(() -> Utf8Arguments.utf8(latin1, encoding, "put", "k", "caf\uFFFD"))
         .isInstanceOf(CommandFailure.class)
         .hasMessage("argument 3 is not UTF-8: 'caf\\xe9'")
         .satisfies(thrown -> assertThat(((CommandFailure) thrown).exit()).isEqualTo(Exit.USAGE));
@@ -54,12 +54,13 @@ class ArgumentsTest {
 
   @Test
   void withoutTheBytesOnlyWhatIsCertainIsTaken() {
-    assertThat(Arguments.utf8(Optional.empty(), "UTF-8", "get", "ü")).containsExactly("get", "ü");
-    assertThat(Arguments.utf8(Optional.empty(), "ISO-8859-1", "get", "k"))
+    assertThat(Utf8Arguments.utf8(Optional.empty(), "UTF-8", "get", "ü"))
+        .containsExactly("get", "ü");
+    assertThat(Utf8Arguments.utf8(Optional.empty(), "ISO-8859-1", "get", "k"))
         .containsExactly("get", "k");
-    assertThatThrownBy(() -> Arguments.utf8(Optional.empty(), "ISO-8859-1", "get", "Ã¼"))
+    assertThatThrownBy(() -> Utf8Arguments.utf8(Optional.empty(), "ISO-8859-1", "get", "Ã¼"))
         .hasMessageContaining("argument 2");
-    assertThatThrownBy(() -> Arguments.utf8(Optional.empty(), "UTF-8", "get", "\uFFFD"))
+    assertThatThrownBy(() -> Utf8Arguments.utf8(Optional.empty(), "UTF-8", "get", "\uFFFD"))
         .hasMessageContaining("argument 2");
   }
 }

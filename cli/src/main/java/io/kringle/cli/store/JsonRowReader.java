@@ -16,7 +16,7 @@ import java.util.Optional;
  * JSON Lines: one object to a line; empty lines are passed over. What is stored is the line's own
  * text: a number that went through this JVM's types could come out as another.
  */
-final class JsonRows implements Rows {
+final class JsonRowReader implements RowReader {
   /** A line that is longer is refused without being kept. */
   private static final int MAX_LINE = 2 << 20;
 
@@ -27,7 +27,7 @@ final class JsonRows implements Rows {
   private final String field;
   private long line;
 
-  JsonRows(BufferedReader reader, String field) {
+  JsonRowReader(BufferedReader reader, String field) {
     this.reader = reader;
     this.field = field;
   }
@@ -64,7 +64,7 @@ final class JsonRows implements Rows {
   }
 
   private Row parse(String text) throws IOException {
-    if (Rows.hasLoneSurrogate(text)) {
+    if (RowReader.hasLoneSurrogate(text)) {
       return new Refused(line, "not UTF-8");
     }
     try (JsonParser parser = STRICT.createParser(text)) {
@@ -85,7 +85,7 @@ final class JsonRows implements Rows {
       JsonToken token = parser.nextToken();
       depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
       boolean isText = token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING;
-      if (isText && Rows.hasLoneSurrogate(parser.getText())) {
+      if (isText && RowReader.hasLoneSurrogate(parser.getText())) {
         return new Refused(line, "half of a surrogate pair, which is no text");
       }
       if (depth == 1 && token == JsonToken.FIELD_NAME) {

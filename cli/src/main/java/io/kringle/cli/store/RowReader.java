@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Rows to be loaded, one after the other, each with the number of the line where it stands. */
-interface Rows extends AutoCloseable {
+interface RowReader extends AutoCloseable {
 
   /**
    * What bytes that are not UTF-8 are read as: a surrogate alone, which no UTF-8 can be, so that
@@ -55,7 +55,7 @@ interface Rows extends AutoCloseable {
    * @param field the field that holds the key
    * @throws CommandFailure if it is CSV and its header does not name the field
    */
-  static Rows read(InputStream in, String field) throws IOException {
+  static RowReader read(InputStream in, String field) throws IOException {
     BufferedReader reader =
         new BufferedReader(
             new InputStreamReader(
@@ -70,7 +70,9 @@ interface Rows extends AutoCloseable {
       throw CommandFailure.usage(
           "the input is compressed by gzip: pass on what 'gunzip -c' makes of it, with - as FILE");
     }
-    return first == '{' || first == '[' ? new JsonRows(reader, field) : new CsvRows(reader, field);
+    return first == '{' || first == '['
+        ? new JsonRowReader(reader, field)
+        : new CsvRowReader(reader, field);
   }
 
   /** Passes a byte order mark and blanks over, and looks behind the empty lines after them. */

@@ -15,7 +15,7 @@ import java.util.Locale;
  * the top, clockwise; each node; and each arc. Beyond {@link #DRAWN} nodes only the lines, without
  * the circle. Wrapped to 80 columns.
  */
-public final class RingPicture {
+public final class RingDiagram {
   /** As many nodes as there are letters. */
   private static final int DRAWN = 26;
 
@@ -27,7 +27,7 @@ public final class RingPicture {
   private static final int POINTS = 72;
   private static final double CIRCLE = Math.scalb(1.0, 64);
 
-  private RingPicture() {}
+  private RingDiagram() {}
 
   /** Draws what {@code /v1/ring/nodes} tells. */
   public static String of(JsonNode ring) {
@@ -56,7 +56,7 @@ public final class RingPicture {
     }
     return ring.path("arcs").isEmpty()
         ? text.toString()
-        : text.append('\n').append(ArcLines.of(ring)).toString().stripTrailing();
+        : text.append('\n').append(ArcFormatter.of(ring)).toString().stripTrailing();
   }
 
   private static String lines(String mark, Node node) {

@@ -1,6 +1,6 @@
 package io.kringle.cli.load;
 
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.TerminalEscapes;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A batch leaves as soon as there is a place for it, with all that waits: single values at
  * first, and the more at a time the busier the nodes are. So no value waits for others to come.
  */
-public final class Loader implements LoadBatch.Settled {
+public final class BulkLoader implements LoadBatch.Settled {
   /** Batches in flight. */
   private static final int PLACES = 6;
 
@@ -40,7 +40,7 @@ public final class Loader implements LoadBatch.Settled {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final int REMEMBERED_REFUSALS = 1_000;
 
-  private final List<HttpNode> nodes;
+  private final List<NodeClient> nodes;
   private final LoadBatch.Target target;
   private final LoadCounts counts;
   private final LongConsumer progress;
@@ -65,13 +65,13 @@ public final class Loader implements LoadBatch.Settled {
    * @param target where the values go
    * @param progress told how many values are stored, after each
    */
-  public Loader(
-      List<HttpNode> nodes, LoadBatch.Target target, LoadCounts counts, LongConsumer progress) {
+  public BulkLoader(
+      List<NodeClient> nodes, LoadBatch.Target target, LoadCounts counts, LongConsumer progress) {
     this(nodes, target, counts, progress, FIRST_PAUSE);
   }
 
-  Loader(
-      List<HttpNode> nodes,
+  BulkLoader(
+      List<NodeClient> nodes,
       LoadBatch.Target target,
       LoadCounts counts,
       LongConsumer progress,
@@ -117,7 +117,7 @@ public final class Loader implements LoadBatch.Settled {
   private void leave() {
     for (List<LoadBatch.Row> rows = next(); !rows.isEmpty(); rows = next()) {
       List<LoadBatch.Row> going = rows;
-      HttpNode node = nodes.get(Math.floorMod(turn.getAndIncrement(), nodes.size()));
+      NodeClient node = nodes.get(Math.floorMod(turn.getAndIncrement(), nodes.size()));
       var unused =
           new LoadBatch(node, target, firstPause, this, counts::retry)
               .send(going, 1)

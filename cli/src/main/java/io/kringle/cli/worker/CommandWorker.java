@@ -4,10 +4,10 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.DurationText;
 import io.kringle.KringleQueue;
 import io.kringle.cli.client.EventStreamReader;
-import io.kringle.cli.client.HttpNode;
+import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Query;
 import io.kringle.cli.client.ReconnectingStream;
-import io.kringle.cli.support.Output;
+import io.kringle.cli.support.JsonValues;
 import io.kringle.node.NodeConfig;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -35,11 +35,11 @@ import java.util.function.Function;
  * its command starts. For that the stream is opened with {@code confirm}, and every piece of work
  * is answered after its command has exited, even if it is over.
  */
-public final class CommandWork {
+public final class CommandWorker {
   private static final Executor AFTER_BACKOFF =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
-  private final HttpNode http;
+  private final NodeClient http;
   private final Kind kind;
   private final String name;
   private final List<String> command;
@@ -83,8 +83,8 @@ public final class CommandWork {
    * @param concurrency how many commands run at a time; one that is still ending counts
    * @param environment of the command, by what the node says of a piece of work
    */
-  public CommandWork(
-      HttpNode http,
+  public CommandWorker(
+      NodeClient http,
       Kind kind,
       String name,
       int concurrency,
@@ -169,7 +169,7 @@ public final class CommandWork {
       }
       case "request", "task" -> {
         JsonNode work = ReconnectingStream.json(event);
-        CommandRun run = new CommandRun(command, environment.apply(work), Output.value(work));
+        CommandRun run = new CommandRun(command, environment.apply(work), JsonValues.value(work));
         open.put(answer, run);
         if (isStopping) {
           handBack(answer);
@@ -245,7 +245,7 @@ public final class CommandWork {
                       || response.statusCode() == 429) {
                     AFTER_BACKOFF.execute(() -> send(path, body));
                   } else if (response.statusCode() != 204 && response.statusCode() != 404) {
-                    rejected(path, HttpNode.problem(response));
+                    rejected(path, NodeClient.problem(response));
                   }
                 });
   }

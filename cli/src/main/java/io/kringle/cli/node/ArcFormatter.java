@@ -9,13 +9,13 @@ import java.util.List;
  * Arcs as text: the number, range, term and leader of each; its members by the beginning of their
  * id, with how many log entries they are behind; and how it is. Wrapped to 80 columns.
  */
-final class ArcLines {
+final class ArcFormatter {
   private static final int BRIEF = 8;
 
   /** Below an arc's number. */
   private static final int MARGIN = 6;
 
-  private ArcLines() {}
+  private ArcFormatter() {}
 
   /** Of what {@code /v1/ring/nodes} tells. */
   static String of(JsonNode ring) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class RowsTest {
+class RowReaderTest {
 
   @Test
   void jsonLinesAreReadOneObjectToALine() throws IOException {
@@ -173,20 +173,20 @@ class RowsTest {
 
   private static List<String> read(byte[] bytes) throws IOException {
     List<String> seen = new ArrayList<>();
-    try (Rows rows = Rows.read(new ByteArrayInputStream(bytes), "k")) {
-      for (Optional<Rows.Row> row = rows.next(); row.isPresent(); row = rows.next()) {
+    try (RowReader rows = RowReader.read(new ByteArrayInputStream(bytes), "k")) {
+      for (Optional<RowReader.Row> row = rows.next(); row.isPresent(); row = rows.next()) {
         seen.add(row.get().line() + " " + told(row.get()));
       }
     }
     return seen;
   }
 
-  private static String told(Rows.Row row) {
-    if (row instanceof Rows.Good good) {
+  private static String told(RowReader.Row row) {
+    if (row instanceof RowReader.Good good) {
       return good.key() + "=" + new String(good.value().array(), StandardCharsets.UTF_8);
     }
-    return row instanceof Rows.Refused refused
+    return row instanceof RowReader.Refused refused
         ? "refused: " + refused.reason()
-        : "keyless " + ((Rows.Keyless) row).fields();
+        : "keyless " + ((RowReader.Keyless) row).fields();
   }
 }
