@@ -39,7 +39,6 @@ import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.ring.membership.Ring;
 import io.kringle.ring.membership.RingMessage;
-import io.kringle.ring.wire.UnknownType;
 import io.kringle.routing.Router;
 import io.kringle.routing.RouterStats;
 import io.kringle.routing.Routing;
@@ -254,8 +253,6 @@ public final class NodeStack implements ProtocolStack {
       topics.received(from, ofTopic);
     } else if (message instanceof RingWideMessage ringWide) {
       broadcasts.received(from, ringWide);
-    } else if (message instanceof UnknownType unknown) {
-      replication.notUnderstood(from, unknown.number());
     }
   }
 

@@ -72,4 +72,21 @@ public record ArcMeta(
         TombstoneWatermark.NONE,
         0);
   }
+
+  /** Returns the metadata of a new replica that has all records, and an empty log after index. */
+  public static ArcMeta startingAt(
+      Configuration configuration, long term, long index, TombstoneWatermark floor, long time) {
+    return new ArcMeta(
+        configuration,
+        term,
+        Optional.empty(),
+        index,
+        term,
+        index,
+        false,
+        Optional.empty(),
+        List.of(),
+        floor,
+        time);
+  }
 }

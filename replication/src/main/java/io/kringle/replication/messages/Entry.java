@@ -31,8 +31,7 @@ public sealed interface Entry extends Message {
 
   /** Returns whether the entry adds data, and so is rejected when space has run out. */
   default boolean hasValue() {
-    return this instanceof AddItem
-        || this instanceof AddItems
+    return this instanceof AddItems
         || (this instanceof ChangeCollection change && change.addsData())
         || (this instanceof Put put && put.write().value().isPresent());
   }
@@ -53,9 +52,6 @@ public sealed interface Entry extends Message {
     }
     if (this instanceof Expire expire) {
       return Optional.of(Id.ofKey(expire.key()));
-    }
-    if (this instanceof AddItem item) {
-      return Optional.of(item.ledger());
     }
     if (this instanceof AddItems items) {
       return Optional.of(items.ledger());
@@ -124,15 +120,6 @@ public sealed interface Entry extends Message {
    * @param round names the audit
    */
   record Audit(long term, long round) implements Entry {}
-
-  /** {@link AddItems} with a single one, as earlier builds have logged it. */
-  record AddItem(long term, OpId op, Id ledger, long at, Bytes payload, long time, long first)
-      implements Entry {
-    /** What is logged today. */
-    public AddItems items() {
-      return new AddItems(term, ledger, List.of(op), List.of(payload), at, time, first);
-    }
-  }
 
   /**
    * A ledger's next items, in this order and without any other between them.

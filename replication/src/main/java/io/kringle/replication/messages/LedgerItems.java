@@ -22,20 +22,6 @@ public record LedgerItems(
     FieldRanges.items(ops, payloads);
   }
 
-  /** What is stored in the place of an item, maybe by an earlier build. */
-  public static LedgerItems of(Stored stored) {
-    if (stored instanceof LedgerItem alone) {
-      return new LedgerItems(
-          alone.index(),
-          alone.sequence(),
-          List.of(alone.op()),
-          alone.time(),
-          alone.begin(),
-          List.of(alone.payload()));
-    }
-    return (LedgerItems) stored;
-  }
-
   /** The number of the last item. */
   public long last() {
     return first + payloads.size() - 1;

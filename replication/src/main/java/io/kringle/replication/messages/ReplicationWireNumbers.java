@@ -16,8 +16,6 @@ import io.kringle.ring.Schema;
  * ring's to register.
  */
 public final class ReplicationWireNumbers {
-  /** Which an older node does not know. */
-  public static final int RESTART_NOTICE = 195;
 
   private ReplicationWireNumbers() {}
 
@@ -91,9 +89,7 @@ public final class ReplicationWireNumbers {
         .addCarried(163, WatchMessage.WatchReply.class)
         .addCarried(164, WatchMessage.Change.class)
         .addCarried(165, LedgerHead.class)
-        .addCarried(166, LedgerItem.class)
         .add(167, Retention.class)
-        .addCarried(168, Entry.AddItem.class)
         .addCarried(169, Entry.KeepItems.class)
         .add(171, RecoveryFence.class)
         .add(172, RecoveryMessage.Survey.class)
@@ -117,7 +113,7 @@ public final class ReplicationWireNumbers {
         .add(192, MemberMessage.AwayReply.class)
         .addCarried(193, ClientMessage.ConfigurationRequest.class)
         .addCarried(194, ClientMessage.ConfigurationReply.class)
-        .add(RESTART_NOTICE, DiskMessage.RestartNotice.class)
+        .add(195, DiskMessage.RestartNotice.class)
         .add(196, DiskMessage.RestartReply.class)
         .add(197, DiskState.class)
         .add(198, DiskReport.class)

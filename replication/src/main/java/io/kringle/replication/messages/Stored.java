@@ -5,7 +5,7 @@ import io.kringle.ring.Message;
 
 /** What lies in storage under an id and a key. */
 public sealed interface Stored extends Message
-    permits StoredState, LedgerHead, LedgerItem, LedgerItems, Stored.CollectionItem {
+    permits StoredState, LedgerHead, LedgerItems, Stored.CollectionItem {
   /** The log entry that touched it last; entries up to that one have had their effect. */
   long index();
 

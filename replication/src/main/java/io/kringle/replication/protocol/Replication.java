@@ -21,12 +21,14 @@ import io.kringle.replication.internal.group.FinalCheckpoint;
 import io.kringle.replication.internal.group.Merger;
 import io.kringle.replication.internal.group.Merges;
 import io.kringle.replication.internal.group.NewerVoterSets;
+import io.kringle.replication.internal.group.PeerDiskCheck;
 import io.kringle.replication.internal.group.PlannedAbsence;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.internal.group.RaftGroups;
 import io.kringle.replication.internal.group.Recoveries;
 import io.kringle.replication.internal.group.RecoveryFencing;
 import io.kringle.replication.internal.group.ReplicaCreation;
+import io.kringle.replication.internal.group.RingObserver;
 import io.kringle.replication.internal.group.SenderVerification;
 import io.kringle.replication.internal.group.SpaceMonitor;
 import io.kringle.replication.internal.group.StaleReplicaCheck;
@@ -50,22 +52,18 @@ import io.kringle.replication.messages.PastSplit;
 import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RemovedReplica;
 import io.kringle.replication.messages.ReplicationMessage;
-import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.replication.messages.TombstoneWatermark;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
-import io.kringle.ring.LeafSet;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
-import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.Routing;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -87,12 +85,10 @@ public final class Replication {
 
   private final ReplicationContext node;
 
-  /** Of all groups when they were last seen not to overlap, so that a check costs little. */
-  private final List<Configuration> apart = new ArrayList<>();
-
   private final Transfers transfers;
   private final NewerVoterSets laterVoters;
   private final DiskCheck diskCheck;
+  private final PeerDiskCheck peerDisks;
   private final SenderVerification verification;
   private final OperationServer server;
   private final ReplicaCreation creation;
@@ -126,6 +122,7 @@ public final class Replication {
     this.verification = new SenderVerification(node, staleReplicas);
     this.laterVoters = new NewerVoterSets(node);
     this.diskCheck = new DiskCheck(node, groups.all(), laterVoters::of);
+    this.peerDisks = new PeerDiskCheck(node, groups.all(), diskCheck);
     node.sendPromisesBy(diskCheck);
     this.server = new OperationServer(node, groups);
     this.departure = new Decommission(node, groups.byArc());
@@ -163,7 +160,7 @@ public final class Replication {
     diskCheck.begin();
     hasStarted = true;
     server.listen();
-    node.ring.listen(new Neighbours());
+    node.ring.listen(new RingObserver(node, groups, claims));
     spaceMonitor.start();
     node.world.after(TICK, this::tick);
   }
@@ -183,19 +180,7 @@ public final class Replication {
       throw new IllegalStateException("a node that keeps arcs does not begin a new ring");
     }
     Configuration alone = Configuration.first(Arc.CIRCLE, node.self());
-    ArcMeta meta =
-        new ArcMeta(
-            alone,
-            0,
-            Optional.empty(),
-            0,
-            0,
-            0,
-            false,
-            Optional.empty(),
-            List.of(),
-            TombstoneWatermark.NONE,
-            0);
+    ArcMeta meta = ArcMeta.startingAt(alone, 0, 0, TombstoneWatermark.NONE, 0);
     adopt(FIRST_ARC, meta).election.standNow();
   }
 
@@ -208,12 +193,12 @@ public final class Replication {
       return;
     }
     if (message instanceof ReplicationMessage.Promise promise
-        && !diskCheck.isReliable(from, promise)) {
+        && !peerDisks.isReliable(from, promise)) {
       return;
     }
     RaftGroup group = groups.byArc().get(message.arc());
     if (message instanceof DiskMessage.RestartNotice returned) {
-      diskCheck.returned(from, returned);
+      peerDisks.returned(from, returned);
     } else if (message instanceof DiskMessage.RestartReply recalled) {
       diskCheck.recalled(from, recalled);
     } else if (message instanceof DiskMessage.DiskReports heard) {
@@ -233,13 +218,6 @@ public final class Replication {
       if (diskCheck.waitsInVain(group.replica.arc) && verification.isKnown(group, from)) {
         laterVoters.ask(group, from);
       }
-    }
-  }
-
-  /** Hears that a node does not know a message of this number: it is an older one. */
-  public void notUnderstood(Peer from, int number) {
-    if (number == ReplicationWireNumbers.RESTART_NOTICE) {
-      diskCheck.notUnderstood(from);
     }
   }
 
@@ -445,25 +423,6 @@ public final class Replication {
    */
   public void checkInvariants() {
     groups.checkInvariants();
-    int count = 0;
-    boolean known = apart.size() == groups.all().size();
-    for (RaftGroup group : groups.all()) {
-      group.checkInvariants();
-      known = known && apart.get(count++).equals(group.replica.configurations.applied());
-    }
-    if (!known) {
-      apart.clear();
-      groups.all().forEach(this::checkApart);
-    }
-  }
-
-  private void checkApart(RaftGroup group) {
-    for (Configuration other : apart) {
-      if (group.replica.range().overlaps(other.arc())) {
-        throw new IllegalStateException(group + " overlaps " + other);
-      }
-    }
-    apart.add(group.replica.configurations.applied());
   }
 
   private RaftGroup adopt(long arc, ArcMeta meta) {
@@ -528,51 +487,6 @@ public final class Replication {
       return groups.all().stream()
           .flatMap(group -> group.replica.configuration().members().stream())
           .anyMatch(each -> each.incarnation() == incarnation && each.id().equals(id));
-    }
-  }
-
-  private final class Neighbours implements RingListener {
-    @Override
-    public void joined() {
-      groups.all().forEach(group -> group.absenceNotices.tellOthers(Duration.ZERO));
-    }
-
-    @Override
-    public void leafSetChanged(LeafSet before, LeafSet after) {
-      for (RaftGroup group : List.copyOf(groups.all())) {
-        group.leadership().ifPresent(Leadership::govern);
-      }
-    }
-
-    @Override
-    public void arrived(Peer peer) {
-      node.leavingPeers.remove(peer);
-      node.deadSince.remove(peer.id());
-      if (node.absences.hasWordOf(peer)) {
-        node.absences.remove(peer);
-        groups.all().forEach(group -> group.leadership().ifPresent(lead -> lead.returned(peer)));
-      }
-      claims.arrived(peer);
-    }
-
-    @Override
-    public void met(Peer peer) {
-      node.presence.met(peer);
-    }
-
-    @Override
-    public void lost(Peer peer) {
-      node.presence.lost(peer);
-    }
-
-    @Override
-    public void departed(Peer peer, boolean inherited) {
-      if (!node.ring.isFailed(peer.id()) && !node.absences.contains(peer)) {
-        node.leavingPeers.add(peer, node.world.now());
-      }
-      for (RaftGroup group : List.copyOf(groups.all())) {
-        group.election.look();
-      }
     }
   }
 }

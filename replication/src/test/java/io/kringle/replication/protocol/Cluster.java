@@ -2,7 +2,6 @@ package io.kringle.replication.protocol;
 
 import io.kringle.RecoveryConsent;
 import io.kringle.WriteCondition;
-import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Recovery;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Scan;
@@ -11,10 +10,8 @@ import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
 import io.kringle.replication.internal.group.RaftGroup;
 import io.kringle.replication.messages.Configuration;
-import io.kringle.replication.messages.Entry;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.ReplicationWireNumbers;
-import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -57,20 +54,16 @@ public final class Cluster {
 
   final Simulation simulation;
   final RandomGenerator random;
-  private final ReplicationConfig config;
-  private final Map<Id, Node> nodes = new TreeMap<>();
+  final ReplicationConfig config;
+  final Map<Id, Node> nodes = new TreeMap<>();
   private final List<Node> byNumber = new ArrayList<>();
-  private final Map<Place, Peer> leaders = new HashMap<>();
-  private final Map<Place, Bytes> committed = new HashMap<>();
-  private final KryoCodec checker = codec();
+  private final ClusterInspector inspector = new ClusterInspector(this);
+  private final RaftSafety safety = new RaftSafety();
   private final Set<Id> left = new LinkedHashSet<>();
   private final PriorityQueue<Task> tasks =
       new PriorityQueue<>(Comparator.comparingLong(Task::at).thenComparingInt(Task::order));
   private int done;
   private Set<Id> cutOff = new LinkedHashSet<>();
-
-  /** Requests that nodes know nothing of, as those of an older build. */
-  Predicate<Message> unknown = message -> false;
 
   /** Messages that are lost on the way. */
   Predicate<Message> lost = message -> false;
@@ -163,7 +156,7 @@ public final class Cluster {
       world = new CheckedWorld(bare, this::check);
       KryoCodec codec = codec();
       routing = new FakeRouting(world, codec, ring, key -> closest(this, key));
-      routing.unknown = unknown;
+
       replication = new Replication(world, codec, ring, routing, config, disk.open(world));
       replication.onOutdated(why -> world.after(Duration.ZERO, this::becomeNewMember));
       assembled.accept(replication);
@@ -205,27 +198,7 @@ public final class Cluster {
 
     private void check() {
       replication.checkInvariants();
-      for (RaftGroup group : groups()) {
-        if (group.replica.isLeader()) {
-          Peer known =
-              leaders.putIfAbsent(new Place(group.replica.arc, group.replica.term()), peer);
-          if (known != null && !Configuration.same(known, peer)) {
-            throw new IllegalStateException("two leaders of " + group + ": " + known);
-          }
-        }
-        Long before = checked.put(group.replica.arc, group.replica.commit());
-        boolean further = before == null || before != group.replica.commit();
-        if (further && group.replica.commit() > group.replica.log.base()) {
-          Entry entry = group.replica.log.entry(group.replica.commit());
-          Bytes bytes = Bytes.of(checker.encode(entry));
-          Bytes known =
-              committed.putIfAbsent(new Place(group.replica.arc, group.replica.commit()), bytes);
-          if (known != null && !known.equals(bytes)) {
-            throw new IllegalStateException(
-                group + " has another entry at " + group.replica.commit());
-          }
-        }
-      }
+      groups().forEach(group -> safety.check(peer, group, checked));
     }
 
     void kill() {
@@ -331,8 +304,6 @@ public final class Cluster {
     }
   }
 
-  private record Place(long arc, long number) {}
-
   /** One answer, at most. */
   static final class Answer<T> implements Consumer<Result<T>> {
     private Optional<Result<T>> result = Optional.empty();
@@ -381,8 +352,7 @@ public final class Cluster {
 
   /** A majority has lost what it had decided: it may decide otherwise. */
   void forgetDecisions() {
-    committed.clear();
-    leaders.clear();
+    safety.forget();
   }
 
   List<Node> all() {
@@ -475,39 +445,6 @@ public final class Cluster {
     }
   }
 
-  /** The leaders of the newest terms, one for each arc. */
-  List<RaftGroup> leaders() {
-    Map<Long, RaftGroup> newest = new TreeMap<>();
-    for (Node node : live()) {
-      for (RaftGroup group : node.groups()) {
-        if (group.replica.isLeader()) {
-          newest.merge(
-              group.replica.arc, group, (a, b) -> a.replica.term() > b.replica.term() ? a : b);
-        }
-      }
-    }
-    return new ArrayList<>(newest.values());
-  }
-
-  boolean coversCircleOnce() {
-    List<RaftGroup> all = leaders();
-    if (all.size() <= 1) {
-      return all.stream().anyMatch(only -> only.replica.range().isCircle());
-    }
-    Id begin = all.get(0).replica.range().from();
-    Id at = begin;
-    for (int i = 0; i < all.size(); i++) {
-      Id from = at;
-      List<RaftGroup> here =
-          all.stream().filter(group -> group.replica.range().from().equals(from)).toList();
-      if (here.size() != 1 || (i > 0 && at.equals(begin))) {
-        return false;
-      }
-      at = here.get(0).replica.range().to();
-    }
-    return at.equals(begin);
-  }
-
   /** Runs until the ring is settled; looks every 50 ms. */
   boolean settles(Duration limit) {
     long end = simulation.now() + limit.toNanos();
@@ -520,86 +457,23 @@ public final class Cluster {
     return true;
   }
 
-  /** Whether every arc is where the ring would have it, and all of its members agree. */
+  List<RaftGroup> leaders() {
+    return inspector.leaders();
+  }
+
+  boolean coversCircleOnce() {
+    return inspector.coversCircleOnce();
+  }
+
   boolean isSettled() {
-    return coversCircleOnce() && leaders().stream().allMatch(this::isSettled) && noStrays();
+    return inspector.isSettled();
   }
 
-  private boolean isSettled(RaftGroup leader) {
-    int wanted = Math.min(config.replicas(), live().size());
-    Configuration now = leader.replica.configuration();
-    Id at = leader.replica.range().from();
-    boolean placed =
-        now.learners().isEmpty()
-            && now.voters().size() == wanted
-            && leader.replica.node.ring.leafSet().closest(at).equals(leader.replica.node.self());
-    return placed
-        && now.voters().stream()
-            .allMatch(
-                voter -> {
-                  Node node = nodes.get(voter.id());
-                  return node.up
-                      && Configuration.same(node.peer, voter)
-                      && node.groups().stream()
-                          .anyMatch(
-                              group ->
-                                  group.replica.arc == leader.replica.arc
-                                      && !group.replica.isInstalling()
-                                      && group.replica.applied() == leader.replica.log.last());
-                });
-  }
-
-  private boolean noStrays() {
-    long replicas = live().stream().mapToLong(node -> node.groups().size()).sum();
-    long members =
-        leaders().stream().mapToLong(g -> g.replica.configuration().voters().size()).sum();
-    return replicas == members;
-  }
-
-  /** Whether every replica of an arc holds the same records. */
   boolean replicasAgree() {
-    for (RaftGroup leader : leaders()) {
-      List<ArcStorage.StoredRecord> reference = records(leader, leader.replica.range());
-      for (Peer voter : leader.replica.configuration().voters()) {
-        for (RaftGroup group : nodes.get(voter.id()).groups()) {
-          if (group.replica.arc == leader.replica.arc
-              && !records(group, leader.replica.range()).equals(reference)) {
-            return false;
-          }
-        }
-      }
-    }
-    return true;
-  }
-
-  private static List<ArcStorage.StoredRecord> records(RaftGroup group, Arc arc) {
-    return group.replica.node.storage.scan(arc, Optional.empty(), Integer.MAX_VALUE);
+    return inspector.replicasAgree();
   }
 
   String describe() {
-    StringBuilder text = new StringBuilder("seed " + simulation.seed() + "\n");
-    for (Node node : live()) {
-      text.append(node.number).append(' ').append(node.peer).append('\n');
-      for (RaftGroup group : node.groups()) {
-        text.append(
-            String.format(
-                "  %x %s term %d %s leader %s gen %d voters %s learners %s log %d-%d commit %d"
-                    + " applied %d%s%n",
-                group.replica.arc,
-                group.replica.range(),
-                group.replica.term(),
-                group.replica.isLeader() ? "LEADS" : "",
-                group.replica.leader().map(Peer::toString).orElse("-"),
-                group.replica.generation(),
-                group.replica.configuration().voters(),
-                group.replica.configuration().learners(),
-                group.replica.log.base(),
-                group.replica.log.last(),
-                group.replica.commit(),
-                group.replica.applied(),
-                group.replica.isInstalling() ? " installing" : ""));
-      }
-    }
-    return text.toString();
+    return inspector.describe();
   }
 }

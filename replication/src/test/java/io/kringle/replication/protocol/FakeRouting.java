@@ -25,7 +25,6 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 
 /**
  * Routing in one hop, to whom the ring view of the sender takes for the owner; beyond its leaves,
@@ -46,9 +45,6 @@ public final class FakeRouting implements Routing {
   private final Map<Class<?>, DeliveryHandler<?>> handlers = new HashMap<>();
   private final Map<Long, Asked> asked = new TreeMap<>();
   private long numbers;
-
-  /** What this node knows nothing of, as one of an older build. */
-  Predicate<Message> unknown = message -> false;
 
   private record Asked(Peer peer, Consumer<Result<Message>> done) {}
 
@@ -124,7 +120,7 @@ public final class FakeRouting implements Routing {
 
   @SuppressWarnings("unchecked")
   private <M extends Message> void deliver(Peer from, Request request, M body) {
-    if (unknown.test(body) || !handlers.containsKey(body.getClass())) {
+    if (!handlers.containsKey(body.getClass())) {
       answer(from, new Reply(request.number(), Bytes.of(new byte[1])));
       return;
     }

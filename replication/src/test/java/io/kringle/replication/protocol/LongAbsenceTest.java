@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.Versioned;
-import io.kringle.replication.messages.ClientMessage;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import java.time.Duration;
@@ -20,7 +19,6 @@ final class LongAbsenceTest {
 
   private Cluster cluster;
 
-  /** As an older build has it. */
   private static final ReplicationConfig UNMERGED =
       ReplicationConfig.DEFAULT.withMergeAfter(Duration.ZERO);
 
@@ -61,19 +59,6 @@ final class LongAbsenceTest {
     assertThat(cluster.replicasAgree()).isTrue();
     assertThat(away.get("k").map(Versioned::value))
         .isEqualTo(Result.ok(Optional.of(Bytes.utf8("v"))));
-  }
-
-  @ParameterizedTest
-  @ValueSource(longs = {1, 2, 3, 4})
-  void itLearnsThatFromNodesOfAnOlderBuildAsWell(long seed) {
-    Cluster old = new Cluster(seed, UNMERGED);
-    old.unknown = ClientMessage.ConfigurationRequest.class::isInstance;
-    Cluster.Node away = awayWhileOthersReplaceItsFellows(old, seed % 2 == 0);
-
-    away.restart();
-
-    assertThat(cluster.settles(LIMIT)).as(cluster::describe).isTrue();
-    assertThat(cluster.replicasAgree()).isTrue();
   }
 
   @ParameterizedTest

@@ -99,9 +99,6 @@ final class TotalApplicationTest {
       if (entry instanceof Entry.Put put) {
         return machine.apply(index, put, configuration).orElseThrow().toString();
       }
-      if (entry instanceof Entry.AddItem item) {
-        return result(index, item.items(), configuration);
-      }
       if (entry instanceof Entry.AddItems items) {
         return machine.ledgers().apply(index, items, arc).orElseThrow().toString();
       }
@@ -161,16 +158,7 @@ final class TotalApplicationTest {
       case 3 ->
           new Entry.Collect(
               1, List.of(new Entry.Tombstone(key, number.getAsLong(), number.getAsLong())));
-      case 4 ->
-          new Entry.AddItem(
-              1,
-              op,
-              ledger,
-              random.nextBoolean() ? LedgerMessage.Add.ANYWHERE : number.getAsLong(),
-              value,
-              number.getAsLong(),
-              number.getAsLong());
-      case 5 -> {
+      case 4, 5 -> {
         int count = 1 + random.nextInt(5);
         yield new Entry.AddItems(
             1,

@@ -179,15 +179,12 @@ public final class LogApplier {
       Optional<ClientMessage.Reply> reply = machine.apply(index, put, configuration);
       reply.ifPresentOrElse(
           each -> effects.outcomes().add(new Outcome(index, each)),
-          () -> damaged(put.write().key()));
+          () -> replica.damaged(Id.ofKey(put.write().key())));
       compaction.applied(put.write().value().map(Bytes::size).orElse(0));
       return reply.isPresent();
     }
     if (entry instanceof Entry.AddItems items) {
       return applyToLedger(index, items, configuration.arc(), effects);
-    }
-    if (entry instanceof Entry.AddItem alone) {
-      return applyToLedger(index, alone.items(), configuration.arc(), effects);
     }
     if (entry instanceof Entry.KeepItems keep) {
       return applyToLedger(index, keep, configuration.arc(), effects);
@@ -198,7 +195,7 @@ public final class LogApplier {
       return true;
     }
     if (entry instanceof Entry.Expire expire && !machine.apply(index, expire, configuration)) {
-      damaged(expire.key());
+      replica.damaged(Id.ofKey(expire.key()));
       return false;
     }
     if (entry instanceof Entry.Collect collect) {
@@ -215,23 +212,16 @@ public final class LogApplier {
     items.payloads().forEach(payload -> compaction.applied(payload.size()));
     replies.ifPresentOrElse(
         all -> all.forEach(each -> effects.outcomes().add(new Outcome(index, each))),
-        () -> damaged(items.ledger()));
+        () -> replica.damaged(items.ledger()));
     return replies.isPresent();
   }
 
   private boolean applyToLedger(long index, Entry.KeepItems keep, Arc arc, Effects effects) {
     Optional<ClientMessage.Reply> reply = machine.ledgers().apply(index, keep, arc);
     reply.ifPresentOrElse(
-        each -> effects.outcomes().add(new Outcome(index, each)), () -> damaged(keep.ledger()));
+        each -> effects.outcomes().add(new Outcome(index, each)),
+        () -> replica.damaged(keep.ledger()));
     return reply.isPresent();
-  }
-
-  private void damaged(String key) {
-    damaged(Id.ofKey(key));
-  }
-
-  private void damaged(Id id) {
-    replica.damaged(id);
   }
 
   /** Stores what was applied. If that fails, the replica is over: it would apply more over less. */
@@ -300,7 +290,11 @@ public final class LogApplier {
   private void split(long index, Entry.Split split, Configuration before) {
     long number = PastSplit.numberOfHalf(replica.arc, index);
     boolean isLost = lost.filter(each -> each.split() == index).isPresent();
-    ArcMeta half = isLost ? emptyHalf(split, before) : half(index, split, before);
+    Configuration other = before.splitOff(split.at());
+    ArcMeta half =
+        isLost
+            ? ArcMeta.toBeFilled(other, split.term())
+            : ArcMeta.startingAt(other, split.term(), index, machine.floor(), replica.clock.now());
     replica.splits.add(new PastSplit(index, split.term(), half.configuration()));
     ArcStorage.Batch batch = node.storage.batch();
     Consumer<Result<Void>> saved = replica.save(batch);
@@ -312,24 +306,5 @@ public final class LogApplier {
     if (replica.isAlive()) {
       listener.split(number, half);
     }
-  }
-
-  private ArcMeta half(long index, Entry.Split split, Configuration before) {
-    return new ArcMeta(
-        before.splitOff(split.at()),
-        split.term(),
-        Optional.empty(),
-        index,
-        split.term(),
-        index,
-        false,
-        Optional.empty(),
-        List.of(),
-        machine.floor(),
-        replica.clock.now());
-  }
-
-  private static ArcMeta emptyHalf(Entry.Split split, Configuration before) {
-    return ArcMeta.toBeFilled(before.splitOff(split.at()), split.term());
   }
 }

@@ -3,7 +3,6 @@ package io.kringle.replication.internal.group;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.Configuration;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -135,24 +134,7 @@ final class ConfigurationLookup {
     }
   }
 
-  /**
-   * A node of an older build does not know this question. It still says whether it leads, and which
-   * members, or which leader it follows.
-   */
   private void answered(Id target, Result<Message> result) {
-    if (result instanceof Result.Failed<Message> failed
-        && failed.failure().kind() == Failure.Kind.NO_SERVICE) {
-      node.routing.ask(
-          target,
-          new ClientMessage.Locate(terms.from(), Optional.empty()),
-          ONCE,
-          located -> heard(target, located));
-    } else {
-      heard(target, result);
-    }
-  }
-
-  private void heard(Id target, Result<Message> result) {
     outstanding.remove(target);
     if (over) {
       return;
@@ -226,8 +208,7 @@ final class ConfigurationLookup {
         Optional.ofNullable(reports.get(voter.id()))
             .filter(each -> Configuration.same(each.by(), voter));
     if (own.isPresent()) {
-      return own.get().equals(report)
-          || (report.vouched().isPresent() && own.get().generation() >= report.generation());
+      return own.get().generation() >= report.generation();
     }
     return Optional.ofNullable(leaders.get(voter.id()))
         .filter(leader -> Configuration.same(leader, report.by()))

@@ -16,7 +16,6 @@ import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,9 +88,6 @@ public final class DiskCheck implements ReplicationContext.Promises {
   /** Arcs that were offered since, and until when their voters have time to answer. */
   private final Map<Long, Long> offered = new TreeMap<>();
 
-  /** In which arcs members were relied on although their disks have lost something. */
-  private final Set<Relied> relied = new LinkedHashSet<>();
-
   /** What is yet to be told, the oldest first. */
   private final Deque<Held> held = new ArrayDeque<>();
 
@@ -107,15 +103,13 @@ public final class DiskCheck implements ReplicationContext.Promises {
   private long timeout = FIRST_TIMEOUT;
 
   /** One life of a node. */
-  private record Name(Id id, long incarnation) {
+  record Name(Id id, long incarnation) {
     static Name of(Peer peer) {
       return new Name(peer.id(), peer.incarnation());
     }
   }
 
   private record Held(Peer member, ReplicationMessage.Promise promise) {}
-
-  private record Relied(Name member, long life, long arc) {}
 
   /**
    * A voter or leader that is asked, since when, what it has last said of its own disk, and which
@@ -253,7 +247,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
   }
 
   /** The arc, if this member votes there, and no more than one besides. */
-  private Optional<RaftGroup> pair(long arc, Peer voter) {
+  Optional<RaftGroup> pair(long arc, Peer voter) {
     return groups.stream()
         .filter(group -> group.replica.arc == arc)
         .filter(group -> group.replica.configuration().votes(voter))
@@ -270,7 +264,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
     return known > start && !goesOn;
   }
 
-  private DiskIntegrity soundness() {
+  DiskIntegrity soundness() {
     if (known > start) {
       return DiskIntegrity.DOUBTED;
     }
@@ -289,63 +283,9 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   // ---- what is heard
 
-  /** Whether a promise may be relied on; if not, its sender is told. */
-  public boolean isReliable(Peer from, ReplicationMessage.Promise promise) {
-    if (promise.disk().isEmpty()) {
-      return true;
-    }
-    long itsLife = promise.disk().get().life();
-    Optional<Long> lost = node.memberDisks.lost(from, promise.disk().get());
-    if (lost.isEmpty()) {
-      return true;
-    }
-    Optional<RaftGroup> pair = pair(promise.arc(), from);
-    if (pair.isPresent()) {
-      rely(pair.get(), from, itsLife);
-    } else {
-      recall(from, itsLife, lost.get());
-    }
-    return pair.isPresent();
-  }
-
-  /** From here on; of what its log had before, nothing is known. */
-  private void rely(RaftGroup pair, Peer member, long itsLife) {
-    Relied now = new Relied(Name.of(member), itsLife, pair.replica.arc);
-    if (!relied.contains(now)) {
-      relied.removeIf(each -> each.life() != itsLife && each.member().equals(now.member()));
-      relied.removeIf(
-          each -> !node.replicas.isFellow(each.member().id(), each.member().incarnation()));
-      relied.add(now);
-      pair.leadership().ifPresent(lead -> lead.forget(member));
-    }
-  }
-
-  private void recall(Peer to, long itsLife, long sequence) {
-    List<Long> sparing = sequence > 0 ? sparing(to) : List.of();
-    node.transmit(to, new DiskMessage.RestartReply(itsLife, sequence, soundness(), sparing));
-  }
-
-  /** The arcs that this node leads, and that do without that voter's records. */
-  private List<Long> sparing(Peer voter) {
-    return groups.stream()
-        .filter(group -> group.replica.configuration().votes(voter))
-        .filter(group -> group.leadership().filter(lead -> lead.spares(voter)).isPresent())
-        .map(group -> group.replica.arc)
-        .limit(DiskMessage.RestartReply.MAX_SPARING)
-        .toList();
-  }
-
-  /** Another node has started anew. */
-  public void returned(Peer from, DiskMessage.RestartNotice message) {
-    DiskState state = new DiskState(message.life(), message.start(), message.start());
-    long lost = node.memberDisks.lost(from, state).orElse(0L);
-    if (lost > 0 && message.goesOn()) {
-      node.memberDisks.goesOn(from, state);
-      groups.forEach(group -> group.leadership().ifPresent(lead -> lead.forget(from)));
-    }
-    node.doubtedMembers.heard(from, message.doubted());
-    recall(from, message.life(), lost);
-    Fellow fellow = fellows.get(Name.of(from));
+  /** Asks a peer that has just restarted again, unless it has replied. */
+  void askAgain(Peer peer) {
+    Fellow fellow = fellows.get(Name.of(peer));
     if (fellow != null && !fellow.hasAnswered()) {
       ask(fellow);
     }
@@ -360,7 +300,10 @@ public final class DiskCheck implements ReplicationContext.Promises {
     if (message.life() != life) {
       return;
     }
-    answered(from, message.disk(), message.sparing());
+    fellows.computeIfPresent(
+        Name.of(from),
+        (name, old) ->
+            new Fellow(old.peer(), old.askedAt(), Optional.of(message.disk()), message.sparing()));
     if (fellows.containsKey(Name.of(from)) || isFellow(from) || groups.isEmpty()) {
       if (message.sequence() > start && goesOn) {
         node.transmit(from, new DiskMessage.RestartNotice(life, start, true, false));
@@ -369,18 +312,6 @@ public final class DiskCheck implements ReplicationContext.Promises {
       }
     }
     look();
-  }
-
-  /** A member is too old to know what was asked, and so knows nothing. */
-  public void notUnderstood(Peer from) {
-    answered(from, DiskIntegrity.SOUND, List.of());
-    look();
-  }
-
-  private void answered(Peer from, DiskIntegrity disk, List<Long> sparing) {
-    fellows.computeIfPresent(
-        Name.of(from),
-        (name, fellow) -> new Fellow(fellow.peer(), fellow.askedAt(), Optional.of(disk), sparing));
   }
 
   private boolean isFellow(Peer peer) {

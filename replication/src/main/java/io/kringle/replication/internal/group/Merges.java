@@ -79,16 +79,10 @@ public final class Merges {
       PastMerge merge, Entry.CommitMerge entry, Replica left, Replica right) {
     long index = Math.max(merge.index(), entry.prepared());
     long term = Math.max(merge.term(), entry.preparedTerm());
-    return new ArcMeta(
+    return ArcMeta.startingAt(
         merge.whole(),
         term,
-        Optional.empty(),
         index,
-        term,
-        index,
-        false,
-        Optional.empty(),
-        List.of(),
         new TombstoneWatermark(
             Math.max(left.floor().index(), right.floor().index()),
             Math.max(left.floor().version(), right.floor().version())),

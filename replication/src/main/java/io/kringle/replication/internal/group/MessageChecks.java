@@ -71,7 +71,7 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
         && (allegedSuccessor().isPresent() || message.generation() > report.generation())
         && group.replica.leader().isEmpty()
         && report.arc() == group.replica.arc
-        && report.isLeaderless();
+        && report.reply().leaderless();
   }
 
   @Override

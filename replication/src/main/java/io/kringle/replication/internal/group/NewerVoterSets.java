@@ -54,7 +54,7 @@ public final class NewerVoterSets {
   private void answered(long arc, Result<Message> result) {
     if (result instanceof Result.Ok<Message> ok) {
       ConfigurationReport.of(ok.value())
-          .flatMap(ConfigurationReport::vouched)
+          .map(ConfigurationReport::reply)
           .filter(told -> told.arc() == arc)
           .ifPresent(told -> latest.merge(arc, told, NewerVoterSets::later));
     }

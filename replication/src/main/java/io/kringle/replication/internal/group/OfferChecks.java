@@ -43,12 +43,7 @@ record OfferChecks(Peer self, Peer sender, SnapshotMessage.InstallSnapshot offer
 
   @Override
   public boolean isUseful(ConfigurationReport report) {
-    boolean isCurrent =
-        report
-            .vouched()
-            .filter(told -> told.newest().generation() < offer.configuration().generation())
-            .isEmpty();
-    return isCurrent
+    return report.reply().newest().generation() >= offer.configuration().generation()
         && report.names(sender)
         && report.names(self)
         && offer.term() - report.term() <= SenderVerification.REACH;

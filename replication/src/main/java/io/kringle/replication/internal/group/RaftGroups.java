@@ -1,8 +1,11 @@
 package io.kringle.replication.internal.group;
 
+import io.kringle.replication.messages.Configuration;
 import io.kringle.ring.Id;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -17,6 +20,9 @@ import java.util.TreeMap;
 public final class RaftGroups {
   private final Map<Long, RaftGroup> byArc = new TreeMap<>();
   private final NavigableMap<Id, RaftGroup> byStart = new TreeMap<>();
+
+  /** The configurations as of the last check for overlaps, which is skipped until one changes. */
+  private final List<Configuration> apart = new ArrayList<>();
 
   /** Adds a group of an arc that has none here. */
   public void add(RaftGroup group) {
@@ -60,5 +66,24 @@ public final class RaftGroups {
         throw new IllegalStateException(group + " is not found by its first id");
       }
     }
+    int count = 0;
+    boolean known = apart.size() == byArc.values().size();
+    for (RaftGroup group : byArc.values()) {
+      group.checkInvariants();
+      known = known && apart.get(count++).equals(group.replica.configurations.applied());
+    }
+    if (!known) {
+      apart.clear();
+      byArc.values().forEach(this::checkApart);
+    }
+  }
+
+  private void checkApart(RaftGroup group) {
+    for (Configuration other : apart) {
+      if (group.replica.range().overlaps(other.arc())) {
+        throw new IllegalStateException(group + " overlaps " + other);
+      }
+    }
+    apart.add(group.replica.configurations.applied());
   }
 }

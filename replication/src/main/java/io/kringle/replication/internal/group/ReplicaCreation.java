@@ -68,18 +68,7 @@ public final class ReplicaCreation {
     if (removed.isPresent()) {
       depose(from, message, removed.get());
     } else if (message instanceof LogMessage.Append append) {
-      node.send(
-          from,
-          new LogMessage.AppendReply(
-              append.arc(),
-              0,
-              append.term(),
-              false,
-              LogMessage.AppendReply.NOTHING,
-              0,
-              0,
-              node.room() == SpaceLevel.OK,
-              false));
+      replyNoReplica(from, append.arc(), append.term());
     } else if (message instanceof SnapshotMessage.InstallSnapshot offer) {
       if (isFree(offer)) {
         verification.invited(from, offer, () -> begin(from, offer));
@@ -158,24 +147,17 @@ public final class ReplicaCreation {
 
   /** A leader of an earlier term than that of this node's removal hears of the later term. */
   private void depose(Peer from, ReplicationMessage message, RemovedReplica removed) {
-    boolean isLeaders =
-        message instanceof LogMessage.Append
-            || message instanceof SnapshotMessage.InstallSnapshot
-            || message instanceof SnapshotMessage.Chunk;
-    if (isLeaders && message.term() < removed.term()) {
-      node.send(
-          from,
-          new LogMessage.AppendReply(
-              message.arc(),
-              0,
-              removed.term(),
-              false,
-              LogMessage.AppendReply.NOTHING,
-              0,
-              0,
-              node.room() == SpaceLevel.OK,
-              false));
+    if (SenderVerification.isOfLeader(message) && message.term() < removed.term()) {
+      replyNoReplica(from, message.arc(), removed.term());
     }
+  }
+
+  private void replyNoReplica(Peer to, long arc, long term) {
+    boolean hasSpace = node.room() == SpaceLevel.OK;
+    node.send(
+        to,
+        new LogMessage.AppendReply(
+            arc, 0, term, false, LogMessage.AppendReply.NOTHING, 0, 0, hasSpace, false));
   }
 
   private boolean isFree(SnapshotMessage.InstallSnapshot offer) {

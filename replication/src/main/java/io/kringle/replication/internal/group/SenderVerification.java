@@ -144,7 +144,7 @@ public final class SenderVerification {
         || (isOfLeader(message) && message.term() < group.replica.term());
   }
 
-  private static boolean isOfLeader(ReplicationMessage message) {
+  static boolean isOfLeader(ReplicationMessage message) {
     return message instanceof LogMessage.Append
         || message instanceof SnapshotMessage.InstallSnapshot
         || message instanceof SnapshotMessage.Chunk;
@@ -238,9 +238,7 @@ public final class SenderVerification {
     Optional<RecoveryFence> claim = report.claimOver(group.replica);
     Optional<PastMerge> successor = about.successor(report);
     List<PastSplit> splits =
-        report.vouched().filter(told -> told.arc() == group.replica.arc).stream()
-            .flatMap(told -> told.splits().stream())
-            .toList();
+        report.arc() == group.replica.arc ? report.reply().splits() : List.of();
     if (claim.isPresent()) {
       LOG.warn("{} was recovered without this replica, which is given up: {}", group, report.by());
       group.giveUp(splits, claim.get().generation());

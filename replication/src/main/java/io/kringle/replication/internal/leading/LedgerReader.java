@@ -7,7 +7,6 @@ import io.kringle.replication.internal.machine.WriteBuffer;
 import io.kringle.replication.messages.LedgerHead;
 import io.kringle.replication.messages.LedgerItems;
 import io.kringle.replication.messages.StorageKeys;
-import io.kringle.replication.messages.Stored;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
@@ -43,10 +42,10 @@ public final class LedgerReader {
     Optional<LedgerItems> found = Optional.empty();
     boolean isDamaged = false;
     for (long first = sequence; first >= lowest && found.isEmpty() && !isDamaged; first--) {
-      WriteBuffer.Found<Stored> here =
-          stored.stored(Stored.class, ledger, StorageKeys.ofItem(ledger, first));
+      WriteBuffer.Found<LedgerItems> here =
+          stored.stored(LedgerItems.class, ledger, StorageKeys.ofItem(ledger, first));
       isDamaged = here.isDamaged();
-      found = here.value().map(LedgerItems::of);
+      found = here.value();
     }
     return sound(ledger, found.filter(items -> items.last() >= sequence));
   }

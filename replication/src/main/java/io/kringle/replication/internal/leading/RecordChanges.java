@@ -125,7 +125,7 @@ final class RecordChanges {
       if (arc.contains(at.id()) && request.matches(at.key())) {
         Optional<StoredState> state = replica.read(at.id(), at.key());
         if (state.isEmpty()) {
-          damaged(at.id());
+          replica.damaged(at.id());
           return Optional.empty();
         }
         WatchMessage.Change change = change(at.key(), state.get(), request);
@@ -154,7 +154,7 @@ final class RecordChanges {
     for (ArcStorage.StoredRecord item : chunk) {
       Optional<Stored> stored = RecordChecksum.open(replica.node.codec, item.record());
       if (stored.isEmpty()) {
-        damaged(item.id());
+        replica.damaged(item.id());
         return Optional.empty();
       }
       if (stored.get() instanceof StoredState state
@@ -187,9 +187,5 @@ final class RecordChanges {
 
   private static int size(WatchMessage.Change change) {
     return change.key().length() + change.value().map(value -> value.size()).orElse(0);
-  }
-
-  private void damaged(Id id) {
-    replica.damaged(id);
   }
 }

@@ -37,7 +37,7 @@ final class RecordReader {
     Optional<StoredState> state = replica.read(id, key);
     if (state.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
-      damaged(id);
+      replica.damaged(id);
     } else if (state.get().isExpired(replica.clock.now())) {
       expireFirst(List.of(key), reply -> read(key, reply), done);
     } else {
@@ -80,7 +80,7 @@ final class RecordReader {
     }
     if (expired.isEmpty()) {
       done.accept(new RecordMessage.ReadAllReply(found, full));
-      damaged.forEach(this::damaged);
+      damaged.forEach(replica::damaged);
     } else {
       expireFirst(expired, reply -> readAll(keys, room, reply), done);
     }
@@ -100,10 +100,6 @@ final class RecordReader {
     } else {
       expireFirst(expired, reply -> browse(browse, reply), done);
     }
-  }
-
-  private void damaged(Id id) {
-    replica.damaged(id);
   }
 
   /** That a record is gone is told when it is decided, or another leader might tell otherwise. */

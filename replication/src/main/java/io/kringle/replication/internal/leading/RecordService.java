@@ -174,15 +174,15 @@ public final class RecordService {
 
   // Questions.
 
-  public void read(String key, Consumer<ClientMessage.Reply> done) {
-    confirm(reply -> reader.read(key, reply), done);
+  public void read(RecordMessage.Read read, Consumer<ClientMessage.Reply> done) {
+    confirm(reply -> reader.read(read.key(), reply), done);
   }
 
   public void readAll(Map<Integer, String> keys, ReadReplies together) {
     confirm(reply -> reader.readAll(keys, together, reply), together::take);
   }
 
-  public void read(LedgerMessage.ReadLedger read, Consumer<ClientMessage.Reply> done) {
+  public void readLedger(LedgerMessage.ReadLedger read, Consumer<ClientMessage.Reply> done) {
     confirm(reply -> ledgerService.read(read, reply), done);
   }
 

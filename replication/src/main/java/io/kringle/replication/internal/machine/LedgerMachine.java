@@ -6,7 +6,6 @@ import io.kringle.replication.messages.LedgerHead;
 import io.kringle.replication.messages.LedgerItems;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.StorageKeys;
-import io.kringle.replication.messages.Stored;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 import java.util.ArrayList;
@@ -118,13 +117,13 @@ public final class LedgerMachine {
     long next = head.first();
     while (next < end) {
       String place = StorageKeys.ofItem(ledger, next);
-      WriteBuffer.Found<Stored> found = draft.find(Stored.class, ledger, place);
+      WriteBuffer.Found<LedgerItems> found = draft.find(LedgerItems.class, ledger, place);
       if (found.isDamaged()) {
         return false;
       }
       // Not there while a later entry that drops it is yet to be applied: then its own index does.
-      forgotten = found.value().map(Stored::index).orElse(index);
-      next = found.value().map(items -> LedgerItems.of(items).last()).orElse(next) + 1;
+      forgotten = found.value().map(LedgerItems::index).orElse(index);
+      next = found.value().map(LedgerItems::last).orElse(next) + 1;
       gone.add(place);
     }
     gone.forEach(place -> draft.remove(ledger, place));

@@ -18,15 +18,16 @@ import io.kringle.replication.messages.StoredState;
 import io.kringle.replication.messages.WatchMessage;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
-import io.kringle.routing.Routing;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * The leader's side of operations. A node that does not lead answers which one does, as far as it
@@ -37,6 +38,9 @@ public final class OperationServer {
 
   private final ReplicationContext node;
   private final RaftGroups groups;
+  private final Map<
+          Class<? extends ClientMessage>, BiConsumer<ClientMessage, Consumer<ClientMessage.Reply>>>
+      handlers = new LinkedHashMap<>();
 
   /** The leaders of arcs that this node owns and has no replica of yet. */
   private final LeaderCache remoteLeaders = new LeaderCache();
@@ -44,55 +48,57 @@ public final class OperationServer {
   public OperationServer(ReplicationContext node, RaftGroups groups) {
     this.node = node;
     this.groups = groups;
+    onLeader(RecordMessage.Read.class, read -> Id.ofKey(read.key()), RecordService::read);
+    onLeader(RecordMessage.ScanRequest.class, RecordMessage.ScanRequest::id, RecordService::browse);
+    onLeader(WatchMessage.WatchRequest.class, WatchMessage.WatchRequest::at, RecordService::watch);
+    onLeader(LedgerMessage.Add.class, LedgerMessage.Add::ledger, RecordService::add);
+    onLeader(LedgerMessage.Retain.class, LedgerMessage.Retain::ledger, RecordService::retain);
+    onLeader(
+        LedgerMessage.ReadLedger.class,
+        LedgerMessage.ReadLedger::ledger,
+        RecordService::readLedger);
+    onLeader(
+        CollectionMessage.CollectionRequest.class,
+        CollectionMessage.CollectionRequest::collection,
+        RecordService::ask);
+    on(RecordMessage.WriteRequest.class, this::write);
+    on(RecordMessage.ReadAll.class, this::readAll);
+    on(RecordMessage.WriteAll.class, this::operateAll);
+    on(RecordMessage.ReadStale.class, (read, reply) -> reply.accept(staleReply(read.key())));
+    on(ClientMessage.Locate.class, this::locate);
+    on(ClientMessage.NeighboursRequest.class, this::neighbours);
+    on(ClientMessage.ConfigurationRequest.class, (request, reply) -> reply.accept(vouch(request)));
   }
 
+  /** Receives the requests of other nodes from now on. */
   public void listen() {
-    Routing routing = node.routing;
-    routing.onDeliver(
-        ClientMessage.Locate.class, (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        RecordMessage.Read.class, (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        RecordMessage.ReadStale.class, (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        RecordMessage.ScanRequest.class, (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        WatchMessage.WatchRequest.class, (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        RecordMessage.WriteRequest.class, (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        RecordMessage.ReadAll.class, (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        RecordMessage.WriteAll.class, (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        LedgerMessage.Add.class, (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        LedgerMessage.ReadLedger.class, (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        ClientMessage.NeighboursRequest.class,
-        (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        ClientMessage.ConfigurationRequest.class,
-        (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        CollectionMessage.CollectionRequest.class,
-        (delivery, request, to) -> serve(request, to::reply));
-    routing.onDeliver(
-        LedgerMessage.Retain.class, (delivery, request, to) -> serve(request, to::reply));
+    handlers.forEach(
+        (type, handler) ->
+            node.routing.onDeliver(
+                type, (delivery, request, to) -> handler.accept(request, to::reply)));
+  }
+
+  private <M extends ClientMessage> void on(
+      Class<M> type, BiConsumer<M, Consumer<ClientMessage.Reply>> handler) {
+    handlers.put(type, (request, reply) -> handler.accept(type.cast(request), reply));
+  }
+
+  /** Registers a request that only the leader of its id serves. */
+  private <M extends ClientMessage> void onLeader(
+      Class<M> type, Function<M, Id> id, LeaderHandler<M> handler) {
+    on(
+        type,
+        (request, reply) ->
+            leading(id.apply(request), reply)
+                .ifPresent(here -> handler.serve(here, request, reply)));
+  }
+
+  private interface LeaderHandler<M> {
+    void serve(RecordService service, M request, Consumer<ClientMessage.Reply> reply);
   }
 
   boolean leads(Id id) {
     return groups.at(id).filter(group -> group.replica.isLeader()).isPresent();
-  }
-
-  /** Whether a replica here leads, with everything applied that was ever decided. */
-  boolean isSettledAt(Id id) {
-    return settled(id).isPresent();
-  }
-
-  /** For how long the replica here has led like that; zero if it does not. */
-  Duration ledFor(Id id) {
-    return settled(id).map(RecordService::settledFor).orElse(Duration.ZERO);
   }
 
   /** The term in which the replica here has led like that. */
@@ -134,44 +140,32 @@ public final class OperationServer {
   }
 
   void serve(ClientMessage request, Consumer<ClientMessage.Reply> reply) {
-    if (request instanceof RecordMessage.WriteRequest operate) {
-      Id id = Id.ofKey(operate.key());
-      leading(id, reply).ifPresent(here -> here.write(id, operate, reply));
-    } else if (request instanceof RecordMessage.Read read) {
-      Id id = Id.ofKey(read.key());
-      leading(id, reply).ifPresent(here -> here.read(read.key(), reply));
-    } else if (request instanceof LedgerMessage.Add add) {
-      leading(add.ledger(), reply).ifPresent(here -> here.add(add, reply));
-    } else if (request instanceof LedgerMessage.Retain retain) {
-      leading(retain.ledger(), reply).ifPresent(here -> here.retain(retain, reply));
-    } else if (request instanceof CollectionMessage.CollectionRequest ask) {
-      leading(ask.collection(), reply).ifPresent(here -> here.ask(ask, reply));
-    } else if (request instanceof LedgerMessage.ReadLedger read) {
-      leading(read.ledger(), reply).ifPresent(here -> here.read(read, reply));
-    } else if (request instanceof RecordMessage.ReadAll all) {
-      readAll(all, reply);
-    } else if (request instanceof RecordMessage.WriteAll all) {
-      operateAll(all, reply);
-    } else if (request instanceof RecordMessage.ScanRequest browse) {
-      leading(browse.id(), reply).ifPresent(here -> here.browse(browse, reply));
-    } else if (request instanceof WatchMessage.WatchRequest watch) {
-      leading(watch.at(), reply).ifPresent(here -> here.watch(watch, reply));
-    } else if (request instanceof RecordMessage.ReadStale read) {
+    Objects.requireNonNull(handlers.get(request.getClass())).accept(request, reply);
+  }
+
+  private void write(RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> reply) {
+    Id id = Id.ofKey(request.key());
+    leading(id, reply).ifPresent(here -> here.write(id, request, reply));
+  }
+
+  private ClientMessage.Reply staleReply(String key) {
+    Optional<Versioned> found = readStale(key);
+    return found.isPresent() ? RecordMessage.ReadReply.of(found.get()) : elsewhere(Id.ofKey(key));
+  }
+
+  private void locate(ClientMessage.Locate request, Consumer<ClientMessage.Reply> reply) {
+    Optional<RaftGroup> group = groups.at(request.id());
+    group.filter(each -> isSuspect(each, request)).ifPresent(each -> each.election.doubtLeader());
+    if (leading(request.id(), reply).isPresent()) {
       reply.accept(
-          readStale(read.key())
-              .<ClientMessage.Reply>map(RecordMessage.ReadReply::of)
-              .orElseGet(() -> elsewhere(Id.ofKey(read.key()))));
-    } else if (request instanceof ClientMessage.Locate locate) {
-      Optional<RaftGroup> group = groups.at(locate.id());
-      group.filter(each -> isSuspect(each, locate)).ifPresent(each -> each.election.doubtLeader());
-      leading(locate.id(), reply)
-          .ifPresent(here -> group.ifPresent(each -> reply.accept(located(each))));
-    } else if (request instanceof ClientMessage.NeighboursRequest look) {
-      remoteLeaders.remember(look.arc(), look.leader(), 0);
-      reply.accept(ClientMessage.NeighboursReply.of(node.ring.leafSet()));
-    } else if (request instanceof ClientMessage.ConfigurationRequest vouch) {
-      reply.accept(vouch(vouch));
+          new ClientMessage.Located(node.self(), ArcHealthCheck.status(group.orElseThrow())));
     }
+  }
+
+  private void neighbours(
+      ClientMessage.NeighboursRequest request, Consumer<ClientMessage.Reply> reply) {
+    remoteLeaders.remember(request.arc(), request.leader(), 0);
+    reply.accept(ClientMessage.NeighboursReply.of(node.ring.leafSet()));
   }
 
   private ClientMessage.Reply vouch(ClientMessage.ConfigurationRequest vouch) {
@@ -257,9 +251,5 @@ public final class OperationServer {
             ? group.get().replica.leader()
             : remoteLeaders.find(id).map(LeaderCache.Known::leader);
     return new ClientMessage.NotLeader(leader, others);
-  }
-
-  private ClientMessage.Located located(RaftGroup group) {
-    return new ClientMessage.Located(node.self(), ArcHealthCheck.status(group));
   }
 }

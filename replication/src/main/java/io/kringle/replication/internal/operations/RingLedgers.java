@@ -4,6 +4,7 @@ import io.kringle.Retention;
 import io.kringle.replication.Ledgers;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.leading.RecordService;
 import io.kringle.replication.messages.ClientMessage;
 import io.kringle.replication.messages.LedgerMessage;
 import io.kringle.replication.messages.OpId;
@@ -138,12 +139,12 @@ public final class RingLedgers implements Ledgers {
 
   @Override
   public boolean leads(Id ledger) {
-    return server.isSettledAt(ledger);
+    return server.settled(ledger).isPresent();
   }
 
   @Override
   public Duration ledFor(Id ledger) {
-    return server.ledFor(ledger);
+    return server.settled(ledger).map(RecordService::settledFor).orElse(Duration.ZERO);
   }
 
   @Override

@@ -14,7 +14,6 @@ import io.kringle.replication.messages.SnapshotMessage;
 import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Result;
 import io.kringle.ring.Timer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -224,7 +223,7 @@ public final class Repair {
     ArcStorage.Batch batch = node.storage.batch();
     removeOwn(part, reply, batch);
     reply.records().forEach(item -> batch.putRecord(item.id(), item.key(), item.record()));
-    node.storage.commit(batch, this::stored);
+    node.storage.commit(batch, replica::checked);
     if (!replica.isAlive()) {
       return;
     }
@@ -277,9 +276,5 @@ public final class Repair {
 
   private static byte[] utf8(String key) {
     return key.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private void stored(Result<Void> result) {
-    replica.checked(result);
   }
 }

@@ -1,0 +1,92 @@
+package io.kringle.replication.internal.group;
+
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.messages.DiskMessage;
+import io.kringle.replication.messages.DiskState;
+import io.kringle.replication.messages.ReplicationMessage;
+import io.kringle.ring.Peer;
+import java.util.Collection;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Detects peers whose disks have lost writes, ignores their promises, and tells them how far their
+ * storage once was. This is the answering side of {@link DiskCheck}.
+ */
+public final class PeerDiskCheck {
+  private final ReplicationContext node;
+  private final Collection<RaftGroup> groups;
+  private final DiskCheck own;
+
+  /** The two-voter arcs in which a member is trusted although its disk has lost writes. */
+  private final Set<Relied> relied = new LinkedHashSet<>();
+
+  private record Relied(DiskCheck.Name member, long life, long arc) {}
+
+  public PeerDiskCheck(ReplicationContext node, Collection<RaftGroup> groups, DiskCheck own) {
+    this.node = node;
+    this.groups = groups;
+    this.own = own;
+  }
+
+  /** Whether a promise may be relied on; if not, its sender is told. */
+  public boolean isReliable(Peer from, ReplicationMessage.Promise promise) {
+    if (promise.disk().isEmpty()) {
+      return true;
+    }
+    long itsLife = promise.disk().get().life();
+    Optional<Long> lost = node.memberDisks.lost(from, promise.disk().get());
+    if (lost.isEmpty()) {
+      return true;
+    }
+    Optional<RaftGroup> pair = own.pair(promise.arc(), from);
+    if (pair.isPresent()) {
+      rely(pair.get(), from, itsLife);
+    } else {
+      recall(from, itsLife, lost.get());
+    }
+    return pair.isPresent();
+  }
+
+  /** From here on; of what its log had before, nothing is known. */
+  private void rely(RaftGroup pair, Peer member, long itsLife) {
+    Relied now = new Relied(DiskCheck.Name.of(member), itsLife, pair.replica.arc);
+    if (!relied.contains(now)) {
+      relied.removeIf(each -> each.life() != itsLife && each.member().equals(now.member()));
+      relied.removeIf(
+          each -> !node.replicas.isFellow(each.member().id(), each.member().incarnation()));
+      relied.add(now);
+      pair.leadership().ifPresent(lead -> lead.forget(member));
+    }
+  }
+
+  private void recall(Peer to, long itsLife, long sequence) {
+    List<Long> sparing = sequence > 0 ? sparing(to) : List.of();
+    node.transmit(to, new DiskMessage.RestartReply(itsLife, sequence, own.soundness(), sparing));
+  }
+
+  /** The arcs that this node leads, and that do without that voter's records. */
+  private List<Long> sparing(Peer voter) {
+    return groups.stream()
+        .filter(group -> group.replica.configuration().votes(voter))
+        .filter(group -> group.leadership().filter(lead -> lead.spares(voter)).isPresent())
+        .map(group -> group.replica.arc)
+        .limit(DiskMessage.RestartReply.MAX_SPARING)
+        .toList();
+  }
+
+  /** Another node has started anew. */
+  public void returned(Peer from, DiskMessage.RestartNotice message) {
+    DiskState state = new DiskState(message.life(), message.start(), message.start());
+    long lost = node.memberDisks.lost(from, state).orElse(0L);
+    if (lost > 0 && message.goesOn()) {
+      node.memberDisks.goesOn(from, state);
+      groups.forEach(group -> group.leadership().ifPresent(lead -> lead.forget(from)));
+    }
+    node.doubtedMembers.heard(from, message.doubted());
+    recall(from, message.life(), lost);
+    own.askAgain(from);
+  }
+}

@@ -1,0 +1,65 @@
+package io.kringle.replication.internal.group;
+
+import io.kringle.replication.internal.ReplicationContext;
+import io.kringle.replication.internal.consensus.Leadership;
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Peer;
+import io.kringle.ring.RingListener;
+import java.time.Duration;
+import java.util.List;
+
+/** Passes changes of the ring's membership on to the Raft groups of this node. */
+public final class RingObserver implements RingListener {
+  private final ReplicationContext node;
+  private final RaftGroups groups;
+  private final RecoveryFencing claims;
+
+  public RingObserver(ReplicationContext node, RaftGroups groups, RecoveryFencing claims) {
+    this.node = node;
+    this.groups = groups;
+    this.claims = claims;
+  }
+
+  @Override
+  public void joined() {
+    groups.all().forEach(group -> group.absenceNotices.tellOthers(Duration.ZERO));
+  }
+
+  @Override
+  public void leafSetChanged(LeafSet before, LeafSet after) {
+    for (RaftGroup group : List.copyOf(groups.all())) {
+      group.leadership().ifPresent(Leadership::govern);
+    }
+  }
+
+  @Override
+  public void arrived(Peer peer) {
+    node.leavingPeers.remove(peer);
+    node.deadSince.remove(peer.id());
+    if (node.absences.hasWordOf(peer)) {
+      node.absences.remove(peer);
+      groups.all().forEach(group -> group.leadership().ifPresent(lead -> lead.returned(peer)));
+    }
+    claims.arrived(peer);
+  }
+
+  @Override
+  public void met(Peer peer) {
+    node.presence.met(peer);
+  }
+
+  @Override
+  public void lost(Peer peer) {
+    node.presence.lost(peer);
+  }
+
+  @Override
+  public void departed(Peer peer, boolean inherited) {
+    if (!node.ring.isFailed(peer.id()) && !node.absences.contains(peer)) {
+      node.leavingPeers.add(peer, node.world.now());
+    }
+    for (RaftGroup group : List.copyOf(groups.all())) {
+      group.election.look();
+    }
+  }
+}
