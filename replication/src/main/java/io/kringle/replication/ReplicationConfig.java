@@ -4,8 +4,8 @@ import static io.kringle.ring.SettingRules.require;
 import static io.kringle.ring.SettingRules.requirePositive;
 import static io.kringle.ring.SettingRules.requireTime;
 import static io.kringle.ring.SettingRules.requireTimeOrZero;
-import static io.kringle.ring.SettingRules.requireWithin;
 
+import io.kringle.ring.Ranges;
 import java.time.Duration;
 
 /**
@@ -63,7 +63,7 @@ public record ReplicationConfig(
 
   /** Checks the ranges. */
   public ReplicationConfig {
-    requireWithin("replicas", replicas, 1, MAX_REPLICAS);
+    Ranges.within("replicas", replicas, 1, MAX_REPLICAS);
     requireTime("replace-after", replaceAfter);
     requireTime("quorum-timeout", quorumTimeout);
     require(

@@ -35,4 +35,16 @@ public final class BackOff {
     meanNanos = meanNanos > maxMeanNanos / 2 ? maxMeanNanos : 2 * meanNanos;
     return Duration.ofNanos(wait);
   }
+
+  /** Returns a random duration between half and one and a half of {@code mean}. */
+  public static Duration jitter(Duration mean, RandomGenerator random) {
+    long nanos = mean.toNanos();
+    return Duration.ofNanos(nanos / 2 + random.nextLong(nanos));
+  }
+
+  /** Returns {@code delay} times {@code factor}, but at most {@code max}. */
+  public static Duration grow(Duration delay, int factor, Duration max) {
+    Duration longer = delay.multipliedBy(factor);
+    return longer.compareTo(max) < 0 ? longer : max;
+  }
 }

@@ -58,11 +58,6 @@ public final class SettingRules {
     require(value >= 1, setting, "must be at least 1", value);
   }
 
-  /** Refuses a number that is not within the two, both included. */
-  public static void requireWithin(String setting, long value, long min, long max) {
-    require(value >= min && value <= max, setting, "must be between " + min + " and " + max, value);
-  }
-
   /** Refuses a duration that is shorter than another one. */
   public static void requireNotShorter(String setting, Duration value, String than, Duration min) {
     require(

@@ -2,6 +2,7 @@ package io.kringle.routing;
 
 import io.kringle.ring.Deadline;
 import io.kringle.ring.Deadlines;
+import io.kringle.ring.DeferredCalls;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Invariant;
 import io.kringle.ring.LeafSet;
@@ -59,7 +60,7 @@ final class Forwarder {
   private final Acknowledgements acknowledgements;
   private final UnacknowledgedHops unacknowledged;
   private final Deadlines deadlines;
-  private final DeferredTasks deferred;
+  private final DeferredCalls deferred;
   private final OriginRetransmitter custody;
   private final RouterCounters counters;
   private final int maxResting;
@@ -74,7 +75,7 @@ final class Forwarder {
       Acknowledgements acknowledgements,
       UnacknowledgedHops unacknowledged,
       Deadlines deadlines,
-      DeferredTasks deferred,
+      DeferredCalls deferred,
       OriginRetransmitter custody,
       RouterCounters counters,
       RouterConfig config) {
@@ -95,7 +96,7 @@ final class Forwarder {
           @Override
           public void leafSetChanged(LeafSet before, LeafSet after) {
             if (!resting.isEmpty()) {
-              deferred.run(Forwarder.this::wakeAll);
+              deferred.add(Forwarder.this::wakeAll);
             }
           }
         });
@@ -107,12 +108,12 @@ final class Forwarder {
    */
   void begin(RoutedMessage journey) {
     if (journey.holder().filter(ring.self()::equals).isPresent()) {
-      deferred.run(() -> localDelivery.deliver(journey));
+      deferred.add(() -> localDelivery.deliver(journey));
       return;
     }
     Optional<Peer> next = next(journey);
     if (next.isEmpty() || upcalls.hookOf(journey).isPresent()) {
-      deferred.run(() -> proceed(journey));
+      deferred.add(() -> proceed(journey));
     } else {
       send(journey, next.get());
     }
@@ -121,7 +122,7 @@ final class Forwarder {
   /** Starts a request to one peer. */
   void begin(RoutedMessage journey, Peer to) {
     if (to.id().equals(ring.self().id())) {
-      deferred.run(() -> localDelivery.deliver(journey));
+      deferred.add(() -> localDelivery.deliver(journey));
     } else {
       send(journey, to);
     }

@@ -1,11 +1,11 @@
 package io.kringle.routing;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Stuck;
 import java.time.Duration;
-import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -28,7 +28,7 @@ final class OriginRetransmitter {
   private final World world;
   private final Peer self;
   private final Consumer<RoutedMessage> again;
-  private final Set<Long> givenBack = new LinkedHashSet<>();
+  private final Set<Long> givenBack = BoundedMap.newSet(MAX_SIZE);
 
   /**
    * Custody of nothing yet.
@@ -51,9 +51,6 @@ final class OriginRetransmitter {
   /** A message that began here waits elsewhere. */
   void givenBack(Stuck stuck) {
     if (givenBack.add(stuck.request())) {
-      if (givenBack.size() > MAX_SIZE) {
-        givenBack.remove(givenBack.iterator().next());
-      }
       world.after(
           UNTIL_AGAIN,
           () -> again.accept(RoutedMessage.back(stuck.key(), self, stuck.request(), stuck.body())));

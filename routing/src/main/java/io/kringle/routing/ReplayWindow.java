@@ -1,8 +1,8 @@
 package io.kringle.routing;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import java.util.BitSet;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -17,7 +17,7 @@ final class ReplayWindow {
   static final int MAX_BLOCKS = 8_192;
   static final int BLOCK = 1_024;
 
-  private final Map<Block, BitSet> blocks = new LinkedHashMap<>();
+  private final Map<Block, BitSet> blocks = new BoundedMap<>(MAX_BLOCKS);
 
   private record Block(Id origin, long place) {}
 
@@ -26,9 +26,6 @@ final class ReplayWindow {
     BitSet seen =
         blocks.computeIfAbsent(
             new Block(origin, Math.floorDiv(request, BLOCK)), none -> new BitSet(BLOCK));
-    if (blocks.size() > MAX_BLOCKS) {
-      blocks.remove(blocks.keySet().iterator().next());
-    }
     int bit = Math.floorMod(request, BLOCK);
     boolean isNew = !seen.get(bit);
     seen.set(bit);

@@ -3,6 +3,7 @@ package io.kringle.routing;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Deadlines;
+import io.kringle.ring.DeferredCalls;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
@@ -66,7 +67,7 @@ public final class Router implements Routing {
   private final RouterConfig config;
   private final RouterCounters counters = new RouterCounters();
   private final SequenceGenerator sequences;
-  private final DeferredTasks deferred;
+  private final DeferredCalls deferred;
   private final Deadlines deadlines;
   private final RoundTrips trips;
   private final RoutingTable table;
@@ -103,7 +104,7 @@ public final class Router implements Routing {
     this.trust = defence.trust();
     trips = new RoundTrips(config.ackDelay());
     sequences = new SequenceGenerator(world.random());
-    deferred = new DeferredTasks(world);
+    deferred = new DeferredCalls(world);
     deadlines = new Deadlines(world);
     table = new RoutingTable(self.id(), trips);
     nextHop = new NextHop(ring, table);
@@ -190,7 +191,7 @@ public final class Router implements Routing {
   }
 
   private void fail(Failure failure, Consumer<Result<Message>> done) {
-    deferred.run(() -> done.accept(Result.failed(failure)));
+    deferred.add(() -> done.accept(Result.failed(failure)));
   }
 
   @Override
@@ -333,7 +334,7 @@ public final class Router implements Routing {
   private final class Own implements LocalDelivery.OwnAnswers {
     @Override
     public void answered(long request, Result<Bytes> answer) {
-      deferred.run(() -> pending.answered(request, answer));
+      deferred.add(() -> pending.answered(request, answer));
     }
 
     @Override

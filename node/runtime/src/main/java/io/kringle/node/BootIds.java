@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 
@@ -19,7 +20,7 @@ final class BootIds {
   /** A node that is forgotten costs one more round trip. */
   private static final int MAX_SIZE = 1_000;
 
-  private final RecentMap<Id, Long> lives = new RecentMap<>(MAX_SIZE);
+  private final BoundedMap<Id, Long> lives = new BoundedMap<>(MAX_SIZE);
 
   /** A name for the present life of this node: an odd number, and so neither of the above. */
   static long draw(ProtocolStack stack) {
@@ -27,10 +28,10 @@ final class BootIds {
   }
 
   long of(Peer node) {
-    return lives.get(node.id()).orElse(UNKNOWN);
+    return lives.find(node.id()).orElse(UNKNOWN);
   }
 
   void learn(NodeMessage.Misdirected answer) {
-    lives.put(answer.reached().id(), answer.life());
+    lives.putNewest(answer.reached().id(), answer.life());
   }
 }

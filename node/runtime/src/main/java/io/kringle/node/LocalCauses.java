@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import java.lang.ref.SoftReference;
 import java.util.Optional;
@@ -16,8 +17,8 @@ final class LocalCauses {
   private static final int CAPACITY = 4_096;
 
   /** Guarded by the class. */
-  private static final RecentMap<FailedCall, SoftReference<Throwable>> CAUSES =
-      new RecentMap<>(CAPACITY);
+  private static final BoundedMap<FailedCall, SoftReference<Throwable>> CAUSES =
+      new BoundedMap<>(CAPACITY);
 
   /** A failed call, by the facts that both its caller and its handler know. */
   record FailedCall(Id caller, String service, String requestId, int payloadHash, String message) {
@@ -29,10 +30,10 @@ final class LocalCauses {
   private LocalCauses() {}
 
   static synchronized void put(FailedCall call, Throwable cause) {
-    CAUSES.put(call, new SoftReference<>(cause));
+    CAUSES.putNewest(call, new SoftReference<>(cause));
   }
 
   static synchronized Optional<Throwable> get(FailedCall call) {
-    return CAUSES.get(call).map(SoftReference::get);
+    return CAUSES.find(call).map(SoftReference::get);
   }
 }

@@ -5,6 +5,7 @@ import io.kringle.Durability;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
+import io.kringle.ring.Ranges;
 import io.kringle.ring.SettingRules;
 import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.ProofOfWork;
@@ -84,8 +85,7 @@ public record NodeConfig(
   /** Checks the ranges and copies the list. */
   public NodeConfig {
     seeds = List.copyOf(seeds);
-    SettingRules.requireWithin(
-        KnownSettings.ROOT + ".replicas", replicas, 1, ReplicationConfig.MAX_REPLICAS);
+    Ranges.within(KnownSettings.ROOT + ".replicas", replicas, 1, ReplicationConfig.MAX_REPLICAS);
     require(
         expect == 0 || (expect <= seeds.size() && expect > seeds.size() / 2),
         "expect",
@@ -244,8 +244,7 @@ public record NodeConfig(
       Optional<String> issuers) {
     /** Checks the range, and that the files are there together. */
     public Security {
-      SettingRules.requireWithin(
-          KnownSettings.ROOT + ".security.id-work", idWork, 0, ProofOfWork.MAX_BITS);
+      Ranges.within(KnownSettings.ROOT + ".security.id-work", idWork, 0, ProofOfWork.MAX_BITS);
       SettingRules.require(
           certificate.isPresent() == key.isPresent()
               && certificate.isPresent() == issuers.isPresent(),

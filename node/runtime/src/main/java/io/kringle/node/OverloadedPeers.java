@@ -2,6 +2,7 @@ package io.kringle.node;
 
 import io.kringle.node.NodeMessage.ServiceRefused;
 import io.kringle.node.NodeMessage.ServiceRequest;
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
@@ -30,10 +31,10 @@ final class OverloadedPeers {
   private static final long MAX_CLOSED_MILLIS = Duration.ofMinutes(1).toMillis();
 
   private final LongSupplier nanos;
-  private final RecentMap<Asked, Refused> refusals = new RecentMap<>(MAX_SIZE);
+  private final BoundedMap<Asked, Refused> refusals = new BoundedMap<>(MAX_SIZE);
 
   /** When a node failed to stand in for an owner. */
-  private final RecentMap<StandIn, Long> failures = new RecentMap<>(MAX_SIZE);
+  private final BoundedMap<StandIn, Long> failures = new BoundedMap<>(MAX_SIZE);
 
   private record Asked(Id node, String service, int priority) {}
 
@@ -53,7 +54,7 @@ final class OverloadedPeers {
             .toNanos();
     long avoided = Math.max(closed, Math.min(AVOIDED * closed, MAX_AVOIDED_NANOS));
     Refused refused = new Refused(refusal, now + closed, now + avoided);
-    refusals.put(new Asked(node, request.service(), request.priority()), refused);
+    refusals.putNewest(new Asked(node, request.service(), request.priority()), refused);
     return refused;
   }
 
@@ -64,7 +65,7 @@ final class OverloadedPeers {
     }
     long now = nanos.getAsLong();
     return IntStream.rangeClosed(0, request.priority())
-        .mapToObj(priority -> refusals.get(new Asked(node, request.service(), priority)))
+        .mapToObj(priority -> refusals.find(new Asked(node, request.service(), priority)))
         .flatMap(Optional::stream)
         .filter(refused -> refused.avoidedUntil() - now > 0)
         .max(Comparator.comparingLong(refused -> refused.closedUntil() - now));
@@ -86,12 +87,12 @@ final class OverloadedPeers {
    * Notes that a node lacks the service or does not answer: it stands in for no owner for a while.
    */
   void failedToStandIn(Peer node, String service) {
-    failures.put(new StandIn(node, service), nanos.getAsLong());
+    failures.putNewest(new StandIn(node, service), nanos.getAsLong());
   }
 
   boolean mayStandIn(Peer node, String service) {
     return failures
-        .get(new StandIn(node, service))
+        .find(new StandIn(node, service))
         .filter(at -> nanos.getAsLong() - at < MAX_AVOIDED_NANOS)
         .isEmpty();
   }

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.ring.BoundedMap;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 
@@ -20,7 +21,7 @@ final class RetryBudget {
 
   private static final int MAX_SERVICES = 1_000;
 
-  private final RecentMap<String, Integer> saved = new RecentMap<>(MAX_SERVICES);
+  private final BoundedMap<String, Integer> saved = new BoundedMap<>(MAX_SERVICES);
   private final Counter first;
   private final Counter further;
 
@@ -31,17 +32,17 @@ final class RetryBudget {
 
   /** Notes a first try. */
   void earn(String service) {
-    saved.put(service, Math.min(MAX_SAVED, saved.get(service).orElse(AT_FIRST) + 1));
+    saved.putNewest(service, Math.min(MAX_SAVED, saved.find(service).orElse(AT_FIRST) + 1));
     first.increment();
   }
 
   /** Pays for a further try; false if too little is saved. */
   boolean spend(String service) {
-    int left = saved.get(service).orElse(0) - PRICE;
+    int left = saved.find(service).orElse(0) - PRICE;
     if (left < 0) {
       return false;
     }
-    saved.put(service, left);
+    saved.putNewest(service, left);
     further.increment();
     return true;
   }

@@ -1,10 +1,10 @@
 package io.kringle.pubsub.internal;
 
 import io.kringle.pubsub.messages.MessageId;
+import io.kringle.ring.BoundedMap;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -33,7 +33,7 @@ public final class SeenMessages<V> {
   private final TreeSet<Entry<V>> byEnd = new TreeSet<>(Entry.ORDER);
 
   /** Ids whose time is over, the oldest first; {@code capacity} at the most. */
-  private final Set<MessageId> past = new LinkedHashSet<>();
+  private final Set<MessageId> past;
 
   private final long origin;
   private long serial;
@@ -46,6 +46,7 @@ public final class SeenMessages<V> {
    */
   public SeenMessages(int capacity, long now, Consumer<V> forgotten) {
     this.capacity = capacity;
+    this.past = BoundedMap.newSet(capacity);
     this.forgotten = forgotten;
     this.origin = now;
   }
@@ -84,9 +85,6 @@ public final class SeenMessages<V> {
       Entry<V> gone = byEnd.pollFirst();
       entries.remove(gone.id());
       past.add(gone.id());
-      if (past.size() > capacity) {
-        past.remove(past.iterator().next());
-      }
       forgotten.accept(gone.value());
     }
   }

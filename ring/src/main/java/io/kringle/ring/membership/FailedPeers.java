@@ -1,12 +1,11 @@
 package io.kringle.ring.membership;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -19,7 +18,7 @@ import java.util.Optional;
 final class FailedPeers {
   private static final int CAPACITY = 256;
 
-  private final Map<Id, FailedPeer> byId = new LinkedHashMap<>();
+  private final BoundedMap<Id, FailedPeer> byId = new BoundedMap<>(CAPACITY);
   private final long lasts;
 
   private record FailedPeer(Peer peer, long at) {}
@@ -29,11 +28,7 @@ final class FailedPeers {
   }
 
   void add(Peer peer, long now) {
-    byId.remove(peer.id());
-    byId.put(peer.id(), new FailedPeer(peer, now));
-    if (byId.size() > CAPACITY) {
-      byId.remove(byId.keySet().iterator().next());
-    }
+    byId.putNewest(peer.id(), new FailedPeer(peer, now));
   }
 
   /** The peer was heard from. A different life under the same id says nothing of this one. */

@@ -1,5 +1,6 @@
 package io.kringle.ring.membership;
 
+import io.kringle.ring.BackOff;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
@@ -109,8 +110,7 @@ final class GapSearch {
           .forEach(probes::begin);
       pathfinder.get().towards(gap.somewhere(world), gap::holds).ifPresent(probes::begin);
     }
-    Duration twice = interval.multipliedBy(2);
-    interval = twice.compareTo(RAREST) < 0 ? twice : RAREST;
+    interval = BackOff.grow(interval, 2, RAREST);
     schedule();
   }
 

@@ -1,12 +1,12 @@
 package io.kringle.ring.membership;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Event;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -21,8 +21,8 @@ final class LeafReporter {
   private static final Duration RECENT = Duration.ofMinutes(5);
 
   private final World world;
-  private final Map<Id, Peer> absent = new LinkedHashMap<>();
-  private final Map<Peer, Long> diedAt = new LinkedHashMap<>();
+  private final BoundedMap<Id, Peer> absent = new BoundedMap<>(CAPACITY);
+  private final Map<Peer, Long> diedAt = new BoundedMap<>(CAPACITY);
 
   LeafReporter(World world) {
     this.world = world;
@@ -54,9 +54,6 @@ final class LeafReporter {
   void died(Peer peer, String reason) {
     gone(peer);
     diedAt.put(peer, world.now());
-    if (diedAt.size() > CAPACITY) {
-      diedAt.remove(diedAt.keySet().iterator().next());
-    }
     world.report(Event.of("node-dead").with(peer).with("reason", reason));
   }
 
@@ -73,10 +70,6 @@ final class LeafReporter {
   }
 
   private void gone(Peer peer) {
-    absent.remove(peer.id());
-    absent.put(peer.id(), peer);
-    if (absent.size() > CAPACITY) {
-      absent.remove(absent.keySet().iterator().next());
-    }
+    absent.putNewest(peer.id(), peer);
   }
 }

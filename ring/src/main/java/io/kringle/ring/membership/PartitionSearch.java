@@ -1,5 +1,6 @@
 package io.kringle.ring.membership;
 
+import io.kringle.ring.BackOff;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
@@ -130,8 +131,7 @@ final class PartitionSearch {
   }
 
   private void slowDown(Duration max) {
-    Duration twice = interval.multipliedBy(2);
-    interval = twice.compareTo(max) < 0 ? twice : max;
+    interval = BackOff.grow(interval, 2, max);
   }
 
   private void schedule() {

@@ -3,8 +3,8 @@ package io.kringle.ring.membership;
 import static io.kringle.ring.SettingRules.require;
 import static io.kringle.ring.SettingRules.requireNotShorter;
 import static io.kringle.ring.SettingRules.requireTime;
-import static io.kringle.ring.SettingRules.requireWithin;
 
+import io.kringle.ring.Ranges;
 import java.time.Duration;
 
 /**
@@ -79,7 +79,7 @@ public record RingConfig(
     /** Checks the ranges. */
     public Probe {
       requireTime("timeout", timeout);
-      requireWithin("tries", tries, 1, MAX_TRIES);
+      Ranges.within("tries", tries, 1, MAX_TRIES);
       requireTime("remember-dead", rememberDead);
     }
 

@@ -1,14 +1,13 @@
 package io.kringle.ring.tcp;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.tcp.Greeting.Hello;
 import io.netty.util.concurrent.Future;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -31,7 +30,7 @@ final class DuplicateIdResolver {
   private final List<Contest> open = new ArrayList<>();
 
   /** The new addresses of nodes that have moved: other nodes may still know the old ones. */
-  private final Map<Id, Endpoint> moved = new LinkedHashMap<>();
+  private final BoundedMap<Id, Endpoint> moved = new BoundedMap<>(MAX_MOVED);
 
   /** Finds and asks the process that was known first. */
   interface Asking {
@@ -89,11 +88,7 @@ final class DuplicateIdResolver {
   void isGone(Endpoint endpoint) {
     for (Contest duplicateCheck : take(each -> each.first().endpoint().equals(endpoint))) {
       Hello hello = duplicateCheck.hello();
-      moved.remove(hello.id());
-      moved.put(hello.id(), hello.advertised());
-      if (moved.size() > MAX_MOVED) {
-        moved.remove(moved.keySet().iterator().next());
-      }
+      moved.putNewest(hello.id(), hello.advertised());
       duplicateCheck.newcomer().introduction().letIn(hello);
     }
   }

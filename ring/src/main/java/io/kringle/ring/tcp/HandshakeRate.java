@@ -1,11 +1,11 @@
 package io.kringle.ring.tcp;
 
+import io.kringle.ring.BoundedMap;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -22,7 +22,7 @@ final class HandshakeRate {
   private static final int NETWORK_BYTES = 8;
 
   /** When the handshakes of an address will be paid for, in nanoseconds; the latest last. */
-  private final Map<InetAddress, Long> paidAt = new LinkedHashMap<>();
+  private final Map<InetAddress, Long> paidAt = new BoundedMap<>(MAX_SIZE);
 
   /** Counts a handshake, unless the address has begun too many. */
   boolean mayBegin(InetAddress from, long now) {
@@ -31,9 +31,6 @@ final class HandshakeRate {
     long paid = before == null || before - now < 0 ? now : before;
     boolean isAllowed = paid - now < EVERY.toNanos() * CONCURRENCY;
     paidAt.put(network, isAllowed ? paid + EVERY.toNanos() : paid);
-    if (paidAt.size() > MAX_SIZE) {
-      paidAt.remove(paidAt.keySet().iterator().next());
-    }
     return isAllowed;
   }
 

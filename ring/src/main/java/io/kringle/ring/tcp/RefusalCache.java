@@ -1,8 +1,8 @@
 package io.kringle.ring.tcp;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Endpoint;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
@@ -17,7 +17,7 @@ final class RefusalCache {
   private static final Duration FRESH = Duration.ofSeconds(2);
   private static final int MAX_SIZE = 1_024;
 
-  private final Map<Endpoint, Refused> refused = new LinkedHashMap<>();
+  private final Map<Endpoint, Refused> refused = new BoundedMap<>(MAX_SIZE);
 
   private record Refused(ConnectionEnd end, long at) {}
 
@@ -27,9 +27,6 @@ final class RefusalCache {
         end instanceof ConnectionEnd.Refused || end instanceof ConnectionEnd.Untrusted;
     if (isLasting && !refused.containsKey(to)) {
       refused.put(to, new Refused(end, now));
-      if (refused.size() > MAX_SIZE) {
-        refused.remove(refused.keySet().iterator().next());
-      }
     }
   }
 

@@ -1,5 +1,6 @@
 package io.kringle.routing.secure;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Invariant;
@@ -11,7 +12,6 @@ import io.kringle.routing.messages.RoutingMessage.NearestReply;
 import io.kringle.routing.messages.RoutingMessage.NearestRequest;
 import io.kringle.routing.messages.RoutingMessage.SignedNearestReply;
 import io.kringle.routing.messages.RoutingMessage.SignedNearestRequest;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,7 +28,7 @@ public final class AddressBook {
   public static final int MAX_SIZE = 2_048;
 
   private final Optional<PeerSignatures> signatures;
-  private final Map<Id, SignedPeer> checked = new LinkedHashMap<>(16, 0.75f, true);
+  private final Map<Id, SignedPeer> checked = BoundedMap.lru(MAX_SIZE);
 
   public AddressBook(Optional<PeerSignatures> signatures) {
     this.signatures = signatures;
@@ -62,9 +62,6 @@ public final class AddressBook {
       return Verdict.FORGED;
     }
     checked.put(named.peer().id(), named);
-    if (checked.size() > MAX_SIZE) {
-      checked.remove(checked.keySet().iterator().next());
-    }
     return Verdict.GOOD;
   }
 

@@ -1,5 +1,6 @@
 package io.kringle.routing.secure;
 
+import io.kringle.ring.BackOff;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
@@ -71,10 +72,8 @@ final class SelfLookup implements RingListener {
 
   /** Somewhere between half and one and a half intervals from now. */
   private void later() {
-    long nanos = interval.toNanos();
-    world.after(Duration.ofNanos(nanos / 2 + world.random().nextLong(nanos)), this::greet);
-    Duration longer = interval.multipliedBy(TIMES_LONGER);
-    interval = longer.compareTo(LONGEST) < 0 ? longer : LONGEST;
+    world.after(BackOff.jitter(interval, world.random()), this::greet);
+    interval = BackOff.grow(interval, TIMES_LONGER, LONGEST);
   }
 
   /** Of a door the address is known, but not which node is there. */

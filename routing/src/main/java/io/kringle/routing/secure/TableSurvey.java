@@ -1,5 +1,6 @@
 package io.kringle.routing.secure;
 
+import io.kringle.ring.BackOff;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.RingListener;
@@ -43,8 +44,7 @@ final class TableSurvey implements RingListener {
 
   /** Somewhere between half and one and a half intervals from now. */
   private void later() {
-    long nanos = interval.toNanos();
-    world.after(Duration.ofNanos(nanos / 2 + world.random().nextLong(nanos)), this::look);
+    world.after(BackOff.jitter(interval, world.random()), this::look);
   }
 
   private void look() {

@@ -1,5 +1,7 @@
 package io.kringle.routing.table;
 
+import io.kringle.ring.BackOff;
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
@@ -10,7 +12,6 @@ import io.kringle.routing.messages.RoutingMessage.Holders;
 import io.kringle.routing.messages.RoutingMessage.Taken;
 import java.time.Duration;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -44,13 +45,13 @@ public final class Backpointers implements RingListener {
 
   private final World world;
   private final RingView ring;
-  private final Map<Peer, Long> holders = new LinkedHashMap<>();
+  private final Map<Peer, Long> holders = new BoundedMap<>(MAX_SIZE);
   private final Map<Peer, List<Peer>> entrusted = new LinkedHashMap<>();
 
   /**
    * The peers that were told of standing in the table, now or before, and are not known to be dead.
    */
-  private final Set<Peer> told = new LinkedHashSet<>();
+  private final Set<Peer> told = BoundedMap.newSet(MAX_TOLD);
 
   /** The predecessor that has the present list of holders; this node itself if none has. */
   private Peer keeper;
@@ -69,9 +70,6 @@ public final class Backpointers implements RingListener {
   /** Tells a peer that it stands in this node's table, unless it was told before. */
   void tell(Peer entry, long roundTripNanos) {
     if (told.add(entry)) {
-      if (told.size() > MAX_TOLD) {
-        told.remove(told.iterator().next());
-      }
       world.send(entry, new Taken(roundTripNanos / 1_000));
     }
   }
@@ -86,9 +84,6 @@ public final class Backpointers implements RingListener {
     if (holders.put(holder, world.now()) == null) {
       keeper = ring.self();
     }
-    if (holders.size() > MAX_SIZE) {
-      holders.remove(holders.keySet().iterator().next());
-    }
   }
 
   /** A peer is gone: it has no table any more. */
@@ -98,8 +93,7 @@ public final class Backpointers implements RingListener {
 
   /** Somewhere between half and one and a half ticks, so that nodes do not do it all at once. */
   private void entrustLater() {
-    long nanos = TICK.toNanos();
-    world.after(Duration.ofNanos(nanos / 2 + world.random().nextLong(nanos)), this::entrust);
+    world.after(BackOff.jitter(TICK, world.random()), this::entrust);
   }
 
   private void entrust() {

@@ -1,8 +1,8 @@
 package io.kringle.routing.table;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.OptionalLong;
 
@@ -30,7 +30,7 @@ public final class RoundTrips {
   private static final long MAX_TIMEOUT = Duration.ofSeconds(1).toNanos();
 
   private final long ackDelay;
-  private final Map<Id, Estimate> estimates = new LinkedHashMap<>();
+  private final Map<Id, Estimate> estimates = new BoundedMap<>(MAX_PEERS);
 
   public RoundTrips(Duration ackDelay) {
     this.ackDelay = ackDelay.toNanos();
@@ -42,22 +42,15 @@ public final class RoundTrips {
     if (known != null && known.measured) {
       known.add(nanos);
     } else {
-      put(peer, new Estimate(nanos, true));
+      estimates.put(peer, new Estimate(nanos, true));
     }
   }
 
   /** Says how far a peer is by hearsay, unless it was measured. */
   public void suppose(Id peer, long nanos) {
     if (!isMeasured(peer)) {
-      put(peer, new Estimate(Math.max(0, Math.min(MAX_SIZE, nanos)), false));
+      estimates.put(peer, new Estimate(Math.max(0, Math.min(MAX_SIZE, nanos)), false));
     }
-  }
-
-  private void put(Id peer, Estimate estimate) {
-    if (estimates.size() == MAX_PEERS && !estimates.containsKey(peer)) {
-      estimates.remove(estimates.keySet().iterator().next());
-    }
-    estimates.put(peer, estimate);
   }
 
   /** How far a peer is, in nanoseconds there and back; empty if nothing is known of that. */

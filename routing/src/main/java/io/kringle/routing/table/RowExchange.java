@@ -1,5 +1,6 @@
 package io.kringle.routing.table;
 
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
@@ -39,7 +40,7 @@ final class RowExchange {
   private final RingView ring;
   private final RoutingTable table;
   private final RoundTrips trips;
-  private final Map<Id, Long> dead = new LinkedHashMap<>();
+  private final BoundedMap<Id, Long> dead = new BoundedMap<>(MAX_DEAD);
 
   RowExchange(World world, RingView ring, RoutingTable table, RoundTrips trips) {
     this.world = world;
@@ -80,11 +81,7 @@ final class RowExchange {
 
   /** A peer has died; news of it from before that moment is ignored. */
   void died(Peer peer) {
-    dead.remove(peer.id());
-    dead.put(peer.id(), world.now());
-    if (dead.size() > MAX_DEAD) {
-      dead.remove(dead.keySet().iterator().next());
-    }
+    dead.putNewest(peer.id(), world.now());
   }
 
   /**

@@ -1,5 +1,6 @@
 package io.kringle.routing.table;
 
+import io.kringle.ring.BackOff;
 import io.kringle.ring.Deadlines;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
@@ -211,8 +212,7 @@ public final class TableMaintenance implements RingListener {
    * once.
    */
   private void watchLater() {
-    long nanos = TICK.toNanos();
-    world.after(Duration.ofNanos(nanos / 2 + world.random().nextLong(nanos)), this::watch);
+    world.after(BackOff.jitter(TICK, world.random()), this::watch);
   }
 
   private void watch() {

@@ -13,6 +13,7 @@ import io.kringle.pubsub.messages.GroupMessage.Elsewhere;
 import io.kringle.pubsub.messages.GroupMessage.Report;
 import io.kringle.pubsub.messages.GroupMessage.Reported;
 import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
@@ -23,10 +24,8 @@ import io.kringle.routing.AskOptions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -63,7 +62,7 @@ final class GroupMember implements Membership {
   private final Consumer<GroupMember> gone;
 
   /** What it has, by the numbers of the messages. */
-  private final Map<Long, Delivery> inHand = new LinkedHashMap<>();
+  private final BoundedMap<Long, Delivery> inHand = new BoundedMap<>(MAX_IN_HAND);
 
   /** Which delivery of a message it is, from 1, and when it began. */
   private record Delivery(int number, long since) {}
@@ -157,19 +156,10 @@ final class GroupMember implements Membership {
       confirm();
       givenBack.remove(sequence);
       tellingBack.remove(sequence);
-      inHand.remove(sequence);
-      forgetOldest();
-      inHand.put(sequence, new Delivery(Math.max(1, hand.delivery()), context.world().now()));
+      inHand.putNewest(sequence, new Delivery(Math.max(1, hand.delivery()), context.world().now()));
       context.world().after(Duration.ZERO, () -> handle(message));
     }
     return true;
-  }
-
-  /** More than it can have room for is in hand only if the dispatcher has taken some back. */
-  private void forgetOldest() {
-    if (inHand.size() >= MAX_IN_HAND) {
-      inHand.remove(inHand.keySet().iterator().next());
-    }
   }
 
   private boolean isAtWorkOn(GroupMessage.Hand hand) {

@@ -13,11 +13,11 @@ import io.kringle.replication.messages.RecoveryMessage;
 import io.kringle.replication.messages.RepairMessage;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.messages.SnapshotMessage;
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -60,7 +60,7 @@ public final class SenderVerification {
   private final Map<Long, ConfigurationLookup> inFlight = new TreeMap<>();
 
   /** When it may be asked again. One sender's useless word does not keep another's from use. */
-  private final Map<Word, Long> restsUntil = new LinkedHashMap<>();
+  private final Map<Word, Long> restsUntil = new BoundedMap<>(MAX_SIZE);
 
   private final Map<Long, Confirmed> confirmed = new TreeMap<>();
 
@@ -225,9 +225,6 @@ public final class SenderVerification {
 
   private void rest(Word word) {
     restsUntil.put(word, node.world.now() + REST);
-    if (restsUntil.size() > MAX_SIZE) {
-      restsUntil.remove(restsUntil.keySet().iterator().next());
-    }
   }
 
   private void confirm(MessageChecks about, ConfigurationReport report, Runnable again) {

@@ -1,9 +1,9 @@
 package io.kringle.tasks.internal.shard;
 
 import io.kringle.replication.ItemCollections;
+import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.tasks.messages.TaskItem;
-import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
@@ -19,7 +19,7 @@ public final class ShardClocks {
   private static final int MAX_SIZE = 4_096;
 
   private final ItemCollections collections;
-  private final Map<Id, Clock> latest = new LinkedHashMap<>();
+  private final Map<Id, Clock> latest = new BoundedMap<>(MAX_SIZE);
 
   /** No shard was led yet. */
   public ShardClocks(ItemCollections collections) {
@@ -32,9 +32,6 @@ public final class ShardClocks {
     long reached = before != null && before.stored.equals(stored) ? before.reached : stored.time();
     Clock clock = new Clock(collection, stored, reached);
     latest.put(collection, clock);
-    if (latest.size() > MAX_SIZE) {
-      latest.remove(latest.keySet().iterator().next());
-    }
     return clock;
   }
 
