@@ -3,38 +3,37 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * How an anycast or a manycast finds subscribers that accept it.
+ * Options for an anycast or a manycast.
  *
- * @param order in which order subscribers are asked
- * @param timeout how long to look for them; positive, at most {@link #MAX_TIMEOUT}
- * @param idempotent whether several subscribers may handle the message. If so, the next subscriber
- *     is asked when one fails or falls silent after it was asked; otherwise the anycast ends with
- *     {@code OUTCOME_UNKNOWN}
+ * @param order the order in which subscribers are offered the message
+ * @param timeout the maximum time to search for subscribers that accept; positive, at most {@link
+ *     #MAX_TIMEOUT}
+ * @param idempotent whether the message may safely be handled more than once. If true, the next
+ *     subscriber is tried when a subscriber fails or stops responding after the offer. If false,
+ *     the anycast then fails with {@code OUTCOME_UNKNOWN}
  */
 public record AnycastOptions(Order order, Duration timeout, boolean idempotent) {
-  /** The largest {@link #timeout}. */
+  /** The maximum {@link #timeout}. */
   public static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
-  /** Near and idle subscribers first, five seconds, not idempotent. */
+  /** The defaults: {@link Order#NEAR_AND_IDLE}, a timeout of five seconds, not idempotent. */
   public static final AnycastOptions DEFAULT =
       new AnycastOptions(Order.NEAR_AND_IDLE, Duration.ofSeconds(5), false);
 
-  /** The order in which subscribers are asked. */
+  /** The order in which subscribers are offered a message. */
   public enum Order {
     /**
-     * First the subscribers of this node, then those of nodes with a short round trip; idle
-     * subscribers before busy ones. Only a few nodes are compared.
+     * Prefers local subscribers, then subscribers on nodes with a short round-trip time, and idle
+     * subscribers over busy ones. Only a few nodes are compared.
      */
     NEAR_AND_IDLE,
-    /**
-     * In random order. The probabilities are equal as far as the number of subscribers is known.
-     */
+    /** Picks subscribers at random. The choice is uniform if the subscriber counts are current. */
     RANDOM,
-    /** In turn, as far as the number of subscribers is known. */
+    /** Picks subscribers in turn. The rotation is even if the subscriber counts are current. */
     ROUND_ROBIN
   }
 
-  /** Checks the ranges. */
+  /** Validates the arguments. */
   public AnycastOptions {
     if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
@@ -42,17 +41,17 @@ public record AnycastOptions(Order order, Duration timeout, boolean idempotent) 
     }
   }
 
-  /** Returns these options with another order. */
+  /** Returns a copy with the given order. */
   public AnycastOptions withOrder(Order other) {
     return new AnycastOptions(other, timeout, idempotent);
   }
 
-  /** Returns these options with another timeout. */
+  /** Returns a copy with the given timeout. */
   public AnycastOptions withTimeout(Duration other) {
     return new AnycastOptions(order, other, idempotent);
   }
 
-  /** Returns these options for an idempotent message. */
+  /** Returns a copy that declares the message {@link #idempotent}. */
   public AnycastOptions asIdempotent() {
     return new AnycastOptions(order, timeout, true);
   }

@@ -3,16 +3,16 @@ package io.kringle;
 import java.nio.charset.StandardCharsets;
 
 /**
- * A message to all nodes of the ring.
+ * A message sent to all nodes of the ring.
  *
- * @param origin the id of the node that sent it
- * @param payload the content; do not change the array
+ * @param origin the id of the sending node
+ * @param payload the content; the array must not be modified
  */
-// Justification: the bytes are handed over once; such records are not compared.
+// Justification: the array is passed on once, and these records are never compared.
 @SuppressWarnings("ArrayRecordComponent")
 public record BroadcastMessage(String origin, byte[] payload) {
 
-  /** Returns the payload as text. Malformed UTF-8 becomes U+FFFD. */
+  /** Returns the payload decoded as UTF-8. Malformed input is replaced with U+FFFD. */
   public String text() {
     return new String(payload, StandardCharsets.UTF_8);
   }

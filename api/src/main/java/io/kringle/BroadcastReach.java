@@ -1,10 +1,11 @@
 package io.kringle;
 
 /**
- * How many nodes a broadcast has reached.
+ * The result of a broadcast.
  *
- * @param nodes the number of nodes that are known to have got it
- * @param exact whether all parts of the ring have reported. If not, more nodes may have got it
- * @param depth the largest number of hops to a node
+ * @param nodes the number of nodes that are known to have received the message
+ * @param exact whether all parts of the ring have reported. If false, more nodes may have received
+ *     the message
+ * @param depth the maximum number of hops that the message took to reach a node
  */
 public record BroadcastReach(int nodes, boolean exact, int depth) {}

@@ -3,14 +3,13 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * What a {@linkplain KringleService typed service} is told of a request besides its content.
+ * The metadata of a request, passed to the handler of a {@link KringleService}.
  *
- * @param key that the caller has named; of a request to an id, its 40 hexadecimal digits
- * @param id of the request: the same however often it is sent, and that of no other; empty if it
- *     came by {@link KringleServices#ask}
- * @param caller id of the node that the request comes from
- * @param timeLeft how long the caller still waited for an answer when the handler began, as far as
- *     this node knows: its way here is not counted; zero if the caller has given up, and of a
- *     request that came by {@link KringleServices#ask}
+ * @param key the key that the caller specified; for a request sent to an id, the 40 hexadecimal
+ *     digits of that id
+ * @param id the unique id of the request, which stays the same when the request is resent
+ * @param caller the id of the calling node
+ * @param timeLeft the part of the caller's timeout that remained when the handler started, not
+ *     counting the time in transit; zero if the caller has timed out
  */
 public record CallContext(String key, String id, String caller, Duration timeLeft) {}

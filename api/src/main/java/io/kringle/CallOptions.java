@@ -4,58 +4,63 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * How a {@linkplain KringleService typed service} is called.
+ * Options for a call to a {@link KringleService}.
  *
- * @param timeout how long to wait for the answer; a millisecond to {@link #MAX_TIMEOUT}
- * @param idempotencyKey names the request: a service that {@linkplain KringleService#deduplicated
- *     remembers} its answers handles it once, however often it is called. 1 to 256 characters
- * @param priority 0 (first) to 3: a node without {@linkplain KringleService#needs room} refuses the
- *     less urgent ones first
+ * @param timeout the maximum time to wait for the response; from 1 ms to {@link #MAX_TIMEOUT}
+ * @param idempotencyKey identifies the request, so that a {@linkplain KringleService#deduplicated
+ *     deduplicated} service handles it once, no matter how often it is called; 1 to 256 characters
+ * @param priority from 0 (highest) to 3. A node that is short of {@linkplain KringleService#needs
+ *     capacity} rejects requests of lower priority first
  */
 public record CallOptions(Duration timeout, Optional<String> idempotencyKey, int priority) {
-  /** The largest {@link #timeout}. */
+  /** The maximum {@link #timeout}. */
   public static final Duration MAX_TIMEOUT = Duration.ofHours(1);
 
   private static final int MAX_KEY_LENGTH = 256;
   private static final int LOWEST_PRIORITY = 3;
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(1);
 
-  /** Checks the range. */
+  /** Validates the arguments. */
   public CallOptions {
     if (timeout.compareTo(MIN_TIMEOUT) < 0 || timeout.compareTo(MAX_TIMEOUT) > 0) {
       throw new IllegalArgumentException(
-          "timeout must be 1 ms to 1 h, was " + DurationText.of(timeout));
+          "timeout must be between 1 ms and 1 h, was " + DurationText.of(timeout));
     }
     if (priority < 0 || priority > LOWEST_PRIORITY) {
-      throw new IllegalArgumentException("priority is 0 to 3, was " + priority);
+      throw new IllegalArgumentException("priority must be between 0 and 3, was " + priority);
     }
     if (idempotencyKey
         .filter(name -> name.isEmpty() || name.length() > MAX_KEY_LENGTH)
         .isPresent()) {
-      throw new IllegalArgumentException("once has 1 to " + MAX_KEY_LENGTH + " characters");
+      throw new IllegalArgumentException(
+          "idempotencyKey must have 1 to " + MAX_KEY_LENGTH + " characters");
     }
   }
 
-  /** Waits so long for the answer. */
+  /** Returns options with the given timeout, priority 1 and no idempotency key. */
   public static CallOptions timeout(Duration timeout) {
     return new CallOptions(timeout, Optional.empty(), 1);
   }
 
-  /** Has the request handled once, of all with this name and key. */
+  /**
+   * Returns a copy with the given idempotency key. A deduplicated service handles only one of all
+   * requests that have the same routing key and the same idempotency key.
+   */
   public CallOptions idempotencyKey(String name) {
     return new CallOptions(timeout, Optional.of(name), priority);
   }
 
-  /** Is so urgent: 0 (first) to 3, usually 1. */
+  /** Returns a copy with the given priority, from 0 (highest) to 3. Default: 1. */
   public CallOptions priority(int newPriority) {
     return new CallOptions(timeout, idempotencyKey, newPriority);
   }
 
   /**
-   * Waits so long for the answer.
+   * Returns options with the given timeout, priority 1 and no idempotency key.
    *
-   * @param timeout a number and its unit: {@code 500ms}, {@code 90s}, {@code 5m} or {@code 1h}
-   * @throws IllegalArgumentException if it is anything else, or out of range
+   * @param timeout a number and a unit, such as {@code 500ms}, {@code 90s}, {@code 5m} or {@code
+   *     1h}
+   * @throws IllegalArgumentException if the timeout is malformed or out of range
    */
   public static CallOptions timeout(String timeout) {
     return timeout(
@@ -63,7 +68,7 @@ public record CallOptions(Duration timeout, Optional<String> idempotencyKey, int
             .orElseThrow(
                 () ->
                     new IllegalArgumentException(
-                        "a timeout is a time, "
+                        "timeout must be a duration "
                             + DurationText.EXAMPLES
                             + ", not '"
                             + timeout

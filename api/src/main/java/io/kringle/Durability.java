@@ -1,16 +1,16 @@
 package io.kringle;
 
-/** When a replica counts a write as written. */
+/** The point at which a replica acknowledges a write. */
 public enum Durability {
-  /** When it is in the memory of the process. The records end with the process. */
+  /** Acknowledges a write once it is in memory. All records are lost when the process ends. */
   MEMORY,
 
   /**
-   * When the operating system has it. It survives {@code kill -9} of the process, but not a power
-   * cut.
+   * Acknowledges a write once the operating system has it. The write survives {@code kill -9}, but
+   * not a power failure.
    */
   OS,
 
-  /** When the disk has confirmed it. It survives a power cut. */
+  /** Acknowledges a write once it is synced to disk. The write survives a power failure. */
   FSYNC
 }

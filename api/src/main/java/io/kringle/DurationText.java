@@ -5,16 +5,19 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Durations as text: {@code 500ms}, {@code 90s}, {@code 5m}, {@code 2h}, {@code 30d}. */
+/**
+ * Formats and parses durations such as {@code 500ms}, {@code 90s}, {@code 5m}, {@code 2h} and
+ * {@code 30d}.
+ */
 public final class DurationText {
-  /** Examples of the form, for error messages. */
+  /** Examples of the format, for error messages. */
   public static final String EXAMPLES = "such as 500ms, 90s, 5m or 2h";
 
   private static final Pattern FORM = Pattern.compile("([0-9]{1,12})(ms|s|m|h|d)");
 
   private DurationText() {}
 
-  /** Returns a duration as text, in the largest unit that is exact, up to hours. */
+  /** Formats a duration in the largest unit, up to hours, that represents it exactly. */
   public static String of(Duration time) {
     long millis = time.toMillis();
     if (millis % 1_000 != 0) {
@@ -26,7 +29,7 @@ public final class DurationText {
         : seconds % 60 == 0 && seconds > 0 ? seconds / 60 + "m" : seconds + "s";
   }
 
-  /** Reads a duration; empty if the text is malformed. */
+  /** Parses a duration. Returns empty if the text is malformed. */
   public static Optional<Duration> parse(String text) {
     Matcher matcher = FORM.matcher(text);
     if (!matcher.matches()) {

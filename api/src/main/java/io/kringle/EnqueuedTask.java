@@ -1,9 +1,10 @@
 package io.kringle;
 
 /**
- * A task that a majority of its queue's replicas has.
+ * The result of enqueuing a task. A majority of the queue's replicas has stored the task.
  *
- * @param id of the task in its queue, the same for all of its attempts
- * @param isNew false if the queue had a task with the same unique key, which is this one then
+ * @param id the id of the task in its queue, which is the same for all attempts
+ * @param isNew false if the queue already had a task with the same unique key; {@code id} then
+ *     refers to the existing task
  */
 public record EnqueuedTask(String id, boolean isNew) {}

@@ -2,12 +2,13 @@ package io.kringle;
 
 import java.util.concurrent.CompletionStage;
 
-/** The membership of a handler in a group. */
+/** A handler's membership in a consumer group. See {@link KringleTopics#join}. */
 public interface GroupMembership {
 
   /**
-   * Leaves the group. Messages that the handler has not acknowledged go to other members. The stage
-   * completes when the group knows, or could not be told in time. A second call has no effect.
+   * Leaves the group. Messages that the handler has not acknowledged are redelivered to other
+   * members. The stage completes when the group has been notified, or when the notification has
+   * timed out. Further calls have no effect.
    */
   CompletionStage<Void> leave();
 }

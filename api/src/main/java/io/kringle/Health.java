@@ -5,12 +5,13 @@ import java.util.List;
 /**
  * The health of a node.
  *
- * @param isLive whether the node answers. If not, restart its process
- * @param isReady whether the node has joined its ring and can serve all arcs that it keeps. If not,
- *     send requests to other nodes
- * @param problems what is wrong, one line each. It includes the reasons why the node is not live or
- *     not ready
- * @param warnings what an operator should know although nothing is wrong, one line each
+ * @param isLive whether the node responds. If false, restart its process
+ * @param isReady whether the node has joined its ring and can serve all arcs that it stores. If
+ *     false, send requests to other nodes
+ * @param problems the current problems, one line each, including the reasons why the node is not
+ *     live or not ready
+ * @param warnings conditions that are not problems but deserve an operator's attention, one line
+ *     each
  */
 public record Health(
     boolean isLive, boolean isReady, List<String> problems, List<String> warnings) {

@@ -3,12 +3,12 @@ package io.kringle;
 import java.util.OptionalInt;
 
 /**
- * The nodes that keep a key.
+ * The location of a key in the ring.
  *
  * @param key the key
- * @param id the id of the key, 40 hexadecimal digits
- * @param replica the arc that contains the key, as its leader describes it
+ * @param id the id of the key, as 40 hexadecimal digits
+ * @param replica the arc that contains the key, as reported by its leader
  * @param hops the number of hops from this node to the owner of the key; empty if the owner did not
- *     answer
+ *     respond
  */
 public record KeyLocation(String key, String id, NodeInfo.Replica replica, OptionalInt hops) {}

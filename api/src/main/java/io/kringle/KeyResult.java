@@ -3,25 +3,26 @@ package io.kringle;
 import java.util.Optional;
 
 /**
- * The outcome for one key of an operation on many keys: either a value or a failure.
+ * The result for one key of a batch operation: either a value or a failure.
  *
  * @param key the key
  * @param value the result; empty if the operation failed for this key
- * @param failure the failure; empty if there is a value
+ * @param failure the failure; empty if the operation succeeded for this key
  */
 public record KeyResult<T>(String key, Optional<T> value, Optional<KringleException> failure) {
 
-  /** Checks that there is either a value or a failure. */
+  /** Checks that exactly one of value and failure is present. */
   public KeyResult {
     if (value.isPresent() == failure.isPresent()) {
-      throw new IllegalArgumentException(key + " has " + value + " and " + failure);
+      throw new IllegalArgumentException(
+          "the result for " + key + " must have either a value or a failure");
     }
   }
 
   /**
    * Returns the value.
    *
-   * @throws KringleException the failure, if there is no value
+   * @throws KringleException if the operation failed for this key
    */
   public T get() {
     return value.orElseThrow(failure::orElseThrow);

@@ -8,42 +8,43 @@ import java.util.ServiceLoader;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A node of a ring, in this process.
+ * A node of a ring that runs in this process, and the entry point to the API.
  *
  * <pre>{@code
  * try (Kringle node = Kringle.builder().seeds("10.0.0.1:7400").startAndWait()) {
- * node.store().put("greeting", "hello").toCompletableFuture().join();
+ *   node.store().put("greeting", "hello").toCompletableFuture().join();
  * }
  * }</pre>
  *
- * <p><b>Threads.</b> All methods may be called from any thread. Only {@link #close} blocks; all
- * other methods return at once, and give their answer by a stage.
+ * <p><b>Threads.</b> All methods are thread-safe. Only {@link #close} blocks; all other methods
+ * return immediately, and deliver asynchronous results through a {@link CompletionStage}.
  *
- * <p><b>Stages</b> complete on the node's event loop, or on {@link KringleBuilder#callbackExecutor}
- * if one is set. A callback on the event loop must not block: the node does nothing else meanwhile.
- * A callback that is added to a stage which is complete already runs at once, on the thread that
- * adds it. Stages fail with a {@link KringleException}.
+ * <p><b>Stages</b> complete on the node's event loop, or on the {@link
+ * KringleBuilder#callbackExecutor} if one is configured. A callback on the event loop must not
+ * block, because it would stall the whole node. A callback added to a stage that is already
+ * complete runs immediately on the calling thread. Stages fail with a {@link KringleException}.
  *
- * <p>On an event loop, {@code join} and {@code get} of an incomplete stage of a node, or of a stage
- * derived from one, throw {@link IllegalStateException} at once. The operation itself goes on.
- * Waits for other objects, such as a latch or the future of {@code CompletableFuture.allOf}, cannot
- * be refused: the log and {@link #health} report the blocked event loop.
+ * <p>On an event loop, calling {@code join} or {@code get} on an incomplete stage of a node, or on
+ * a stage derived from it, throws {@link IllegalStateException}. The operation itself continues.
+ * The node cannot prevent waiting on other objects, such as a latch or the result of {@code
+ * CompletableFuture.allOf}; the log and {@link #health} then report the blocked event loop.
  *
- * <p><b>Handlers</b> are the application's code that a node calls: services, subscribers, members
- * of groups, watchers, listeners of broadcasts, changes of an update, and tasks of the clock. They
- * may block, as they run on threads of their own: virtual threads on JDK 21 and later. The settings
- * {@code kringle.handlers} limit how many run at a time. Calls of one subscriber, watcher or
- * listener run one after the other, in order. The logger {@code io.kringle.handlers} reports their
- * exceptions at WARN, at a limited rate; that of an update's change goes to its caller instead.
+ * <p><b>Handlers</b> are application code that the node calls: services, subscribers, group
+ * members, watch listeners, broadcast listeners, update functions and clock tasks. Handlers may
+ * block, because they run on separate threads (virtual threads on JDK 21 and later). The {@code
+ * kringle.handlers} settings limit their concurrency. Calls to one subscriber or listener are
+ * sequential and in order. Exceptions thrown by handlers are logged to {@code io.kringle.handlers}
+ * at level WARN, with a rate limit; an exception thrown by an update function goes to the caller
+ * instead.
  *
- * <p>Handlers that are registered through an {@code onLoop()} run on the node's event loop instead.
- * That saves the change of threads, but they must not block. When a handler holds the event loop
- * for more than 50 ms, the log and {@link #health} name it.
+ * <p>Handlers registered through an {@code onLoop()} view run on the node's event loop. They avoid
+ * a thread switch, but must not block. The log and {@link #health} name any handler that occupies
+ * the event loop for more than 50 ms.
  */
 public interface Kringle extends AutoCloseable {
 
   /**
-   * Gives a builder, which takes the settings of a node and starts it.
+   * Returns a new builder that configures and starts a node.
    *
    * @throws IllegalStateException if kringle-node is not on the class path
    */
@@ -53,132 +54,136 @@ public interface Kringle extends AutoCloseable {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "no node can run here: kringle-node is not on the class path"));
+                    "cannot start a node: add kringle-node to the class path"));
   }
 
-  /** Returns the id of this node: 40 hexadecimal digits. */
+  /** Returns the id of this node, as 40 hexadecimal digits. */
   String id();
 
   /** Returns the address at which other nodes reach this node, as {@code host:port}. */
   String endpoint();
 
   /**
-   * Returns the address at which this node serves HTTP, as {@code host:port}; empty if it serves
-   * none.
+   * Returns the address of this node's HTTP server, as {@code host:port}, or empty if HTTP is
+   * disabled.
    */
   Optional<String> httpEndpoint();
 
   /** Returns the replicated key-value store. */
   KringleStore store();
 
-  /** Returns the topics: publish, subscribe and anycast. */
+  /** Returns the API for topics: publish, subscribe, consumer groups and anycast. */
   KringleTopics topics();
 
-  /** Returns the broadcasts: messages to every node of the ring. */
+  /** Returns the API for broadcasts, which send a message to every node of the ring. */
   KringleBroadcasts broadcasts();
 
-  /** Returns the services: requests to the node that owns a key. */
+  /** Returns the API for services, which handle requests on the node that owns a key. */
   KringleServices services();
 
-  /** Returns the task queues: work that is kept until it is done. */
+  /** Returns the API for durable task queues. */
   KringleTasks tasks();
 
-  /** Returns topics and services for the actors of the application's actor system. */
+  /**
+   * Returns an adapter that exposes topics and services to the actors of the given actor system.
+   */
   default KringleActors actors(ActorSystem<?> system) {
     return new KringleActors(system, topics(), services());
   }
 
   /**
-   * Returns the clock of this node. A service that uses no other clock also runs in the virtual
-   * time of a simulation.
+   * Returns this node's clock. Code that uses no other clock also runs in the virtual time of a
+   * simulation.
    */
   KringleClock clock();
 
-  /** Describes this node: its address, its neighbours and the replicas that it keeps. */
+  /** Describes this node: its address, its neighbours and the replicas that it stores. */
   CompletionStage<NodeInfo> describe();
 
   /**
-   * Describes the nodes of the ring, up to 1 000. This node asks one node after the other,
-   * clockwise.
+   * Describes up to 1 000 nodes of the ring, by querying them one at a time in clockwise order.
    *
-   * @param timeout positive; when it is over, the stage completes with the nodes that have answered
-   *     until then
+   * @param timeout positive; when it expires, the stage completes with the nodes that have
+   *     responded so far
    */
   CompletionStage<RingNodes> nodes(Duration timeout);
 
-  /** Finds the nodes that keep a key. The leader of the key's arc answers. */
+  /** Returns the nodes that store a key, as reported by the leader of the key's arc. */
   CompletionStage<KeyLocation> locate(String key);
 
   /**
-   * Recovers an arc that has lost most of its replicas for good: this node's replica goes on
-   * without the other members. Writes that only the other members have are lost. Without consent
-   * nothing changes, and the answer says what a recovery would do.
+   * Recovers an arc that has permanently lost the majority of its replicas. The local replica
+   * continues without the other members, and writes that only those members have are lost. With
+   * {@link RecoveryConsent#DRY_RUN}, nothing changes and the result describes what a recovery would
+   * do.
    *
-   * @param arc the number of the arc, {@link NodeInfo.Replica#number}
-   * @param consent which losses the caller accepts
-   * @return what was found and done; fails with {@code INVALID} if this node keeps no such arc
+   * @param arc the {@linkplain NodeInfo.Replica#number number} of the arc
+   * @param consent the data loss that the caller accepts
+   * @return the state of the arc and whether it was recovered; fails with {@code INVALID} if this
+   *     node has no replica of the arc
    */
   CompletionStage<ArcRecovery> recover(String arc, RecoveryConsent consent);
 
   /**
-   * Returns the health of this node, as HTTP does at {@code /healthz}. The stage never fails, also
-   * when the node is closed, overloaded, or does not answer.
+   * Returns the health of this node, as served at {@code /healthz}. The stage never fails, even if
+   * the node is closed, overloaded or unresponsive.
    */
   CompletionStage<Health> health();
 
-  /** Returns all metrics of this node, in Prometheus' text format. */
+  /** Returns all metrics of this node in the Prometheus text format. */
   CompletionStage<String> metrics();
 
-  /** Returns a registry for the application's own meters. {@link #metrics} includes them. */
+  /** Returns a registry for the application's own meters, which {@link #metrics} includes. */
   MeterRegistry meters();
 
   /**
-   * Returns a stage that completes when the node has stopped. It fails if the node broke down and
-   * could not start again.
+   * Returns a stage that completes when the node has stopped. The stage fails if the node crashed
+   * and could not restart.
    */
   CompletionStage<Void> ended();
 
   /**
-   * Stops the node in order, so that it can come back. For {@code kringle.keep-place}, 5 minutes
-   * unless set, the other nodes keep its place in the replica groups.
+   * Stops the node gracefully, so that it can rejoin later. The other nodes keep it in its replica
+   * groups for {@code kringle.keep-place} (default: 5 minutes).
    *
-   * <p>The node begins no more handlers, and waits for those that run, also at clients of its HTTP
-   * server; after half of {@code kringle.stop-timeout} it interrupts them. Then it stops that
-   * server. New requests to its services go to the next owner of their key at once, and the node
-   * waits as long for the answers to the service calls that it has made. Last, other nodes take
-   * over the arcs that this node leads.
+   * <p>The node stops starting handlers and waits for the running ones, including those in clients
+   * of its HTTP server; it interrupts them after half of {@code kringle.stop-timeout}. It then
+   * stops the HTTP server. New service requests immediately go to the next owner of their key, and
+   * the node waits equally long for the responses to its own service calls. Finally, the node
+   * transfers the leadership of its arcs to other nodes.
    *
-   * @return completes when the node has stopped, at the latest after one and a half times {@code
-   *     kringle.stop-timeout} and a few seconds. A second call only returns such a stage
+   * @return a stage that completes when the node has stopped, at the latest a few seconds after 1.5
+   *     times {@code kringle.stop-timeout}. Further calls only return an equivalent stage
    */
   CompletionStage<Void> stop();
 
   /**
-   * Leaves the ring for good, and stops the node. First, other nodes copy the records that this
-   * node keeps, and take over the arcs that it leads. If that takes more than ten minutes, the node
-   * stays.
+   * Leaves the ring permanently and stops the node. Other nodes first copy this node's records and
+   * take over the leadership of its arcs. If that takes more than ten minutes, the node stays in
+   * the ring.
    *
-   * @return completes when the node has stopped. Fails with {@code REFUSED}, and nothing is
-   *     changed, if arcs would have too few copies; with {@code TIMEOUT} if the node stays because
-   *     time is over; with {@code CLOSED} if {@link #cancelLeave} was called
+   * @return a stage that completes when the node has stopped. It fails with {@code REFUSED},
+   *     without any change, if an arc would be left with too few replicas; with {@code TIMEOUT} if
+   *     the timeout expired and the node stays; and with {@code CLOSED} if {@link #cancelLeave} was
+   *     called
    */
   default CompletionStage<Void> leave() {
     return leave(false, Duration.ofMinutes(10));
   }
 
   /**
-   * Leaves the ring for good, as {@link #leave()} does.
+   * Leaves the ring permanently, like {@link #leave()}.
    *
-   * @param forced whether the node leaves although arcs then have too few copies, or are lost
-   * @param timeout the time for it, positive; when it is over, the node stays
+   * @param forced whether to leave even if arcs are then under-replicated or lost
+   * @param timeout positive; if it expires, the node stays in the ring
    */
   CompletionStage<Void> leave(boolean forced, Duration timeout);
 
   /**
-   * Begins to {@link #leave(boolean, Duration) leave}, and does not wait for the end. {@link
-   * #leaveProgress} tells the progress.
+   * Starts to {@linkplain #leave(boolean, Duration) leave} the ring without waiting for completion.
+   * Use {@link #leaveProgress} to follow the progress.
    *
-   * @return the progress at the beginning; fails with {@code REFUSED}
+   * @return the initial progress; fails with {@code REFUSED} like {@link #leave()}
    */
   CompletionStage<LeaveProgress> startLeave(boolean forced, Duration timeout);
 
@@ -186,17 +191,17 @@ public interface Kringle extends AutoCloseable {
   CompletionStage<LeaveProgress> leaveProgress();
 
   /**
-   * Cancels {@link #leave}, unless the node has left already. The node gets back what it has handed
-   * over.
+   * Cancels {@link #leave}, unless the node has already left. The node takes back the arcs that it
+   * has handed over.
    *
-   * @return the progress when it was cancelled
+   * @return the progress at the time of cancellation
    */
   CompletionStage<LeaveProgress> cancelLeave();
 
   /**
-   * Stops the node as {@link #stop} does, and waits until it has stopped.
+   * Stops the node like {@link #stop}, and blocks until it has stopped.
    *
-   * @throws IllegalStateException on an event loop; the node then keeps running
+   * @throws IllegalStateException if called on an event loop; the node then keeps running
    */
   @Override
   void close();

@@ -12,8 +12,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Topics and services for the actors of the application's actor system. All methods may be called
- * from any thread.
+ * Exposes topics and services to the actors of the application's Akka actor system. All methods are
+ * thread-safe.
  */
 public final class KringleActors {
   private final ActorSystem<?> system;
@@ -47,15 +47,15 @@ public final class KringleActors {
   }
 
   /**
-   * Returns an actor that sends each {@link ServiceCall} to the ring, and replies with the answer.
+   * Returns an actor that sends each {@link ServiceCall} to the ring and replies with the response.
    */
   public ActorRef<ServiceCall> services() {
     return proxy;
   }
 
   /**
-   * Subscribes an actor to a topic. The actor gets each message at once, so its mailbox can grow
-   * without limit. Cancel the subscription when the actor ends.
+   * Subscribes an actor to a topic. Messages are delivered without backpressure, so the actor's
+   * mailbox can grow without bound. Cancel the subscription when the actor terminates.
    */
   public CompletionStage<TopicSubscription> subscribe(
       String topic, ActorRef<TopicMessage> subscriber) {
@@ -63,16 +63,16 @@ public final class KringleActors {
   }
 
   /**
-   * Subscribes an actor that confirms each message by {@link TopicDelivery.Message#done}. No more
-   * messages wait in its mailbox than the options allow. Cancel the subscription when the actor
-   * ends.
+   * Subscribes an actor that acknowledges each message through {@link TopicDelivery.Message#done}.
+   * The options limit the number of messages in its mailbox. Cancel the subscription when the actor
+   * terminates.
    */
   public CompletionStage<TopicSubscription> subscribe(
       String topic, ActorRef<TopicDelivery> subscriber, SubscribeOptions options) {
     return topics.onLoop().subscribe(topic, new ActorHandler(subscriber), options);
   }
 
-  /** Passes the messages of a topic on to an actor. */
+  /** Forwards the messages of a topic to an actor. */
   private record ActorHandler(ActorRef<TopicDelivery> actor) implements TopicHandler {
     @Override
     public void received(TopicMessage message) {
@@ -87,8 +87,8 @@ public final class KringleActors {
     }
 
     @Override
-    public void missed(MissedMessages some) {
-      actor.tell(new TopicDelivery.Missed(some));
+    public void missed(MissedMessages messages) {
+      actor.tell(new TopicDelivery.Missed(messages));
     }
 
     @Override
@@ -98,12 +98,12 @@ public final class KringleActors {
   }
 
   /**
-   * Adds a service to this node that an actor answers.
+   * Registers an actor as the handler of a service on this node.
    *
-   * @param timeout how long to wait for the answer of the actor; after that the caller gets {@code
-   *     REFUSED}
-   * @return removes the service when closed
-   * @throws IllegalArgumentException if this node has a service of that name
+   * @param timeout the maximum time to wait for the actor's response; the call then fails with
+   *     {@code REFUSED}
+   * @return a registration that removes the service when closed
+   * @throws IllegalArgumentException if this node already has a service with this name
    */
   public Registration register(String service, ActorRef<ServedRequest> handler, Duration timeout) {
     return services

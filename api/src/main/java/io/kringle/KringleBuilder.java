@@ -10,25 +10,25 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Takes the settings of a node, and starts it. Not thread-safe.
+ * Configures and starts a node. This class is not thread-safe.
  *
- * <p>A setting has the value of the first of these sources that has one:
+ * <p>Each setting is taken from the first of these sources that defines it:
  *
  * <ol>
  *   <li>this builder;
- *   <li>the variables given to {@link #environment};
- *   <li>the file given to {@link #config};
- *   <li>the defaults in {@code reference.conf}. Two of them differ here: {@code listen} is a free
- *       port of the loopback address, and {@code http} is empty.
+ *   <li>the variables passed to {@link #environment};
+ *   <li>the file passed to {@link #config};
+ *   <li>the defaults in {@code reference.conf}, with two exceptions: {@code listen} defaults to a
+ *       free port on the loopback address, and {@code http} is empty (disabled).
  * </ol>
  *
- * <p>System properties and the variables of the process set nothing by themselves.
+ * <p>System properties and the process environment are not read implicitly.
  */
 public interface KringleBuilder {
 
   /**
-   * Sets the address at which the node listens for other nodes, as {@code host:port}. With port 0
-   * the system chooses a free port.
+   * Sets the address on which the node listens for other nodes, as {@code host:port}. Port 0
+   * selects a free port.
    */
   default KringleBuilder listen(String endpoint) {
     return set("listen", endpoint);
@@ -43,135 +43,137 @@ public interface KringleBuilder {
   }
 
   /**
-   * Sets the nodes through which this node joins a ring, each as {@code host:port}. Without seeds,
-   * a node with an empty data directory starts a new ring.
+   * Sets the nodes through which this node joins a ring, each as {@code host:port}. A node with no
+   * seeds and an empty data directory starts a new ring.
    */
   default KringleBuilder seeds(String... endpoints) {
     return set("seeds", List.of(endpoints));
   }
 
   /**
-   * Sets the directory for the node's identity and its records. Without a directory the node keeps
-   * everything in memory, and each start is that of a new node.
+   * Sets the directory that stores the node's identity and records. Without a directory, the node
+   * keeps everything in memory and has a new identity after each start.
    */
   default KringleBuilder data(Path directory) {
     return set("data", directory.toString());
   }
 
   /**
-   * Sets the address at which the node serves HTTP, as {@code host:port}. With port 0 the system
-   * chooses a free port.
+   * Sets the address on which the node serves HTTP, as {@code host:port}. Port 0 selects a free
+   * port.
    */
   default KringleBuilder http(String endpoint) {
     return set("http", endpoint);
   }
 
   /**
-   * Sets the node's id, 40 hexadecimal digits. Without, the node has the id in its data directory,
-   * or draws one at random.
+   * Sets the node's id, as 40 hexadecimal digits. By default, the node uses the id stored in its
+   * data directory, or generates a random id.
    */
   default KringleBuilder id(String id) {
     return set("id", id);
   }
 
   /**
-   * Sets how many nodes keep each record, 1 to 9. A record can be read and written while a majority
-   * of them is up.
+   * Sets the number of replicas of each record, from 1 to 9. A record can be read and written while
+   * a majority of its replicas is available.
    */
   default KringleBuilder replicas(int count) {
     return set("replicas", count);
   }
 
-  /** Sets when a replica counts a write as written. */
+  /** Sets the point at which a replica acknowledges a write. */
   default KringleBuilder durability(Durability durability) {
     return set("durability", durability.name().toLowerCase(Locale.ROOT));
   }
 
   /**
-   * Has several nodes start a new ring together. All of them get the same seeds, which name each of
-   * them. When as many seeds wait as expected, this node included, they start the ring. If a seed
-   * is in a ring already, the node joins that ring.
+   * Lets several nodes bootstrap a new ring together. Give all of them the same seed list, which
+   * must include each of them. They start the ring once the expected number of seeds, including
+   * this node, is waiting. If a seed already belongs to a ring, the node joins that ring instead.
    *
-   * @param nodes how many seeds have to wait, more than half of them
+   * @param nodes the number of seeds that must be waiting; more than half of all seeds
    */
   default KringleBuilder expect(int nodes) {
     return set("expect", nodes);
   }
 
-  /** Lets the node start a new ring if none of its seeds answers. */
+  /** Allows the node to start a new ring if none of its seeds responds. */
   default KringleBuilder mayStartRing() {
     return set("may-start-ring", true);
   }
 
   /**
-   * Sets any setting.
+   * Sets a setting by name.
    *
-   * @param name as in {@code reference.conf}, without {@code kringle}: such as {@code
-   *     store.timeout}
+   * @param name the path in {@code reference.conf} without the prefix {@code kringle}, such as
+   *     {@code store.timeout}
    * @param value a string, number, boolean or list
    */
   KringleBuilder set(String name, Object value);
 
-  /** Sets a file with more settings, in HOCON, within an object {@code kringle}. */
+  /** Reads further settings from the {@code kringle} object of a HOCON file. */
   KringleBuilder config(Path hocon);
 
   /**
-   * Sets variables with more settings, such as {@code KRINGLE_STORE_TIMEOUT}. To use those of the
-   * process, pass {@code System.getenv()}.
+   * Reads further settings from variables such as {@code KRINGLE_STORE_TIMEOUT}. Pass {@code
+   * System.getenv()} to use the process environment.
    */
   KringleBuilder environment(Map<String, String> variables);
 
   /**
-   * Sets the executor on which stages complete and handlers run. Without, stages complete on the
-   * node's event loop, and handlers run on threads of the node. Calls of one subscriber keep their
-   * order in any case.
+   * Sets the executor on which stages complete and handlers run. By default, stages complete on the
+   * node's event loop and handlers run on the node's own threads. Calls to one subscriber stay in
+   * order with any executor.
    *
-   * @param executor has to outlive the node. When it rejects a task, the task runs on a thread of
-   *     the node
+   * @param executor must outlive the node. A task that the executor rejects runs on one of the
+   *     node's threads
    */
   KringleBuilder callbackExecutor(Executor executor);
 
   /**
-   * Adds code that registers handlers before the node joins its ring. A node owns keys from the
-   * moment it has joined, so a service that is registered after {@link #start} misses its first
-   * requests with {@code NO_SERVICE}.
+   * Adds a callback that registers handlers before the node joins its ring. A node owns keys as
+   * soon as it has joined, so the first requests to a service that is registered after {@link
+   * #start} fail with {@code NO_SERVICE}.
    *
    * <pre>{@code
    * Kringle.builder()
-   *     .beforeJoin(node -> node.services().registerFunction("echo", request -> request))
+   *     .beforeJoin(
+   *         node -> node.services().service("echo", String.class, String.class).handle(text -> text))
    *     .startAndWait();
    * }</pre>
    *
-   * @param setup runs once, on a thread of the node, after those that were added earlier. Services
-   *     and listeners are in place when it returns. Its other calls, such as subscriptions, begin
-   *     when the node has joined; waiting for their stages throws {@link IllegalStateException}. If
-   *     it throws, the start fails with {@code CANNOT_START} and that cause
+   * @param setup runs once on one of the node's threads, after the callbacks added earlier.
+   *     Services and listeners are registered by the time it returns. Other operations, such as
+   *     subscriptions, start when the node has joined; waiting for their stages throws {@link
+   *     IllegalStateException}. If the callback throws, the start fails with {@code CANNOT_START}
+   *     and the exception as its cause
    */
   KringleBuilder beforeJoin(Consumer<Kringle> setup);
 
   /**
    * Starts the node.
    *
-   * @return completes when the node has joined its ring and serves. Fails with {@code
-   *     CANNOT_START}, and a message that names the reason
+   * @return a stage that completes when the node has joined its ring and is serving, or fails with
+   *     {@code CANNOT_START} and a message that gives the reason
    * @throws IllegalArgumentException if a setting is unknown or out of range, or if a system
    *     property has the name of a setting
    */
   CompletionStage<Kringle> start();
 
   /**
-   * Returns the settings with which the node would start, one on each line, in HOCON. A comment on
-   * each line names the source of the value.
+   * Returns the effective settings in HOCON, one per line. A comment on each line names the source
+   * of the value.
    *
-   * @throws IllegalArgumentException as {@link #start}
+   * @throws IllegalArgumentException under the same conditions as {@link #start}
    */
   List<String> settings();
 
   /**
-   * Starts the node, and waits until it has joined its ring and serves.
+   * Starts the node, and blocks until it has joined its ring and is serving.
    *
    * @throws KringleException if the node cannot start
-   * @throws IllegalArgumentException as {@link #start}
+   * @throws IllegalArgumentException under the same conditions as {@link #start}
    */
   default Kringle startAndWait() {
     try {

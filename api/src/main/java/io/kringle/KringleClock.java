@@ -3,23 +3,23 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * The clock of a node. A service that uses only this clock and its timers also runs in the virtual
- * time of a simulation. All methods may be called from any thread of a real node.
+ * The clock of a node. Code that uses only this clock and its timers also runs in the virtual time
+ * of a simulation. On a real node, all methods are thread-safe.
  */
 public interface KringleClock {
 
   /**
-   * Returns the time in nanoseconds, as {@link System#nanoTime} does: it only grows, and has no
-   * relation to the calendar.
+   * Returns a monotonic time in nanoseconds. Like {@link System#nanoTime}, the value is unrelated
+   * to wall-clock time.
    */
   long nanos();
 
   /**
-   * Runs a task after a delay, as a handler of this node. Tasks run one after the other. If the
-   * node ends before, the task does not run.
+   * Schedules a task to run as a handler of this node after a delay. Tasks run sequentially. The
+   * task does not run if the node stops first.
    *
-   * @param delay zero or more
-   * @return cancels the task when closed
+   * @param delay zero or positive
+   * @return a registration that cancels the task when closed
    */
   Registration after(Duration delay, Runnable task);
 }

@@ -4,46 +4,46 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Why an operation of the Java API failed. Every stage that fails, fails with this exception.
- * {@link #kind} is for programs, the message for people.
+ * Signals that an operation failed. Every failed stage of this API completes with this exception.
+ * Programs should inspect {@link #kind}; the message is meant for people.
  */
 public final class KringleException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
   private final Kind kind;
 
-  /** Zero if no time is known. */
+  /** Zero if unknown. */
   private final Duration retryAfter;
 
-  /** The kinds of failures. */
+  /** The category of a failure. */
   public enum Kind {
-    /** The node could not start, or could not go on. The message names the reason. */
+    /** The node could not start or could not continue. The message gives the reason. */
     CANNOT_START,
-    /** No answer came in time. The other node may have handled the request. */
+    /** No response arrived in time. The remote node may have handled the request. */
     TIMEOUT,
-    /** The operation had no effect, and never will. It may succeed later. */
+    /** The operation did not take effect and never will. A retry may succeed. */
     UNAVAILABLE,
-    /** A write may have taken effect, or may take effect yet. A later read shows which. */
+    /** The write may have taken effect, or may still do so. A later read shows the outcome. */
     OUTCOME_UNKNOWN,
-    /** The node or the application code that was asked refused, or threw an exception. */
+    /** The remote node or the application's handler rejected the request, or threw an exception. */
     REFUSED,
-    /** The node that owns the key has no service of this name. */
+    /** The node that owns the key has no service with this name. */
     NO_SERVICE,
-    /** A value, a message or a request is larger than the limit. */
+    /** A value, message or request exceeds the size limit. */
     TOO_LARGE,
     /** An argument is malformed or out of range. */
     INVALID,
-    /** An update met a conflict in each of its attempts. Nothing was written. */
+    /** Every attempt of an update conflicted with another write. Nothing was written. */
     RETRIES_EXHAUSTED,
     /** No subscriber accepted the anycast. */
     NO_ACCEPTOR,
-    /** A queue is full. The operation had no effect; try again, more slowly. */
+    /** A queue is full. The operation did not take effect; retry with back-off. */
     OVERLOADED,
-    /** The node is closed, or is being closed. */
+    /** The node is closed or is closing. */
     CLOSED
   }
 
-  /** Makes an exception with a message of one line, which names the reason. */
+  /** Creates an exception with a one-line message that gives the reason. */
   public KringleException(Kind kind, String message) {
     this(kind, Duration.ZERO, message);
   }
@@ -55,8 +55,8 @@ public final class KringleException extends RuntimeException {
   }
 
   /**
-   * Makes an exception with a message of one line, and its cause. If that is an exception of the
-   * same kind, its time to come back is kept.
+   * Creates an exception with a one-line message and a cause. If the cause is a {@code
+   * KringleException} of the same kind, its {@link #retryAfter} is inherited.
    */
   public KringleException(Kind kind, String message, Throwable cause) {
     super(message, cause);
@@ -67,20 +67,20 @@ public final class KringleException extends RuntimeException {
             : Duration.ZERO;
   }
 
-  /** Makes an exception of the kind {@code OVERLOADED}, with a positive time to come back. */
+  /** Creates an {@code OVERLOADED} exception with a positive {@link #retryAfter}. */
   public static KringleException overloaded(String message, Duration retryAfter) {
     return new KringleException(Kind.OVERLOADED, retryAfter, message);
   }
 
   /**
-   * Returns how long to wait before another try, if a service had no room for what a request
-   * {@linkplain KringleService#needs needs}. Empty for other failures.
+   * Returns the time to wait before a retry, if a service lacked the capacity that the request
+   * {@linkplain KringleService#needs needs}. Returns empty for all other failures.
    */
   public Optional<Duration> retryAfter() {
     return Optional.of(retryAfter).filter(time -> time.compareTo(Duration.ZERO) > 0);
   }
 
-  /** Returns the kind of the failure. */
+  /** Returns the category of this failure. */
   public Kind kind() {
     return kind;
   }

@@ -8,21 +8,27 @@ import java.util.function.BiFunction;
 import java.util.function.Consumer;
 
 /**
- * A queue of tasks, see {@link KringleTasks}.
+ * A durable task queue. See {@link KringleTasks} for its guarantees.
  *
- * @param <T> the type of tasks
+ * <pre>{@code
+ * KringleQueue<Mail> mails = node.tasks().queue("mails", Mail.class);
+ * mails.work(mail -> smtp.send(mail));
+ * mails.enqueue(welcome, TaskOptions.in("5m").maxAttempts(3));
+ * }</pre>
+ *
+ * @param <T> the type of the tasks
  */
 public interface KringleQueue<T> {
-  /** How many tasks a node runs at a time unless it is told otherwise. */
+  /** The default number of tasks that a worker runs concurrently. */
   int DEFAULT_CONCURRENCY = 16;
 
-  /** The largest task, as JSON. */
+  /** The maximum size of a task, in bytes of JSON. */
   int MAX_TASK_BYTES = 256 << 10;
 
-  /** The largest result that is kept, as JSON. */
+  /** The maximum size of a stored result, in bytes of JSON. */
   int MAX_RESULT_BYTES = 64 << 10;
 
-  /** So many tasks are listed at a time. */
+  /** The maximum number of tasks that {@link #list} returns. */
   int MAX_PAGE_SIZE = 100;
 
   /** The maximum number of tasks in one call of {@link #enqueueAll}. */
@@ -32,11 +38,11 @@ public interface KringleQueue<T> {
   int MAX_PARTITIONS = 32;
 
   /**
-   * Creates the queue with several partitions, for more throughput than one leader provides. A
-   * queue that is simply used has one partition, and needs no call to this method.
+   * Creates the queue with several partitions, for more throughput than one leader provides.
+   * Without this call, a queue is created on first use and has one partition.
    *
-   * <p>Order, priority weights, tenant fairness, {@linkplain #limit limits} and retention hold per
-   * partition. Lanes and unique keys hold for the whole queue.
+   * <p>Ordering, priority weights, tenant fairness, {@linkplain #limit limits} and retention apply
+   * per partition. Lanes and unique keys apply to the whole queue.
    *
    * <pre>{@code
    * KringleQueue<Click> clicks = node.tasks().queue("clicks", Click.class);
@@ -44,63 +50,74 @@ public interface KringleQueue<T> {
    * }</pre>
    *
    * @param partitions 1 to {@value #MAX_PARTITIONS}
-   * @return completes when the queue exists with this number of partitions, so the call can be
-   *     repeated. Fails with {@code REFUSED} if the queue exists with another number
+   * @return a stage that completes when the queue exists with this number of partitions, so the
+   *     call is safe to repeat. It fails with {@code REFUSED} if the queue exists with a different
+   *     number
    * @throws IllegalArgumentException if the number is out of range
    */
   CompletionStage<Void> create(int partitions);
 
-  /** Adds a task that is to be run at once, as {@link TaskOptions#DEFAULT} says. */
+  /**
+   * Enqueues a task with the {@linkplain TaskOptions#DEFAULT default options}. The task is due
+   * immediately.
+   */
   default CompletionStage<EnqueuedTask> enqueue(T task) {
     return enqueue(task, TaskOptions.DEFAULT);
   }
 
   /**
-   * Adds a task.
+   * Enqueues a task.
    *
-   * @param task up to {@link #MAX_TASK_BYTES}
-   * @return completes when a majority has the task. Fails with {@code UNAVAILABLE} or {@code
-   *     OVERLOADED} if it was not and will not be added, and with {@code OUTCOME_UNKNOWN} if it may
-   *     have been: with a {@linkplain TaskOptions#unique unique key} it can be added again safely
-   * @throws IllegalArgumentException if Jackson cannot write the task
+   * @param task at most {@link #MAX_TASK_BYTES} when serialized
+   * @return a stage that completes when a majority of the replicas has stored the task. It fails
+   *     with {@code UNAVAILABLE} or {@code OVERLOADED} if the task was not and will not be
+   *     enqueued, and with {@code OUTCOME_UNKNOWN} if the task may have been enqueued. A task with
+   *     a {@linkplain TaskOptions#unique unique key} is always safe to enqueue again
+   * @throws IllegalArgumentException if Jackson cannot serialize the task
    */
   CompletionStage<EnqueuedTask> enqueue(T task, TaskOptions options);
 
   /**
-   * Adds tasks in the order of the list. The call is not atomic, but once a task has failed, no
-   * later task of its partition is added. So retrying the failed tasks, with unique keys, keeps the
-   * order. The exception is a task that is {@code TOO_LARGE}, which fails alone.
+   * Enqueues tasks in list order. The call is not atomic, but once a task has failed, no later task
+   * of the same partition is enqueued. Retrying the failed tasks with unique keys therefore
+   * preserves the order. As an exception, a task that is {@code TOO_LARGE} fails without affecting
+   * the others.
    *
    * @param tasks at most {@value #MAX_BATCH_SIZE}
-   * @return a stage for each task, as of {@link #enqueue}; all of them complete together
-   * @throws IllegalArgumentException if there are too many tasks, or Jackson cannot write one;
-   *     nothing is added then
+   * @return one stage per task, as returned by {@link #enqueue}; all stages complete together
+   * @throws IllegalArgumentException if there are too many tasks or Jackson cannot serialize one of
+   *     them; no task is enqueued in that case
    */
   List<CompletionStage<EnqueuedTask>> enqueueAll(List<TaskRequest<T>> tasks);
 
   /**
-   * Returns the same queue, for work in which each task takes so much of {@code kringle.capacity}
-   * until a blocking handler has returned, or the stage of {@link #workAsync} is complete or
-   * cancelled. Tasks and {@linkplain KringleService#needs requests} share that room, and stand in
-   * one line for it. A task that finds no room goes to another node or waits, and loses no attempt.
-   * At a node that has too little even when idle, beginning to work throws {@link
-   * IllegalArgumentException}.
+   * Returns a view of this queue whose workers reserve the given resources from {@code
+   * kringle.capacity} for each task. The resources are released when a blocking handler returns, or
+   * when the stage of {@link #workAsync} completes or is cancelled.
+   *
+   * <p>Tasks and {@linkplain KringleService#needs service requests} share the node's capacity and
+   * wait for it in one queue. A task that finds no free capacity waits or goes to another node,
+   * without losing an attempt. Starting a worker throws {@link IllegalArgumentException} if the
+   * node's total capacity is too small for a single task.
    */
   KringleQueue<T> needs(ResourceRequest... needs);
 
-  /** Works on the tasks of the queue at this node, from now on; as below. */
+  /**
+   * Starts a worker on this node with the {@linkplain #DEFAULT_CONCURRENCY default concurrency}.
+   * See {@link #work(BiConsumer, int)}.
+   */
   default Registration work(Consumer<T> handler) {
     return work((task, run) -> handler.accept(task), DEFAULT_CONCURRENCY);
   }
 
   /**
-   * Works on the tasks of the queue at this node, from now on.
+   * Starts a worker that runs tasks of this queue on this node.
    *
-   * @param handler may block. The attempt has succeeded when it returns, and has failed if it
-   *     throws; it is interrupted if it takes longer than {@link TaskOptions#timeout}, or if the
-   *     task is cancelled
-   * @param concurrency how many tasks this node runs at a time; positive
-   * @return takes no more tasks when closed; those that have begun go on
+   * @param handler runs one attempt, and may block. The attempt succeeds if the handler returns,
+   *     and fails if it throws. The handler is interrupted if it exceeds {@link
+   *     TaskOptions#timeout} or the task is cancelled
+   * @param concurrency the maximum number of tasks that the worker runs concurrently; positive
+   * @return a registration that stops the worker when closed; running tasks continue
    */
   default Registration work(BiConsumer<T, TaskContext> handler, int concurrency) {
     return workWithResult(
@@ -112,58 +129,63 @@ public interface KringleQueue<T> {
   }
 
   /**
-   * Works as above, with results.
+   * Starts a worker whose handler returns a result. Otherwise like {@link #work(BiConsumer, int)}.
    *
-   * @param handler returns a result, which {@link #find} tells while the outcome is kept. One of
-   *     more than {@link #MAX_RESULT_BYTES} is left out: the task is done all the same
+   * @param handler returns the result, which {@link #find} reports for as long as the outcome is
+   *     retained. A result larger than {@link #MAX_RESULT_BYTES} is discarded, but the task still
+   *     succeeds
    */
   Registration workWithResult(BiFunction<T, TaskContext, Optional<?>> handler, int concurrency);
 
   /**
-   * Works as above, with handlers that end later.
+   * Starts a worker with an asynchronous handler. Otherwise like {@link #workWithResult}.
    *
-   * @param handler returns a stage. The attempt has succeeded when that completes, with a result if
-   *     there is one; it has failed if the stage fails. The stage is cancelled if it takes longer
-   *     than {@link TaskOptions#timeout}, or if the task is cancelled. A stage that does not
-   *     complete when cancelled counts towards {@code atOnce} until it does
+   * @param handler returns a stage. The attempt succeeds when the stage completes, with an optional
+   *     result, and fails if the stage fails. The stage is cancelled if it exceeds {@link
+   *     TaskOptions#timeout} or the task is cancelled. A stage that ignores cancellation counts
+   *     towards {@code concurrency} until it completes
    */
   Registration workAsync(
       BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int concurrency);
 
   /**
-   * Finds out about a task. Outcomes are kept for seven days, up to the last 10 000 of each
-   * partition; dead tasks likewise.
+   * Returns the status of a task. Outcomes are retained for seven days, up to the latest 10 000 per
+   * partition. The same limits apply to dead tasks.
    *
-   * @return empty if the queue does not know the task, or has forgotten it
+   * @return empty if the task is unknown or no longer retained
    */
   CompletionStage<Optional<TaskStatus>> find(String id);
 
   /**
-   * Lists tasks, without their bodies and results.
+   * Lists one page of tasks, without their bodies and results.
    *
-   * @param after the id of the last one of the list before; empty for the first list
-   * @param limit how many, 1 to {@value #MAX_PAGE_SIZE}
-   * @return fewer only if there are no more
+   * @param after the id of the last task of the previous page; empty for the first page
+   * @param limit the page size, 1 to {@value #MAX_PAGE_SIZE}
+   * @return the tasks; fewer than {@code limit} only on the last page
    */
   CompletionStage<List<TaskStatus>> list(TaskFilter filter, String after, int limit);
 
   /**
-   * Cancels a task that has no outcome yet. Returns false if there is none such, and none that was
-   * cancelled already.
+   * Cancels a task that has no outcome yet.
+   *
+   * @return true if the task was cancelled by this call or earlier; false if it is unknown or has
+   *     another outcome
    */
   CompletionStage<Boolean> cancel(String id);
 
   /**
-   * Runs a dead task anew, with all of its attempts. Returns false if there is none such, and none
-   * without an outcome.
+   * Enqueues a dead task again and resets its attempts.
+   *
+   * @return true if the task was dead or has no outcome yet; false otherwise
    */
   CompletionStage<Boolean> retry(String id);
 
   /**
-   * Retries all tasks that are dead now, in the order in which they died. A task with a unique key
-   * that belongs to another task by now stays dead. A task of a lane goes to the end of its lane.
+   * Retries all tasks that are currently dead, in the order in which they died. A task stays dead
+   * if another task has since taken its unique key. A task with a lane goes to the end of that
+   * lane.
    *
-   * @return the number of tasks that were retried; completes and fails as {@link #purge} does
+   * @return the number of retried tasks; the stage completes and fails like that of {@link #purge}
    */
   CompletionStage<Long> retryDead();
 
@@ -171,53 +193,57 @@ public interface KringleQueue<T> {
   CompletionStage<Boolean> removeDead(String id);
 
   /**
-   * Removes all tasks that are dead now.
+   * Removes all tasks that are currently dead.
    *
-   * @return the number of tasks that were removed; completes and fails as {@link #purge} does
+   * @return the number of removed tasks; the stage completes and fails like that of {@link #purge}
    */
   CompletionStage<Long> removeDead();
 
   /**
-   * Removes all waiting tasks, including delayed ones and those in lanes, and frees their unique
-   * keys. They get no outcome. Running attempts continue; dead tasks, outcomes, schedules and
-   * limits stay. Tasks that are added during the purge are kept, and start when it is complete.
+   * Removes all waiting tasks, including delayed tasks and tasks in lanes, and releases their
+   * unique keys. The removed tasks get no outcome. Running attempts continue; dead tasks, outcomes,
+   * schedules and limits are kept. Tasks enqueued during the purge are kept, and start when the
+   * purge is complete.
    *
-   * <p>The call has no timeout while it makes progress. Each partition works in bounded batches,
-   * and completes an operation that it has started even if this node or its leader fails.
+   * <p>The call does not time out while it makes progress. Each partition works in bounded batches,
+   * and completes an operation that it has started even if this node or the partition's leader
+   * fails.
    *
-   * @return the number of tasks that were removed. After a failure some tasks may have been
-   *     removed, and the call can be repeated
+   * @return the number of removed tasks. After a failure, some tasks may have been removed; the
+   *     call is safe to repeat
    */
   CompletionStage<Long> purge();
 
   /**
    * Deletes the queue with all its tasks, outcomes, unique keys, schedules and limits. Running
-   * attempts are interrupted, and their outcomes ignored. Until the deletion is complete, changes
-   * to the queue fail with {@code UNAVAILABLE}. After that the name can be used or {@linkplain
-   * #create created} again; workers stay registered, and task ids are not reused.
+   * attempts are interrupted and their outcomes are ignored. Changes to the queue fail with {@code
+   * UNAVAILABLE} until the deletion is complete. The name can then be used or {@linkplain #create
+   * created} again; workers stay registered, and task ids are not reused.
    *
-   * @return false if the queue did not exist; completes and fails as {@link #purge} does
+   * @return false if the queue did not exist; the stage completes and fails like that of {@link
+   *     #purge}
    */
   CompletionStage<Boolean> delete();
 
-  /** Returns what waits in the queue, and why. */
+  /** Returns the queue's task counts and limits, and the reason why tasks are waiting. */
   CompletionStage<QueueStatus> status();
 
-  /** Has no task begin until the queue is resumed. Those that have begun go on. */
+  /** Pauses the queue. Running tasks continue; no new task starts until {@link #resume}. */
   CompletionStage<Void> pause();
 
-  /** Has tasks begin again. */
+  /** Resumes a paused queue. */
   CompletionStage<Void> resume();
 
   /**
-   * Limits the number of tasks that run at a time and the rate at which they start, over all
-   * workers; {@link QueueLimits#NONE} removes the limits. Running tasks continue, and count. If the
-   * queue has several partitions, the limits apply to each partition.
+   * Limits the concurrency and the start rate of tasks across all workers; {@link QueueLimits#NONE}
+   * removes the limits. Running tasks continue and count towards the limits. If the queue has
+   * several partitions, the limits apply to each partition.
    *
-   * @return completes when all leaders of the queue know. If it fails, some of them may
+   * @return a stage that completes when all partitions have stored the limits. After a failure,
+   *     some partitions may have stored them
    */
   CompletionStage<Void> limit(QueueLimits limits);
 
-  /** Returns what adds tasks to the queue again and again. */
+  /** Returns the schedules of this queue, which enqueue recurring tasks. */
   KringleSchedules<T> schedules();
 }

@@ -5,44 +5,55 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The schedules of a queue: each adds a task to it again and again. They belong to the ring, and go
- * on whichever node leaves.
+ * The schedules of a queue. A schedule enqueues a task at recurring times. Schedules are replicated
+ * in the ring, and keep running no matter which node leaves.
  *
- * <p><b>Promise.</b> For each time of a schedule there is at most one task, and none before its
- * time. A time is left out only as {@link Schedule} says. Times of day are those of the node that
- * leads the schedule: if its clock is set back, the schedule goes on when that reaches the next
- * time again.
+ * <p><b>Guarantees.</b> Each occurrence of a schedule enqueues at most one task, and never early.
+ * Occurrences are skipped only as described in {@link Schedule}. Wall-clock times are those of the
+ * node that leads the schedule; if that node's clock is set back, the schedule continues when the
+ * clock reaches the next occurrence again.
  *
- * <p>A queue has up to 4 000 schedules. The name of one has 1 to 1 024 bytes of UTF-8.
+ * <p>A queue can have up to 4 000 schedules. A schedule's name is 1 to 1 024 bytes of UTF-8.
  *
- * @param <T> the type of tasks
+ * @param <T> the type of the tasks
  */
 public interface KringleSchedules<T> {
-  /** Defines a schedule whose tasks are run as {@link TaskOptions#DEFAULT} says. */
+  /**
+   * Creates or replaces a schedule whose tasks have the {@linkplain TaskOptions#DEFAULT default
+   * options}.
+   */
   default CompletionStage<ScheduleStatus> put(String name, Schedule schedule, T task) {
     return put(name, schedule, task, TaskOptions.DEFAULT);
   }
 
   /**
-   * Defines a schedule, or changes it. One with the same times goes on where it was.
+   * Creates or replaces a schedule. If its {@link Schedule#times} are unchanged, the schedule keeps
+   * its position.
    *
-   * @param options of each task; without delay, time and unique key
-   * @return fails with {@code INVALID} if there are no such times
+   * @param options the options of each task; must not have a delay, a start time or a unique key
+   * @return the status of the schedule; fails with {@code INVALID} if the times are malformed or
+   *     never occur
    */
   CompletionStage<ScheduleStatus> put(String name, Schedule schedule, T task, TaskOptions options);
 
-  /** Returns a schedule; empty if there is none of this name. */
+  /** Returns the status of a schedule, or empty if no schedule has this name. */
   CompletionStage<Optional<ScheduleStatus>> find(String name);
 
-  /** Returns all schedules of the queue by their names. */
+  /** Returns all schedules of the queue, sorted by name. */
   CompletionStage<List<ScheduleStatus>> list();
 
-  /** Has a schedule add no tasks until it is resumed. Returns false if there is none. */
+  /**
+   * Pauses a schedule, which enqueues no tasks until it is resumed. Returns false if the schedule
+   * does not exist.
+   */
   CompletionStage<Boolean> pause(String name);
 
-  /** Has a schedule go on with the next time. Returns false if there is none. */
+  /** Resumes a schedule from its next occurrence. Returns false if the schedule does not exist. */
   CompletionStage<Boolean> resume(String name);
 
-  /** Ends a schedule; tasks that it has added stay. Returns false if there is none. */
+  /**
+   * Removes a schedule. Tasks that it has already enqueued are kept. Returns false if the schedule
+   * does not exist.
+   */
   CompletionStage<Boolean> remove(String name);
 }

@@ -6,95 +6,111 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 
 /**
- * A service with the types of its requests and answers. Both travel as JSON: a type is a record, or
- * a class that Jackson can read and write. {@code byte[]} travels as it is.
+ * A named service with typed requests and responses. Both are sent as JSON, so each type must be a
+ * record or a class that Jackson can serialize and deserialize. A {@code byte[]} is sent unchanged.
  *
- * <p>Nodes may have different versions of a type. A field that a node's type does not have is kept:
- * with the object that was read, if that is passed on as a request, answer, task or message; and in
- * an answer of the same class as its request. A field that is missing is null, or zero.
+ * <pre>{@code
+ * KringleService<Order, Quote> quotes = node.services().service("quotes", Order.class, Quote.class);
+ * quotes.handle(order -> price(order));
+ * quotes.call(order.customer(), order, CallOptions.timeout("2s"));
+ * }</pre>
  *
- * <p>Threads, failures, and how often a request is handled are those of {@link KringleServices}. In
- * addition a call fails with {@code INVALID} if the request does not fit the type of the node that
- * is asked, or its answer that of the caller.
+ * <p>Nodes may run different versions of a type. Unknown fields are preserved when the received
+ * object is passed on as a request, response, task or message, and when a response has the same
+ * class as its request. Missing fields are null or zero.
  *
- * @param <Q> the type of requests
- * @param <A> the type of answers
+ * <p>Threading, failures and delivery guarantees are as described for {@link KringleServices}. In
+ * addition, a call fails with {@code INVALID} if the handling node cannot deserialize the request,
+ * or the caller cannot deserialize the response.
+ *
+ * @param <Q> the type of the requests
+ * @param <A> the type of the responses
  */
 public interface KringleService<Q, A> {
-  /** The shortest time for which answers are {@linkplain #deduplicated remembered}. */
+  /**
+   * The minimum time for which a {@linkplain #deduplicated deduplicated} service stores responses.
+   */
   Duration MIN_DEDUPLICATION_WINDOW = Duration.ofSeconds(1);
 
-  /** The longest. */
+  /**
+   * The maximum time for which a {@linkplain #deduplicated deduplicated} service stores responses.
+   */
   Duration MAX_DEDUPLICATION_WINDOW = Duration.ofDays(30);
 
   /**
-   * Answers requests at this node.
+   * Registers the handler of this service on this node.
    *
-   * @param handler may block, unless the service comes from {@link KringleServices#onLoop}. If it
-   *     throws, or returns null, the caller gets {@code REFUSED}
-   * @return removes the service from this node when closed
-   * @throws IllegalArgumentException if this node has a service of that name
+   * @param handler may block, unless the service was obtained through {@link
+   *     KringleServices#onLoop}. If it throws or returns null, the call fails with {@code REFUSED}
+   * @return a registration that removes the service from this node when closed
+   * @throws IllegalArgumentException if this node already has a service with this name
    */
   default Registration handle(Function<Q, A> handler) {
     return handle((request, call) -> handler.apply(request));
   }
 
-  /** Answers requests at this node by what is known of each, as {@link #handle(Function)} does. */
+  /**
+   * Registers a handler that also receives each request's metadata. Otherwise like {@link
+   * #handle(Function)}.
+   */
   Registration handle(BiFunction<Q, CallContext, A> handler);
 
   /**
-   * Answers requests at this node later on.
+   * Registers an asynchronous handler of this service on this node.
    *
-   * @param handler as for {@link #handle(Function)}. If its stage fails, the caller gets {@code
+   * @param handler as for {@link #handle(Function)}. If its stage fails, the call fails with {@code
    *     REFUSED}
-   * @return removes the service from this node when closed
-   * @throws IllegalArgumentException if this node has a service of that name
+   * @return a registration that removes the service from this node when closed
+   * @throws IllegalArgumentException if this node already has a service with this name
    */
   Registration handleAsync(BiFunction<Q, CallContext, CompletionStage<A>> handler);
 
   /**
-   * The same service, with answers that are remembered: the handlers that it is given from then on
-   * handle each request once. A majority of the replicas of its key knows that it has begun, and
-   * what was answered, or why it was refused. A call with the same {@linkplain
-   * CallOptions#idempotencyKey name}, or the same call sent again, gets that answer, also if every
-   * process has ended meanwhile. If a node is lost while it handles a request, calls fail with
-   * {@code OUTCOME_UNKNOWN}.
+   * Returns a view of this service whose handlers handle each request once. The start of a request,
+   * and then its response or the reason for its rejection, are stored on a majority of the replicas
+   * of its key. A resent call, or a call with the same {@linkplain CallOptions#idempotencyKey
+   * idempotency key}, receives the stored response, even if all nodes have restarted in between. If
+   * a node fails while it handles a request, calls fail with {@code OUTCOME_UNKNOWN}.
    *
-   * <p>Of one key the last 1 000 answers are kept. Of one above 256 KiB only that there was one.
+   * <p>The last 1 000 responses per key are stored. For a response over 256 KiB, only its
+   * completion is stored.
    *
-   * @param window how long from when the request came; a second to 30 days
+   * @param window the time for which a response is stored, counted from the arrival of the request;
+   *     from one second to 30 days
    */
   KringleService<Q, A> deduplicated(Duration window);
 
   /**
-   * The same service for requests that may be handled again: if a node is lost while it handles one
-   * that is {@linkplain #deduplicated remembered}, another node does so.
+   * Returns a view of this service whose requests are safe to handle again. If a node fails while
+   * it handles a {@linkplain #deduplicated deduplicated} request, another node handles the request.
    */
   KringleService<Q, A> idempotent();
 
   /**
-   * The same service for requests that each need something of what a node has ({@code
-   * kringle.capacity}): the handlers that it is given from then on handle no more at a time than
-   * there is room for. Up to 64 requests wait, for about 20 ms or as long as one takes. More are
-   * refused at once, with {@code OVERLOADED} and without being handled; a caller does not ask a
-   * node again that has refused, until it may have room: see {@link KringleException#retryAfter}.
-   * Needs of one resource are added up.
+   * Returns a view of this service whose handlers reserve the given resources from {@code
+   * kringle.capacity} for each request, which limits their concurrency. Amounts of the same
+   * resource are added up.
+   *
+   * <p>Up to 64 requests wait for capacity, for about 20 ms or the duration of one request. Further
+   * requests are rejected immediately with {@code OVERLOADED} and are not handled. A caller sends
+   * no more requests to a node that has rejected one until the node may have capacity again; see
+   * {@link KringleException#retryAfter}.
    */
   KringleService<Q, A> needs(ResourceRequest... needs);
 
   /**
-   * The same service for requests that any node may handle: what the owner of the key has no room
-   * for goes on to three other nodes at the most, each of which is asked once. Such further tries
-   * are at most a tenth of the first tries; so for a while a caller prefers other nodes to one that
-   * has refused.
+   * Returns a view of this service whose requests any node may handle. If the owner of the key has
+   * no free capacity, the request is tried on up to three other nodes, once each. These retries are
+   * limited to a tenth of the first attempts, so a caller temporarily prefers other nodes to a node
+   * that has rejected a request.
    */
   KringleService<Q, A> anywhere();
 
   /**
    * Sends a request to the node that owns a key.
    *
-   * @return the answer of the service
-   * @throws IllegalArgumentException if Jackson cannot write the request
+   * @return the response of the service
+   * @throws IllegalArgumentException if Jackson cannot serialize the request
    */
   CompletionStage<A> call(String key, Q request, CallOptions options);
 }

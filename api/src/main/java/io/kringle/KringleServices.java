@@ -6,42 +6,43 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.UnaryOperator;
 
 /**
- * Services: code at each node that answers requests. A request names a key and a service, and goes
- * to the node that owns the key.
+ * Request-response services. A request names a service and a key, and is handled on the node that
+ * owns the key.
  *
- * <p>All methods may be called from any thread, and return at once. A stage fails with a {@link
- * KringleException}:
+ * <p>All methods are thread-safe and return immediately. A stage fails with a {@link
+ * KringleException} of one of these kinds:
  *
  * <ul>
- *   <li>{@code TIMEOUT}: no answer came in time. The service may have handled the request.
- *   <li>{@code NO_SERVICE}: the owner has no service of this name.
- *   <li>{@code REFUSED}: the service threw an exception, or its stage failed. The message names the
- *       class and the root cause. If the service ran in this JVM, {@code getCause()} is the
- *       exception.
- *   <li>{@code OVERLOADED}: the owner, or this node, has too many requests under way.
- *   <li>{@code UNAVAILABLE}: the owner is stopping, and no other node takes its place.
+ *   <li>{@code TIMEOUT}: no response arrived in time. The service may have handled the request.
+ *   <li>{@code NO_SERVICE}: the owner has no service with this name.
+ *   <li>{@code REFUSED}: the handler threw an exception, or its stage failed. The message names the
+ *       exception's class and root cause. If the handler ran in this JVM, {@code getCause()}
+ *       returns the exception.
+ *   <li>{@code OVERLOADED}: the owner or this node has too many requests in flight.
+ *   <li>{@code UNAVAILABLE}: the owner is stopping, and no other node can take over.
  *   <li>{@code CLOSED}: this node is closed.
  * </ul>
  *
- * <p><b>How often a request is handled.</b> Once, as long as the owner does not crash, even if the
- * request is sent again or another node becomes the owner meanwhile. If the owner crashes before it
- * has answered, the next owner handles the request again, and the caller gets one answer. If an
- * effect must not happen twice, the service has to recognise repeated requests: by an identifier in
- * the request, or by a conditional write.
+ * <p><b>Delivery guarantee.</b> A request is handled once unless the owner crashes, even if the
+ * request is resent or another node becomes the owner in the meantime. If the owner crashes before
+ * it responds, the next owner handles the request again, and the caller receives one response. If
+ * an effect must not happen twice, the service has to detect duplicates, for example by an
+ * identifier in the request or by a conditional write.
  */
 public interface KringleServices {
 
   /**
-   * Returns these services with handlers that run on the node's event loop. They must not block,
-   * and should return within microseconds.
+   * Returns a view whose handlers run on the node's event loop. Such handlers must not block, and
+   * should return within microseconds.
    */
   KringleServices onLoop();
 
   /**
-   * Returns a service by its name and its types, to be called, or to be handled at this node.
+   * Returns the service with the given name, which can be called or be given a handler on this
+   * node.
    *
-   * @param request the type of its requests
-   * @param answer the type of its answers
+   * @param request the type of the requests
+   * @param answer the type of the responses
    */
   <Q, A> KringleService<Q, A> service(String name, Class<Q> request, Class<A> answer);
 

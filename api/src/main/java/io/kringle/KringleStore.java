@@ -11,82 +11,88 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The replicated key-value store. It is linearizable for each key: an operation takes effect at one
- * moment between its call and its answer.
+ * The replicated key-value store. Operations on a key are linearizable: each takes effect
+ * atomically at some point between the call and its completion.
  *
- * <p>A key has 1 to 1 024 bytes of UTF-8. A value has up to {@code kringle.store.max-value} bytes,
- * 900 KiB unless set; do not change the array after you have passed it.
+ * <pre>{@code
+ * KringleStore store = node.store();
+ * store.putIfAbsent("visits", "0")
+ *     .thenCompose(created -> store.updateText("visits", old -> old.map(Visits::increment)));
+ * }</pre>
  *
- * <p>All methods may be called from any thread, and return at once. A stage completes exactly once,
- * at the latest after {@code kringle.store.timeout} unless its method says otherwise, on the thread
- * that {@link Kringle} names. It fails with a {@link KringleException}:
+ * <p>A key is 1 to 1 024 bytes of UTF-8. A value is at most {@code kringle.store.max-value} bytes
+ * (default: 900 KiB). Arrays must not be modified after they have been passed to the store.
+ *
+ * <p>All methods are thread-safe and return immediately. A stage completes exactly once, on the
+ * thread described in {@link Kringle}, and within {@code kringle.store.timeout} unless its method
+ * states otherwise. It fails with a {@link KringleException} of one of these kinds:
  *
  * <ul>
- *   <li>{@code UNAVAILABLE}: no majority of the replicas can be reached. Nothing was written.
- *   <li>{@code OUTCOME_UNKNOWN}: the write may have taken effect, or may take effect yet.
+ *   <li>{@code UNAVAILABLE}: no majority of the replicas is reachable. Nothing was written.
+ *   <li>{@code OUTCOME_UNKNOWN}: the write may have taken effect, or may still do so.
  *   <li>{@code INVALID}, {@code TOO_LARGE}: an argument is out of range.
- *   <li>{@code OVERLOADED}: too many operations are under way.
+ *   <li>{@code OVERLOADED}: too many operations are in flight.
  *   <li>{@code CLOSED}: the node is closed.
  * </ul>
  */
 public interface KringleStore {
 
   /**
-   * Returns this store with handlers that run on the node's event loop: watchers, changes of an
-   * {@link #update}, and the consumers of {@link #forEach}. They must not block, and should return
-   * within microseconds.
+   * Returns a view whose handlers run on the node's event loop: watch listeners, {@link #update}
+   * functions and {@link #forEach} actions. Such handlers must not block, and should return within
+   * microseconds.
    */
   KringleStore onLoop();
 
   /**
-   * Reads a key. The entry has no value if the key was deleted, or was never written; then its
-   * version is 0.
+   * Reads a key. The entry has no value if the key was deleted or never written. A key that was
+   * never written has version 0.
    */
   CompletionStage<StoreEntry> get(String key);
 
   /**
-   * Reads a key from any replica, also without a majority. The value is one that the key had, but
-   * not always the latest. Fails with {@code UNAVAILABLE} only if no replica answers.
+   * Reads a key from any replica, without requiring a majority. The result is a value that the key
+   * once had, but not necessarily the latest. Fails with {@code UNAVAILABLE} only if no replica
+   * responds.
    */
   CompletionStage<StoreEntry> getStale(String key);
 
   /**
-   * Reads one page of the keys that have a value, in the order of their ids.
+   * Reads one page of the keys that have a value, ordered by key id.
    *
-   * @param after {@link StorePage#next} of the page before; empty for the first page
-   * @param prefix of the keys; empty for all keys
-   * @param limit the largest number of entries on the page, 1 to 1 000
+   * @param after the {@link StorePage#next} cursor of the previous page; empty for the first page
+   * @param prefix the key prefix; empty for all keys
+   * @param limit the maximum number of entries on the page, 1 to 1 000
    */
   CompletionStage<StorePage> scan(Optional<String> after, String prefix, int limit);
 
   /**
-   * Reads all keys with a prefix that have a value, page by page. The next page is read when {@code
-   * each} has returned for all entries of a page. Ends at the first page that fails, with its
-   * failure.
+   * Performs an action for each key that has the prefix and a value. Keys are read page by page;
+   * the next page is read after the action has returned for all entries of the current page. If a
+   * page cannot be read, the stage fails with that page's failure.
    *
-   * @param prefix of the keys; empty for all keys
-   * @param action takes one entry after the other; it may block
+   * @param prefix the key prefix; empty for all keys
+   * @param action is called sequentially for each entry, and may block
    * @return the number of entries
    */
   CompletionStage<Long> forEach(String prefix, Consumer<StoreEntry> action);
 
   /**
-   * Reads many keys, each as {@link #get} does. Each leader is asked once for all its keys, which
-   * is much faster than single reads. The entries are not a snapshot: each is read at a moment of
-   * its own.
+   * Reads many keys, each like {@link #get}. This sends one request per leader, and is much faster
+   * than individual reads. The result is not a snapshot: each key is read at its own point in time.
    *
-   * @param keys up to 4 096. When the values have 64 MiB together, the remaining keys fail with
-   *     {@code TOO_LARGE}
+   * @param keys at most 4 096. Once the values total 64 MiB, the remaining keys fail with {@code
+   *     TOO_LARGE}
    * @return the results in the order of the keys. The stage itself fails with {@code INVALID} if
-   *     there are too many keys, and with {@code OVERLOADED}
+   *     there are too many keys, or with {@code OVERLOADED}
    */
   CompletionStage<List<KeyResult<StoreEntry>>> getAll(Collection<String> keys);
 
   /**
-   * Writes many keys, each as {@link #put(String, byte[])} does.
+   * Writes many keys, each like {@link #put(String, byte[])}.
    *
-   * @param values as many, and as large, as {@link #writeAll} takes
-   * @return what {@link #writeAll} returns, in the order of the map
+   * @param values subject to the limits of {@link #writeAll}
+   * @return the results as for {@link #writeAll}, in the iteration order of the map
    */
   default CompletionStage<List<KeyResult<WriteResult>>> putAll(Map<String, byte[]> values) {
     return writeAll(
@@ -96,46 +102,46 @@ public interface KringleStore {
   }
 
   /**
-   * Puts and deletes values of many keys, each under its own condition. Each leader is asked once
-   * for all its keys, which is much faster than single writes. This is no transaction: some writes
-   * may succeed and others fail. Several writes of one key take effect in any order.
+   * Writes and deletes many keys, each under its own condition. This sends one request per leader,
+   * and is much faster than individual writes. The batch is not a transaction: some writes may
+   * succeed while others fail. Several writes to the same key take effect in no particular order.
    *
-   * @param writes up to 4 096, whose values have up to 64 MiB together
+   * @param writes at most 4 096, with values that total at most 64 MiB
    * @return the results in the order of the writes. If the stage itself fails, with {@code
    *     INVALID}, {@code TOO_LARGE} or {@code OVERLOADED}, nothing was written
    */
   CompletionStage<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes);
 
-  /** Writes a value, and replaces the present one. */
+  /** Writes a value, replacing any current value. */
   default CompletionStage<WriteResult> put(String key, byte[] value) {
     return put(key, value, WriteCondition.NONE, Optional.empty());
   }
 
-  /** Writes text as UTF-8, and replaces the present value. */
+  /** Writes text as UTF-8, replacing any current value. */
   default CompletionStage<WriteResult> put(String key, String value) {
     return put(key, utf8(value));
   }
 
   /**
-   * Writes a value for a limited time. When the time is over, the key is deleted, which makes a new
-   * version.
+   * Writes a value that expires. When the time to live has elapsed, the key is deleted, which
+   * creates a new version.
    *
-   * @param timeToLive a millisecond to 100 years
+   * @param timeToLive from 1 ms to 100 years
    */
   default CompletionStage<WriteResult> put(String key, byte[] value, Duration timeToLive) {
     return put(key, value, WriteCondition.NONE, Optional.of(timeToLive));
   }
 
   /**
-   * Writes text as UTF-8 for a limited time.
+   * Writes text as UTF-8, as a value that expires.
    *
-   * @param timeToLive a millisecond to 100 years
+   * @param timeToLive from 1 ms to 100 years
    */
   default CompletionStage<WriteResult> put(String key, String value, Duration timeToLive) {
     return put(key, utf8(value), timeToLive);
   }
 
-  /** Writes a value if the key has none. */
+  /** Writes a value if the key has no value. */
   default CompletionStage<WriteResult> putIfAbsent(String key, byte[] value) {
     return put(key, value, WriteCondition.ABSENT, Optional.empty());
   }
@@ -145,24 +151,24 @@ public interface KringleStore {
     return putIfAbsent(key, utf8(value));
   }
 
-  /** Writes a value if the key has one already. */
+  /** Writes a value if the key already has a value. */
   default CompletionStage<WriteResult> putIfPresent(String key, byte[] value) {
     return put(key, value, WriteCondition.PRESENT, Optional.empty());
   }
 
   /**
-   * Writes a value if the key is at a version.
+   * Writes a value if the key has the expected version.
    *
-   * @param version the expected version; 0 if the key was never written
+   * @param version the expected version; 0 for a key that was never written
    */
   default CompletionStage<WriteResult> putIfVersion(String key, byte[] value, long version) {
     return put(key, value, WriteCondition.version(version), Optional.empty());
   }
 
   /**
-   * Writes text as UTF-8 if the key is at a version.
+   * Writes text as UTF-8 if the key has the expected version.
    *
-   * @param version the expected version; 0 if the key was never written
+   * @param version the expected version; 0 for a key that was never written
    */
   default CompletionStage<WriteResult> putIfVersion(String key, String value, long version) {
     return putIfVersion(key, utf8(value), version);
@@ -171,25 +177,26 @@ public interface KringleStore {
   /** Deletes the value of a key. {@link WriteResult#written} is false if the key had no value. */
   CompletionStage<WriteResult> delete(String key);
 
-  /** Deletes the value of a key if the key is at a version. */
+  /** Deletes the value of a key if the key has the expected version. */
   CompletionStage<WriteResult> deleteIfVersion(String key, long version);
 
   /**
-   * Reads a value, has {@code change} make a new one, and writes that if no other write came in
-   * between. After a conflict it starts again with the newer value, up to 20 times.
+   * Atomically updates a value with optimistic concurrency control. Reads the value, applies {@code
+   * change}, and writes the result if no other write intervened. After a conflict, the update
+   * starts again with the newer value, up to 20 times.
    *
-   * <p>Fails with {@code RETRIES_EXHAUSTED} after the last conflict, and with {@code REFUSED} if
-   * {@code change} throws. If the whole takes longer than ten times {@code kringle.store.timeout},
-   * it fails with {@code UNAVAILABLE}. In these cases nothing was written.
+   * <p>Fails with {@code RETRIES_EXHAUSTED} after the last conflict, with {@code REFUSED} if {@code
+   * change} throws, and with {@code UNAVAILABLE} if the whole update takes more than ten times
+   * {@code kringle.store.timeout}. In these cases nothing was written.
    *
-   * @param change takes the present value, or empty if there is none, and returns the new one, or
-   *     empty to write nothing. It may run several times, and may block
+   * @param change receives the current value, or empty if there is none, and returns the new value,
+   *     or empty to write nothing. It may be called several times and may block
    * @return the entry after the update
    */
   CompletionStage<StoreEntry> update(
       String key, Function<Optional<byte[]>, Optional<byte[]>> change);
 
-  /** Updates text in UTF-8, as {@link #update} does bytes. */
+  /** Atomically updates a value as UTF-8 text, like {@link #update}. */
   default CompletionStage<StoreEntry> updateText(
       String key, Function<Optional<String>, Optional<String>> change) {
     return update(
@@ -201,39 +208,40 @@ public interface KringleStore {
   }
 
   /**
-   * Returns a view of the store in which values are objects, stored as JSON.
+   * Returns a typed view of the store, which stores objects as JSON.
    *
-   * @param type a type that Jackson can write and read: a record, a bean, a number, a string
+   * @param type a type that Jackson can serialize and deserialize, such as a record, a bean, a
+   *     number or a string
    */
   <T> KringleObjects<T> of(Class<T> type);
 
   /**
-   * Watches a key. The listener gets the present entry first, and then the changes, also when nodes
-   * fail. It always gets the latest state; of states that follow each other quickly it may miss the
-   * earlier ones.
+   * Watches a key. The listener first receives the current entry and then the changes, even across
+   * node failures. It always receives the latest state, but may miss intermediate states that
+   * follow each other quickly.
    *
-   * @param listener takes one change after the other; it may block
-   * @return completes when the watch is open; fails with {@code OVERLOADED} if this node has 1 024
-   *     watches
+   * @param listener is called sequentially for each change, and may block
+   * @return a stage that completes when the watch is open; fails with {@code OVERLOADED} if this
+   *     node already has 1 024 watches
    */
   CompletionStage<StoreWatch> watch(String key, Consumer<StoreChange> listener);
 
   /**
-   * Watches all keys with a prefix, as {@link #watch(String, Consumer)} does one key. Changes of
-   * different keys come in any order. A node can have 64 such watches.
+   * Watches all keys with a prefix, like {@link #watch(String, Consumer)}. Changes to different
+   * keys arrive in no particular order. A node can have up to 64 prefix watches.
    *
-   * @param prefix of the keys; empty for all keys
+   * @param prefix the key prefix; empty for all keys
    */
   CompletionStage<StoreWatch> watchPrefix(String prefix, Consumer<StoreChange> listener);
 
   /**
-   * Watches a key or a prefix, for a listener that takes changes in lists and may be slow. While
-   * the listener is busy with a list, no queue builds up: the next list has the latest state of
-   * each key that has changed.
+   * Watches a key or a prefix, and delivers the changes in batches with backpressure. While the
+   * listener processes a batch, changes are coalesced instead of queued: the next batch contains
+   * the latest state of each changed key.
    *
-   * @param keyOrPrefix a key, or a prefix if {@code isPrefix}
-   * @param listener takes a list of changes; it gets the next list when the stage that it returns
-   *     has completed
+   * @param keyOrPrefix a prefix if {@code isPrefix} is true, otherwise a key
+   * @param listener receives a batch of changes. The next batch is delivered after the returned
+   *     stage has completed
    */
   CompletionStage<StoreWatch> watch(
       String keyOrPrefix,
@@ -241,23 +249,23 @@ public interface KringleStore {
       Function<List<StoreChange>, CompletionStage<?>> listener);
 
   /**
-   * Returns this store with a near cache: {@link #get}, and typed reads, are answered from the
-   * memory of this node where possible. All other operations go to the ring.
+   * Returns a view of this store with a near cache. {@link #get} and typed reads are served from
+   * this node's memory where possible; all other operations go to the ring.
    *
-   * <p>Cached reads are not linearizable. The entry was current at some moment within the last
-   * {@link NearCacheOptions#maxStaleness}, in most cases within the time that a message takes. It
-   * is never older than an entry that was read or written through the same cache before.
+   * <p>Cached reads are not linearizable. A cached entry was current at some point within the last
+   * {@link NearCacheOptions#maxStaleness}, and typically within one network delay. It is never
+   * older than an entry previously read or written through the same cache.
    *
-   * <p>The cache exists as long as the node, and counts as one watch of a prefix. Make one, and
-   * keep it.
+   * <p>The cache lives as long as the node and counts as one prefix watch, so create it once and
+   * reuse it.
    */
   KringleStore nearCache(NearCacheOptions options);
 
   /**
-   * Writes a value under a condition.
+   * Writes a value if a condition holds.
    *
-   * @param condition what must be true of the key; otherwise nothing is written
-   * @param timeToLive a millisecond to 100 years; empty if the value is to stay
+   * @param condition the precondition on the key; if it does not hold, nothing is written
+   * @param timeToLive from 1 ms to 100 years; empty for no expiry
    */
   default CompletionStage<WriteResult> put(
       String key, byte[] value, WriteCondition condition, Optional<Duration> timeToLive) {
@@ -265,14 +273,14 @@ public interface KringleStore {
   }
 
   /**
-   * Writes a value with a content type under a condition. Readers get the content type with the
-   * value, and the HTTP gateway serves the value as that type. All other writes of this interface
-   * leave the value without a content type.
+   * Writes a value with a content type if a condition holds. Readers receive the content type with
+   * the value, and the HTTP gateway serves the value with that type. All other write methods store
+   * the value without a content type.
    *
-   * @param condition what must be true of the key; otherwise nothing is written
-   * @param timeToLive a millisecond to 100 years; empty if the value is to stay
-   * @param contentType such as {@code text/csv; charset=utf-8}: 1 to 255 characters, without
-   *     control characters; empty for none
+   * @param condition the precondition on the key; if it does not hold, nothing is written
+   * @param timeToLive from 1 ms to 100 years; empty for no expiry
+   * @param contentType 1 to 255 characters without control characters, such as {@code text/csv;
+   *     charset=utf-8}; empty for none
    * @throws IllegalArgumentException if the content type is malformed
    */
   CompletionStage<WriteResult> put(

@@ -4,28 +4,28 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Task queues: work that is kept by a majority of replicas until it is done, and run again if a
- * node dies meanwhile.
+ * Durable task queues. A task is stored on a majority of replicas until it completes, and is
+ * retried if the node that runs it fails.
  *
- * <p>All methods may be called from any thread, and return at once; stages fail as those of {@link
- * KringleStore} do.
+ * <p>All methods are thread-safe and return immediately. Stages fail as described for {@link
+ * KringleStore}.
  *
- * <p><b>Promise.</b> A task that was enqueued gets exactly one outcome: an attempt has succeeded,
- * all attempts have failed, or it was cancelled or has expired; only purging or deleting its queue
- * removes it without one. An attempt is counted before it begins, so a task that ends its process
- * is dead after its attempts. Two attempts of one task run at the same time only if the first one's
- * node was cut off, or if it takes longer than it may.
+ * <p><b>Guarantees.</b> Every enqueued task gets exactly one outcome: an attempt succeeded, all
+ * attempts failed, the task was cancelled, or it expired. Only purging or deleting the queue
+ * removes a task without an outcome. An attempt is counted before it starts, so a task that crashes
+ * its worker's process still runs out of attempts. Two attempts of a task overlap only if the node
+ * of the first attempt is disconnected, or if that attempt exceeds its timeout.
  *
- * <p>A queue exists as soon as it is named. Its name has 1 to 1 024 bytes of UTF-8.
+ * <p>A queue is created on first use. Its name is 1 to 1 024 bytes of UTF-8.
  */
 public interface KringleTasks {
 
   /**
-   * Returns a queue with the type of its tasks. They are kept as JSON: the type is a record, or a
-   * class that Jackson can read and write. {@code byte[]} is kept as it is.
+   * Returns the queue with the given name. Tasks are stored as JSON, so the type must be a record
+   * or a class that Jackson can serialize and deserialize. A {@code byte[]} is stored unchanged.
    */
   <T> KringleQueue<T> queue(String name, Class<T> type);
 
-  /** Returns all queues of the ring that have tasks or schedules, by their names. */
+  /** Returns the status of every queue in the ring that has tasks or schedules, sorted by name. */
   CompletionStage<List<QueueStatus>> queues();
 }

@@ -5,34 +5,34 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
 /**
- * A topic with the type of its messages. They travel as JSON: the type is a record, or a class that
- * Jackson can read and write. {@code byte[]} travels as it is. What {@link KringleService} says of
- * types in different versions holds for messages too.
+ * A topic with typed messages. Messages are sent as JSON, so the type must be a record or a class
+ * that Jackson can serialize and deserialize. A {@code byte[]} is sent unchanged. Different
+ * versions of a type interoperate as described for {@link KringleService}.
  *
- * <p>Threads, promises and failures are those of {@link KringleTopics}. A message that does not fit
- * the type counts as if its handler had failed: a subscriber without a group passes it over, with a
- * warning in the log, and a group delivers it again until it is a dead letter.
+ * <p>Threading, guarantees and failures are as described for {@link KringleTopics}. A message that
+ * cannot be deserialized counts as a failure of its handler: a plain subscriber skips the message
+ * and logs a warning, and a group redelivers it until it becomes a dead letter.
  *
- * @param <M> the type of messages
+ * @param <M> the type of the messages
  */
 public interface KringleTopic<M> {
 
   /**
-   * Publishes a message, as {@link KringleTopics#publish(String, byte[])} does.
+   * Publishes a message, like {@link KringleTopics#publish(String, byte[])}.
    *
-   * @throws IllegalArgumentException if Jackson cannot write the message
+   * @throws IllegalArgumentException if Jackson cannot serialize the message
    */
   CompletionStage<PublishResult> publish(M message);
 
   /**
-   * Publishes a message, unless the topic has one with the same key already, as {@link
-   * KringleTopics#publishOnce} does.
+   * Publishes a message unless the topic already has a message with the same key, like {@link
+   * KringleTopics#publishOnce}.
    *
-   * @throws IllegalArgumentException if Jackson cannot write the message
+   * @throws IllegalArgumentException if Jackson cannot serialize the message
    */
   CompletionStage<PublishResult> publishOnce(String key, M message);
 
-  /** Subscribes to the topic, from now on. */
+  /** Subscribes to new messages of the topic. */
   default CompletionStage<TopicSubscription> subscribe(Consumer<M> handler) {
     return subscribe((message, received) -> handler.accept(message), SubscribeOptions.DEFAULT);
   }
@@ -40,15 +40,16 @@ public interface KringleTopic<M> {
   /**
    * Subscribes to the topic.
    *
-   * @param handler gets each message, and what is known of it besides its content
+   * @param handler receives each message and its metadata
    */
   CompletionStage<TopicSubscription> subscribe(
       BiConsumer<M, TopicMessage> handler, SubscribeOptions options);
 
   /**
-   * Joins a group, which shares the topic as a queue.
+   * Joins a consumer group, whose members share the topic's messages. See {@link
+   * KringleTopics#join}.
    *
-   * @param handler gets the messages of this member, and what is known of each
+   * @param handler receives each message assigned to this member, and its metadata
    */
   CompletionStage<GroupMembership> join(
       String group, BiConsumer<M, TopicMessage> handler, GroupOptions options);

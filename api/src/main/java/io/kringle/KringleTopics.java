@@ -8,37 +8,43 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 
 /**
- * Topics: publish a message to all subscribers, or send it to one or some of them by an anycast. A
- * topic needs no creation. Its name has 1 to 1 024 bytes of UTF-8.
+ * Publish-subscribe topics. A message is either published to all subscribers, or sent to one or
+ * several of them by anycast. A topic is created on first use. Its name is 1 to 1 024 bytes of
+ * UTF-8.
  *
- * <p>The messages of a topic are numbered, and stored on a majority of the topic's replicas. A
- * subscriber gets each message once and in order, also when nodes fail.
+ * <pre>{@code
+ * KringleTopics topics = node.topics();
+ * topics.subscribe("news", message -> System.out.println(message.text()))
+ *     .thenCompose(subscription -> topics.publish("news", "hello"));
+ * }</pre>
  *
- * <p>All methods may be called from any thread; threads and failures are those of {@link
- * KringleStore}.
+ * <p>Published messages have sequence numbers, and are stored on a majority of the topic's
+ * replicas. A subscriber receives each message once and in order, even across node failures.
+ *
+ * <p>All methods are thread-safe; threading and failures are as described for {@link KringleStore}.
  */
 public interface KringleTopics {
   /** The prefix of the names that {@link #deadLetterTopic} returns. */
   String DEAD_LETTER_PREFIX = "dead-letters/";
 
-  /** The largest message that can be published: 16 MiB. An anycast can have 900 KiB. */
+  /** The maximum size of a published message: 16 MiB. An anycast is limited to 900 KiB. */
   int MAX_MESSAGE_BYTES = 16 << 20;
 
   /**
-   * Returns these topics with handlers that run on the node's event loop. They must not block, and
+   * Returns a view whose handlers run on the node's event loop. Such handlers must not block, and
    * should return within microseconds.
    */
   KringleTopics onLoop();
 
   /**
-   * Returns a topic with the type of its messages.
+   * Returns a typed view of a topic.
    *
    * @param name 1 to 1 024 bytes of UTF-8
    */
   <M> KringleTopic<M> topic(String name, Class<M> type);
 
   /**
-   * Subscribes to a topic, from now on. The handler gets all messages that are published after the
+   * Subscribes to new messages of a topic. The handler receives all messages published after the
    * stage has completed.
    */
   default CompletionStage<TopicSubscription> subscribe(String topic, TopicHandler handler) {
@@ -46,89 +52,94 @@ public interface KringleTopics {
   }
 
   /**
-   * Subscribes to a topic. From its first message on, the handler gets each message once and in
-   * order, or is told by {@link TopicHandler#missed} that it does not get it. That also holds when
-   * this node breaks down and starts again by itself.
+   * Subscribes to a topic. From its first message on, the handler either receives each message once
+   * and in order, or is notified of the gap through {@link TopicHandler#missed}. This also holds
+   * when this node restarts itself after an internal failure.
    *
-   * @param options where to begin, how many messages the handler may have at a time, and what
-   *     happens if it is slow
-   * @return completes when the subscription is confirmed: messages that are published afterwards
-   *     are not missed. Fails with {@code TIMEOUT} if the topic's leader did not answer in time
+   * @param options the start position, the buffer size and the policy for a slow handler
+   * @return a stage that completes when the subscription is confirmed; no message published
+   *     afterwards is missed. It fails with {@code TIMEOUT} if the topic's leader did not respond
+   *     in time
    */
   CompletionStage<TopicSubscription> subscribe(
       String topic, TopicHandler handler, SubscribeOptions options);
 
   /**
-   * Joins a group, which shares a topic as a queue: each message goes to one member of the group.
+   * Joins a consumer group. The members of a group share a topic like a queue: each message goes to
+   * one member.
    *
    * <p><b>Acknowledgement.</b> A message is acknowledged when {@link TopicHandler#received}
-   * returns, or when the stage of {@link TopicHandler#accept} completes. If the handler throws or
-   * the stage fails, or if the member dies or does not acknowledge in time, the message is
-   * delivered again: to another member, or to the same one.
+   * returns, or when the stage of {@link TopicHandler#accept} completes. The message is
+   * redelivered, to the same or another member, if the handler throws, the stage fails, the member
+   * dies or the acknowledgement times out.
    *
-   * <p><b>Promise.</b> Each message is handled at least once, as long as the group has members and
-   * the topic keeps the message. It is handled more than once only if a member fails, is cut off or
-   * is too slow after it has handled the message and before the acknowledgement is stored. The
-   * group keeps its place in the topic when all members have left.
+   * <p><b>Guarantees.</b> Each message is handled at least once, provided that the group has
+   * members and the topic retains the message. A message is handled more than once only if a member
+   * fails, is disconnected or times out after handling it but before the acknowledgement is stored.
+   * The group keeps its offset even when all members have left.
    *
-   * <p><b>Failures.</b> A message that failed waits before it is delivered again, longer each time;
-   * other messages do not wait for it. {@link TopicMessage#delivery} counts the deliveries. After
-   * {@link GroupOptions#maxAttempts} the message becomes a dead letter of the group; see {@link
-   * #deadLetters}.
+   * <p><b>Failures.</b> A failed message is redelivered with exponential back-off, and does not
+   * delay other messages. {@link TopicMessage#delivery} counts the deliveries. After {@link
+   * GroupOptions#maxAttempts} deliveries, the message becomes a dead letter of the group; see
+   * {@link #deadLetters}.
    *
    * @param group the name of the group, 1 to 1 024 bytes of UTF-8
-   * @param options where a new group begins, how many messages the handler may have at a time, and
-   *     for how long
-   * @return completes when the group will miss no message that is published afterwards; fails with
-   *     {@code TIMEOUT} if the group's dispatcher did not answer in time
+   * @param options the start position of a new group, and this member's concurrency, timeout and
+   *     retry policy
+   * @return a stage that completes once the group is certain to receive all messages published
+   *     afterwards. It fails with {@code TIMEOUT} if the group's dispatcher did not respond in time
    */
   CompletionStage<GroupMembership> join(
       String topic, String group, TopicHandler handler, GroupOptions options);
 
   /**
-   * Publishes a message to all subscribers. Messages of this node on one topic are numbered in the
-   * order of the calls, except those of more than 900 KiB and those whose outcome is unknown.
+   * Publishes a message to all subscribers. Messages that this node publishes to one topic are
+   * numbered in call order, except for messages over 900 KiB and messages whose outcome is unknown.
    *
-   * @param payload up to {@link #MAX_MESSAGE_BYTES}
-   * @return completes when a majority of the topic's replicas has the message. Fails with {@code
-   *     UNAVAILABLE} if the message was not and will not be published, and with {@code
-   *     OUTCOME_UNKNOWN} if it may have been
+   * @param payload at most {@link #MAX_MESSAGE_BYTES}
+   * @return a stage that completes when a majority of the topic's replicas has stored the message.
+   *     It fails with {@code UNAVAILABLE} if the message was not and will not be published, and
+   *     with {@code OUTCOME_UNKNOWN} if the message may have been published
    */
   CompletionStage<PublishResult> publish(String topic, byte[] payload);
 
   /**
-   * Publishes a message, unless the topic has one with the same key already. So a caller that does
-   * not know whether a message was published can publish it again, also from another node.
+   * Publishes a message unless the topic already has a message with the same key. A publish with an
+   * unknown outcome is therefore safe to retry, even from another node.
    *
-   * <p>The topic remembers the keys of its last 1 024 messages, as far as it keeps these.
+   * <p>The topic remembers the keys of its last 1 024 messages, as long as it retains those
+   * messages.
    *
-   * @param key 1 to 256 characters; fails with {@code INVALID} otherwise
-   * @param payload is not compared with that of the earlier message
-   * @return the message with this key: the new or the earlier one
+   * @param key the deduplication key, 1 to 256 characters; otherwise the stage fails with {@code
+   *     INVALID}
+   * @param payload the content, which is not compared with that of the earlier message
+   * @return the result for the message with this key, whether new or earlier
    */
   CompletionStage<PublishResult> publishOnce(String topic, String key, byte[] payload);
 
   /**
-   * Returns the name of the topic that has the dead letters of a group: the messages that no member
-   * could handle. It is an ordinary topic. Unless {@link #setRetention} says otherwise, it keeps 10
-   * 000 messages, 64 MiB and thirty days.
+   * Returns the name of a group's dead-letter topic, which holds the messages that no member could
+   * handle. It is an ordinary topic. By default it retains 10 000 messages, 64 MiB and 30 days; see
+   * {@link #setRetention}.
    */
   String deadLetterTopic(String topic, String group);
 
   /**
-   * Reads some dead letters of a group, oldest first: up to 4 MiB, or one that is larger.
+   * Reads one page of a group's dead letters, oldest first. A page holds up to 4 MiB, or a single
+   * larger message.
    *
-   * @param after the number of the dead letter after which to begin; 0 to begin with the oldest
+   * @param after the sequence number of the dead letter after which to start; 0 to start with the
+   *     oldest
    */
   CompletionStage<List<TopicMessage>> deadLetters(String topic, String group, long after);
 
   /**
-   * Publishes a dead letter on its original topic again. All subscribers and groups of the topic
-   * get it. A second call publishes nothing more, as long as the message is among the last 1 024 of
-   * the topic. The dead letter stays in {@link #deadLetters}.
+   * Publishes a dead letter to its original topic again, where all subscribers and groups receive
+   * it. Repeating the call publishes no duplicate as long as the message is among the topic's last
+   * 1 024. The dead letter remains in {@link #deadLetters}.
    *
-   * @param number the number of the dead letter
-   * @return empty if there is no dead letter with this number
+   * @param number the sequence number of the dead letter
+   * @return empty if no dead letter has this number
    */
   CompletionStage<Optional<PublishResult>> republish(String topic, String group, long number);
 
@@ -138,8 +149,8 @@ public interface KringleTopics {
   }
 
   /**
-   * Sends a message to one subscriber that accepts it, as {@link #anycast(String, byte[],
-   * AnycastOptions)} does. Subscribers that are near and idle are asked first.
+   * Sends a message to one subscriber that accepts it, preferring nearby and idle subscribers. See
+   * {@link #anycast(String, byte[], AnycastOptions)}.
    *
    * @param timeout positive, at most {@link AnycastOptions#MAX_TIMEOUT}
    */
@@ -148,54 +159,56 @@ public interface KringleTopics {
   }
 
   /**
-   * Sends a message to one subscriber that accepts it. Subscribers are asked one after the other,
-   * by {@link TopicHandler#offered}. Only one accepts a message, unless the options declare it
-   * idempotent.
+   * Sends a message to one subscriber that accepts it. The message is offered to one subscriber at
+   * a time, through {@link TopicHandler#offered}. At most one subscriber accepts it, unless the
+   * options declare it idempotent.
    *
-   * @return the reply of the subscriber that accepted. Fails with
+   * @return the reply of the accepting subscriber. The stage fails with
    *     <ul>
-   *       <li>{@code NO_ACCEPTOR} if all subscribers refused, or if there are none;
-   *       <li>{@code OUTCOME_UNKNOWN} if a subscriber was asked and then failed, fell silent or did
-   *           not decide in time: it may have handled the message;
+   *       <li>{@code NO_ACCEPTOR} if all subscribers declined, or the topic has no subscribers;
+   *       <li>{@code OUTCOME_UNKNOWN} if a subscriber received the offer and then failed, stopped
+   *           responding or did not decide in time, so that it may have handled the message;
    *       <li>{@code TIMEOUT} if no subscriber accepted in time;
-   *       <li>{@code UNAVAILABLE} if no subscriber could be asked.
+   *       <li>{@code UNAVAILABLE} if the message could not be offered to any subscriber.
    *     </ul>
    */
   CompletionStage<byte[]> anycast(String topic, byte[] payload, AnycastOptions options);
 
   /**
-   * Sends a message to several subscribers that accept it, as {@link #anycast(String, byte[],
-   * AnycastOptions)} does to one.
+   * Sends a message to several subscribers that accept it. Otherwise like {@link #anycast(String,
+   * byte[], AnycastOptions)}.
    *
-   * @param acceptors how many subscribers are to accept, 1 to 1 024; fails with {@code INVALID}
-   *     otherwise
-   * @return the replies, also if fewer subscribers accepted. Fails only if no subscriber was asked
+   * @param acceptors the number of subscribers that should accept, 1 to 1 024; otherwise the stage
+   *     fails with {@code INVALID}
+   * @return the replies, even if fewer subscribers accepted. The stage fails only if the message
+   *     was offered to no subscriber
    */
   CompletionStage<ManycastReplies> manycast(
       String topic, byte[] payload, int acceptors, AnycastOptions options);
 
   /**
-   * Returns a topic as a reactive stream. Each subscriber of the stream has a subscription of its
-   * own, and gets no more events than it has requested. The options say what happens to the
-   * messages that wait for it.
+   * Returns a topic as a reactive stream. Each subscriber of the stream gets its own subscription
+   * to the topic, and receives no more events than it has requested. The options determine what
+   * happens to the messages that are waiting for demand.
    *
    * <p>A message is acknowledged when {@code onNext} returns. The stream never completes; if the
-   * subscription ends, {@code onError} is called. To get all messages from the moment of
-   * subscribing, begin in the past: the subscription is confirmed a little later.
+   * subscription ends, {@code onError} is called. The subscription is confirmed shortly after
+   * {@code subscribe} returns, so start from an earlier position if no message from that interval
+   * may be missed.
    */
   Flow.Publisher<TopicEvent> publisher(String topic, SubscribeOptions options);
 
   /**
-   * Sets how many messages a topic keeps for subscribers that begin in the past or come back.
-   * Unless set, that is {@link Retention#DEFAULT}.
+   * Sets the retention of a topic, which limits the messages available to subscribers that start
+   * from an earlier position or reconnect. Default: {@link Retention#DEFAULT}.
    */
   CompletionStage<Retention> setRetention(String topic, Retention retention);
 
   /**
-   * Deletes a durable subscription and its place. Its present subscriber is told by {@link
-   * TopicHandler#ended}.
+   * Deletes a durable subscription and its committed offset. Its current subscriber is notified
+   * through {@link TopicHandler#ended}.
    *
-   * @return whether there was such a subscription
+   * @return whether the subscription existed
    */
   CompletionStage<Boolean> deleteSubscription(String topic, String name);
 }

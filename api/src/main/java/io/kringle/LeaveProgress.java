@@ -3,27 +3,28 @@ package io.kringle;
 import java.util.List;
 
 /**
- * The progress of a node that leaves its ring for good.
+ * The progress of a node that is permanently leaving its ring.
  *
- * @param state the state
- * @param initialArcs how many arcs the node kept when it began to leave; 0 if it has not begun
- * @param arcs how many arcs it still keeps
- * @param leading how many of these it leads
- * @param obstacles what spoke against leaving when the node began, one line each
- * @param detail why the node stays, in words; empty unless the state is {@link State#STAYS}
+ * @param state the current state
+ * @param initialArcs the number of arcs that the node stored when it started to leave; 0 if it has
+ *     not started
+ * @param arcs the number of arcs that the node still stores
+ * @param leading the number of those arcs that the node leads
+ * @param obstacles the reasons against leaving that were found at the start, one line each
+ * @param detail the reason why the node stays; empty unless the state is {@link State#STAYS}
  */
 public record LeaveProgress(
     State state, int initialArcs, int arcs, int leading, List<String> obstacles, String detail) {
 
-  /** The states of a node that may leave. */
+  /** The state of the leave operation. */
   public enum State {
-    /** The node was not asked to leave. */
+    /** The node has not been asked to leave. */
     NOT_LEAVING,
-    /** Other nodes copy the records of this node, and take over the arcs that it leads. */
+    /** Other nodes are copying this node's records and taking over the leadership of its arcs. */
     DRAINING,
-    /** The node has left the ring, and stops. */
+    /** The node has left the ring and is stopping. */
     LEFT,
-    /** The node was asked to leave, but stays: time was over, or leaving was cancelled. */
+    /** The operation timed out or was cancelled, and the node stays in the ring. */
     STAYS
   }
 

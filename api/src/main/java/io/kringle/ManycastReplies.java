@@ -3,15 +3,15 @@ package io.kringle;
 import java.util.List;
 
 /**
- * The outcome of a manycast.
+ * The result of a manycast.
  *
- * @param requested how many subscribers were to accept
- * @param replies the replies of those that accepted, at most {@code wanted}; do not change the
- *     arrays
- * @param refused how many subscribers refused
- * @param unknown how many subscribers were asked and then failed, fell silent or did not decide in
- *     time: each may have handled the message
- * @param exhausted whether all subscribers that could be found were asked
+ * @param requested the number of subscribers that were supposed to accept
+ * @param replies the replies of the accepting subscribers, at most {@code requested}; the arrays
+ *     must not be modified
+ * @param refused the number of subscribers that declined
+ * @param unknown the number of subscribers that received the offer and then failed, stopped
+ *     responding or did not decide in time. Each of them may have handled the message
+ * @param exhausted whether the message was offered to every subscriber that could be found
  */
 public record ManycastReplies(
     int requested, List<byte[]> replies, int refused, int unknown, boolean exhausted) {
@@ -20,7 +20,7 @@ public record ManycastReplies(
     replies = List.copyOf(replies);
   }
 
-  /** Returns whether as many subscribers accepted as were wanted. */
+  /** Returns whether the requested number of subscribers accepted. */
   public boolean isComplete() {
     return replies.size() == requested;
   }

@@ -1,11 +1,11 @@
 package io.kringle;
 
 /**
- * Messages that a subscriber does not get, because it was too slow or the topic does not keep them
- * any more.
+ * A range of messages that a subscriber will not receive, because the subscriber was too slow or
+ * the topic no longer retains them.
  *
  * @param topic the name of the topic
- * @param from the number of the first missed message
- * @param count how many consecutive messages are missed
+ * @param from the sequence number of the first missed message
+ * @param count the number of consecutive missed messages
  */
 public record MissedMessages(String topic, long from, long count) implements TopicEvent {}

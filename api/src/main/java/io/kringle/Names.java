@@ -3,40 +3,43 @@ package io.kringle;
 import java.util.Optional;
 
 /**
- * The rule for keys of records, and for names of topics, groups and durable subscriptions: 1 to 1
- * 024 bytes of UTF-8. A lone surrogate is refused, as UTF-8 cannot encode it: it would become a
- * question mark, and two names would be one.
+ * Validates record keys and the names of topics, groups and durable subscriptions, which must be 1
+ * to 1 024 bytes of UTF-8. Unpaired surrogates are rejected: UTF-8 would encode them as a question
+ * mark, so that different names would collide.
  */
 public final class Names {
-  /** The largest length of a name, in bytes of UTF-8. */
+  /** The maximum length of a name, in bytes of UTF-8. */
   public static final int MAX_BYTES = 1_024;
 
-  /** No name begins with U+10FFFF, which is no character: Kringle's own entries do. */
+  /**
+   * The prefix reserved for Kringle's internal entries: the noncharacter U+10FFFF. No name may
+   * start with it.
+   */
   public static final String RESERVED = "\uDBFF\uDFFF";
 
   private static final int ABBREVIATED_LENGTH = 40;
 
   private Names() {}
 
-  /** Returns whether a text can be a name. */
+  /** Returns whether the text is a valid name. */
   public static boolean isName(String text) {
     return validate(text).isEmpty();
   }
 
   /**
-   * Returns why a text cannot be a name, as the end of a sentence that begins with the name; empty
-   * if it can.
+   * Returns the reason why the text is not a valid name, or empty if it is valid. The reason
+   * completes a sentence whose subject is the name, such as "is empty".
    */
   public static Optional<String> validate(String text) {
     if (text.isEmpty()) {
       return Optional.of("is empty");
     }
     return text.startsWith(RESERVED)
-        ? Optional.of("begins with U+10FFFF, which is no character")
+        ? Optional.of("starts with the reserved character U+10FFFF")
         : validatePrefix(text);
   }
 
-  /** Returns likewise why no name can begin with a text; any can begin with the empty one. */
+  /** Like {@link #validate}, but for the prefix of a name. The empty prefix is valid. */
   public static Optional<String> validatePrefix(String text) {
     int bytes = text.length() > MAX_BYTES ? MAX_BYTES + 1 : 0;
     for (int i = 0; i < text.length() && bytes <= MAX_BYTES; i++) {
@@ -48,7 +51,7 @@ public final class Names {
         i++;
       } else {
         return Optional.of(
-            "has half a surrogate pair, U+%04X, at index %d".formatted((int) next, i));
+            "has an unpaired surrogate, U+%04X, at index %d".formatted((int) next, i));
       }
     }
     return bytes > MAX_BYTES
@@ -63,9 +66,9 @@ public final class Names {
   }
 
   /**
-   * Checks a name that another node has sent.
+   * Validates a name received from another node.
    *
-   * @throws IllegalArgumentException if it cannot be one
+   * @throws IllegalArgumentException if the name is invalid
    */
   public static void check(String name) {
     Optional<String> violation = validate(name);
@@ -74,7 +77,7 @@ public final class Names {
     }
   }
 
-  /** Returns a name for a message: quoted, and shortened if it is long. */
+  /** Quotes a name for use in a message, and truncates it if it is long. */
   public static String abbreviate(String name) {
     return name.length() <= ABBREVIATED_LENGTH
         ? "'" + name + "'"

@@ -3,27 +3,30 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * The size of a near cache, and how old its entries may be.
+ * Options for a {@linkplain KringleStore#nearCache near cache}.
  *
- * @param prefix of the keys that are cached; empty for all keys. One watch of this prefix reports
- *     each change, and so keeps the cache fresh
- * @param maxEntries the largest number of entries; at least 1
- * @param maxBytes the largest size of all keys and values together, in bytes; at least {@code
+ * @param prefix the prefix of the keys to cache; empty for all keys. A watch on this prefix keeps
+ *     the cache up to date
+ * @param maxEntries the maximum number of entries; at least 1
+ * @param maxBytes the maximum total size of the keys and values, in bytes; at least {@code
  *     maxEntries}
- * @param maxAge how long an entry stays in the cache; positive
- * @param maxStaleness how old an answer may be if the watch cannot confirm it; at least 5 s, as a
- *     watch without changes is confirmed about every 4 s
+ * @param maxAge the maximum time that an entry stays in the cache; positive
+ * @param maxStaleness the maximum time for which an entry is served while the watch cannot confirm
+ *     it; at least 5 s, because an idle watch is confirmed about every 4 s
  */
 public record NearCacheOptions(
     String prefix, long maxEntries, long maxBytes, Duration maxAge, Duration maxStaleness) {
 
   private static final Duration MIN_STALENESS = Duration.ofSeconds(5);
 
-  /** All keys, 10 000 entries, 16 MiB, an age of ten minutes, a staleness of ten seconds. */
+  /**
+   * The defaults: all keys, 10 000 entries, 16 MiB, a maximum age of ten minutes and a maximum
+   * staleness of ten seconds.
+   */
   public static final NearCacheOptions DEFAULT =
       new NearCacheOptions("", 10_000, 16L << 20, Duration.ofMinutes(10), Duration.ofSeconds(10));
 
-  /** Checks the ranges. */
+  /** Validates the arguments. */
   public NearCacheOptions {
     if (maxEntries < 1) {
       throw new IllegalArgumentException("maxEntries must be at least 1, was " + maxEntries);
@@ -41,17 +44,17 @@ public record NearCacheOptions(
     }
   }
 
-  /** Returns these options for the keys with a prefix. */
+  /** Returns a copy that caches only keys with the given prefix. */
   public NearCacheOptions withPrefix(String newPrefix) {
     return new NearCacheOptions(newPrefix, maxEntries, maxBytes, maxAge, maxStaleness);
   }
 
-  /** Returns these options with another size. */
+  /** Returns a copy with the given size limits. */
   public NearCacheOptions withSize(long entries, long bytes) {
     return new NearCacheOptions(prefix, entries, bytes, maxAge, maxStaleness);
   }
 
-  /** Returns these options with another age and staleness. */
+  /** Returns a copy with the given maximum age and maximum staleness. */
   public NearCacheOptions withExpiry(Duration age, Duration staleness) {
     return new NearCacheOptions(prefix, maxEntries, maxBytes, age, staleness);
   }

@@ -5,19 +5,20 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A node of the ring, as it describes itself. Ids have 40 hexadecimal digits.
+ * A node's description of itself. Ids are 40 hexadecimal digits.
  *
  * @param id the id of the node
- * @param endpoint the address at which other nodes reach it, as {@code host:port}
- * @param ringId the id of its ring; empty until the node has joined
+ * @param endpoint the address at which other nodes reach the node, as {@code host:port}
+ * @param ringId the id of the node's ring; empty until the node has joined
  * @param active whether the node has joined its ring
- * @param from the first id that it owns
- * @param to the first id after those that it owns. The same as {@code from} if the node owns all
- *     ids
- * @param clockwise its neighbours clockwise, nearest first
- * @param counterClockwise its neighbours counter-clockwise, nearest first
- * @param arcs the replicas that it keeps
- * @param queues of {@linkplain KringleTasks tasks} of which it leads a part, up to 200
+ * @param from the first id that the node owns (inclusive)
+ * @param to the end of the ids that the node owns (exclusive); equal to {@code from} if the node
+ *     owns all ids
+ * @param clockwise the node's clockwise neighbours, nearest first
+ * @param counterClockwise the node's counter-clockwise neighbours, nearest first
+ * @param arcs the replicas that the node stores
+ * @param queues the names of up to 200 {@linkplain KringleTasks task queues} of which the node
+ *     leads a partition
  */
 public record NodeInfo(
     String id,
@@ -40,33 +41,32 @@ public record NodeInfo(
   }
 
   /**
-   * A node, as other nodes know it.
+   * The identity and address of a node.
    *
    * @param id the id of the node
-   * @param endpoint the address at which other nodes reach it, as {@code host:port}
+   * @param endpoint the address at which other nodes reach the node, as {@code host:port}
    */
   public record Member(String id, String endpoint) {}
 
   /**
-   * A replica of an arc. An arc is a range of ids; one group of nodes keeps all its records.
+   * A replica of an arc. An arc is a range of ids whose records are all stored by one replica
+   * group.
    *
-   * @param number the name of the arc, 16 hexadecimal digits. When an arc is split, the part at its
-   *     beginning keeps the number
-   * @param from the first id of the arc
-   * @param to the first id after the arc
-   * @param generation the number of the newest list of members that the replica knows. It only
-   *     grows
-   * @param term the number of the latest election. It only grows
-   * @param leader the id of the leader of the replica group, the node that orders the writes; empty
-   *     if it is not known. Commands and HTTP call the leader <em>daddy</em>
-   * @param members the nodes that vote
-   * @param learners the nodes that are receiving the records, and do not vote yet
+   * @param number the identifier of the arc, as 16 hexadecimal digits. When an arc is split, its
+   *     first part keeps the number
+   * @param from the first id of the arc (inclusive)
+   * @param to the end of the arc (exclusive)
+   * @param generation the version of the latest member list that the replica knows; never decreases
+   * @param term the number of the latest election; never decreases
+   * @param leader the id of the group's leader, which orders the writes; empty if unknown
+   * @param members the voting members
+   * @param learners the nodes that are still receiving the records and do not vote yet
    * @param records the approximate number of records
-   * @param applied the index of the last log entry that the records include
-   * @param lags how far the other nodes of the group are behind the leader. Only the leader knows,
-   *     so it is empty elsewhere
+   * @param applied the index of the last log entry applied to the records
+   * @param lags the replication lag of the group's other nodes; empty unless this replica is the
+   *     leader
    * @param health {@code ok}, {@code degraded} or {@code unavailable}
-   * @param problems what is wrong, one line each
+   * @param problems the current problems, one line each
    */
   public record Replica(
       String number,
@@ -92,7 +92,8 @@ public record NodeInfo(
     }
 
     /**
-     * Returns by how many log entries a member is behind the leader; empty if that is not known.
+     * Returns the number of log entries by which a member lags behind the leader, or empty if
+     * unknown.
      */
     public OptionalLong lagOf(String member) {
       return lags.stream()
@@ -103,10 +104,10 @@ public record NodeInfo(
   }
 
   /**
-   * How far a member is behind the leader.
+   * The replication lag of a member.
    *
    * @param member the id of the member
-   * @param entries the number of log entries that the leader does not know the member to have
+   * @param entries the number of log entries that the member has not yet acknowledged to the leader
    */
   public record Lag(String member, long entries) {}
 }

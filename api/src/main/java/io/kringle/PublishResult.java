@@ -1,10 +1,10 @@
 package io.kringle;
 
 /**
- * A published message: a majority of the topic's replicas has it.
+ * The result of publishing a message. A majority of the topic's replicas has stored the message.
  *
- * @param sequence the number of the message in the topic, from 1 on
- * @param subscribers how many subscribers the topic had, as far as its leader knew. A message
- *     without subscribers is kept like any other
+ * @param sequence the sequence number of the message in the topic, starting at 1
+ * @param subscribers the number of subscribers known to the topic's leader. A message is stored
+ *     even if there are no subscribers
  */
 public record PublishResult(long sequence, int subscribers) {}

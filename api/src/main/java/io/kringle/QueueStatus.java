@@ -3,17 +3,17 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * A queue, as the leaders of its parts see it.
+ * The status of a queue, as reported by the leaders of its partitions.
  *
  * @param partitions the number of partitions; 1 unless the queue was created with more
- * @param waiting tasks that no node runs at present
- * @param running tasks that one does
- * @param dead tasks without attempts left, which can be retried
- * @param nodes that work on the queue
- * @param oldest how long the first task has been due
- * @param isPaused whether no task begins until the queue is resumed
- * @param limits how many tasks may run and begin
- * @param reason the tasks wait, in words; empty if none waits
+ * @param waiting the number of tasks that are waiting to run
+ * @param running the number of running tasks
+ * @param dead the number of tasks that have no attempts left; they can be retried manually
+ * @param nodes the number of nodes that have a worker for the queue
+ * @param oldest the time for which the oldest waiting task has been due
+ * @param isPaused whether the queue is paused
+ * @param limits the concurrency and rate limits
+ * @param reason a human-readable reason why tasks are waiting; empty if no task is waiting
  */
 public record QueueStatus(
     String name,

@@ -1,13 +1,15 @@
 package io.kringle;
 
-/** Which losses the caller of {@link Kringle#recover} accepts. */
+/** The data loss that the caller of {@link Kringle#recover} accepts. */
 public enum RecoveryConsent {
-  /** None: the arc is not recovered. The answer says what a recovery would do. */
+  /**
+   * Accepts no loss. The arc is not recovered, and the result describes what a recovery would do.
+   */
   DRY_RUN,
 
-  /** The writes that this replica has not received. */
+  /** Accepts losing the writes that this replica has not received. */
   LOSE_WRITES,
 
-  /** Also all records that a replica has not received because it was still being filled. */
+  /** Also accepts losing the records that this replica lacks because it was still catching up. */
   LOSE_RECORDS
 }

@@ -1,9 +1,9 @@
 package io.kringle;
 
-/** Something that was added to a node and can be removed: a service, a listener or a timer. */
+/** A handle that removes a service, worker, listener or timer from a node when it is closed. */
 @FunctionalInterface
 public interface Registration extends AutoCloseable {
-  /** Removes it. Calls that are running finish. A second call has no effect. */
+  /** Removes the registered object. Running calls finish normally. Further calls have no effect. */
   @Override
   void close();
 }

@@ -9,15 +9,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Merges what several nodes report of the same arc into one description. */
+/** Merges the reports of several nodes about the same arc into one description. */
 final class ReplicaReports {
   private static final String OK = "ok";
   private static final String DEGRADED = "degraded";
   private static final String UNAVAILABLE = "unavailable";
 
   /**
-   * The report of the newest generation is the most reliable, and within that the leader's. Among
-   * the others, a voter knows more than a node that is being filled or was removed.
+   * Prefers the newest generation, and then the leader's report. Among the rest, a voter is more
+   * reliable than a node that is catching up or was removed.
    */
   private static final Comparator<Report> BY_RELIABILITY =
       Comparator.<Report>comparingLong(report -> report.replica().generation())
@@ -28,7 +28,7 @@ final class ReplicaReports {
 
   private ReplicaReports() {}
 
-  /** A replica, as the node that keeps it describes it. */
+  /** A replica, as reported by the node that stores it. */
   private record Report(String sender, NodeInfo.Replica replica) {
     boolean isOfLeader() {
       return replica.leader().filter(sender::equals).isPresent();
@@ -65,8 +65,8 @@ final class ReplicaReports {
   }
 
   /**
-   * Adds the problems that other members report to the leader's report. A member that knows no
-   * leader has nothing to add while the arc has one.
+   * Adds the problems reported by other members to the leader's report. Members that know no leader
+   * are ignored while the arc has one.
    */
   private static NodeInfo.Replica mergedWithLeader(Report leader, List<Report> reports) {
     NodeInfo.Replica replica = leader.replica();
@@ -79,9 +79,9 @@ final class ReplicaReports {
   }
 
   /**
-   * Judges an arc by its voters, as its leader did not answer. If a majority of them answered, and
-   * one of them follows a leader that it takes to be alive, the arc may be served, and is degraded.
-   * Otherwise it is unavailable. Reports of nodes that do not vote do not count here.
+   * Derives the state of an arc from its voters, because the leader did not respond. The arc is
+   * degraded if a majority of the voters responded and one of them follows a leader that it
+   * considers alive. Otherwise the arc is unavailable. Reports from non-voters do not count.
    */
   private static NodeInfo.Replica mergedWithoutLeader(Report best, List<Report> reports) {
     NodeInfo.Replica replica = best.replica();
@@ -101,9 +101,9 @@ final class ReplicaReports {
         .filter(each -> leader.isEmpty() || !each.isUnavailable())
         .forEach(each -> problems.addAll(each.replica().problems()));
     if (leader.isPresent()) {
-      problems.add("its leader " + leader.get() + " was not met");
+      problems.add("its leader " + leader.get() + " did not respond");
     } else if (!isMajority && !replica.members().isEmpty()) {
-      problems.add("%d of %d members were met".formatted(voters.size(), replica.members().size()));
+      problems.add("%d of %d members responded".formatted(voters.size(), replica.members().size()));
     }
     return with(replica, leader, leader.isPresent() ? DEGRADED : UNAVAILABLE, problems);
   }

@@ -3,28 +3,28 @@ package io.kringle;
 import java.time.Duration;
 
 /**
- * How many messages a topic keeps. The oldest messages go first when any of the three limits is
- * exceeded.
+ * The retention limits of a topic. When any of the three limits is exceeded, the oldest messages
+ * are removed.
  *
- * @param items the largest number of messages, 1 to 1 000 000
- * @param bytes the largest size of all payloads together, at least 1. The latest message is kept
+ * @param items the maximum number of messages, 1 to 1 000 000
+ * @param bytes the maximum total size of the payloads; at least 1. The latest message is retained
  *     even if it is larger
- * @param age the largest age, a millisecond to 100 years. Older messages are not delivered any
- *     more, and are deleted from the disks some minutes later
+ * @param age the maximum age, from 1 ms to 100 years. Older messages are no longer delivered, and
+ *     are deleted from disk a few minutes later
  */
 public record Retention(int items, long bytes, Duration age) {
   private static final int MAX_ITEMS = 1_000_000;
 
-  /** The smallest age of messages, and the smallest time to live of a record. */
+  /** The minimum {@link #age}, and the minimum time to live of a record. */
   public static final Duration MIN_AGE = Duration.ofMillis(1);
 
-  /** The largest age of messages, and the largest time to live of a record. */
+  /** The maximum {@link #age}, and the maximum time to live of a record. */
   public static final Duration MAX_AGE = Duration.ofDays(36_525);
 
-  /** 10 000 messages, 64 MiB, one day. */
+  /** The defaults: 10 000 messages, 64 MiB and one day. */
   public static final Retention DEFAULT = new Retention(10_000, 64L << 20, Duration.ofDays(1));
 
-  /** Checks the ranges. */
+  /** Validates the arguments. */
   public Retention {
     if (items < 1 || items > MAX_ITEMS) {
       throw new IllegalArgumentException(

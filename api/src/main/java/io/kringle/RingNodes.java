@@ -3,11 +3,11 @@ package io.kringle;
 import java.util.List;
 
 /**
- * The nodes of a ring.
+ * The nodes of a ring, as returned by {@link Kringle#nodes}.
  *
- * @param nodes the nodes that answered, clockwise, beginning with the node that was asked
- * @param partial whether nodes may be missing: the ring has more than 1 000, time was over, or
- *     neighbours did not answer
+ * @param nodes the nodes that responded, in clockwise order, starting with the queried node
+ * @param partial whether nodes may be missing, because the ring has more than 1 000 nodes, the
+ *     timeout expired, or neighbours did not respond
  */
 public record RingNodes(List<NodeInfo> nodes, boolean partial) {
   /** Copies the list. */
@@ -16,9 +16,9 @@ public record RingNodes(List<NodeInfo> nodes, boolean partial) {
   }
 
   /**
-   * Returns the arcs that these nodes keep, clockwise. Each arc is described once: by its leader,
-   * or, if the leader did not answer, by the member that is farthest in the log. The problems of
-   * all members are listed.
+   * Returns the arcs that these nodes store, in clockwise order. Each arc appears once, as
+   * described by its leader or, if the leader did not respond, by the member with the most advanced
+   * log. The problems reported by all members are included.
    */
   public List<NodeInfo.Replica> arcs() {
     return ReplicaReports.merge(nodes);

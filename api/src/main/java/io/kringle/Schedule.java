@@ -3,59 +3,65 @@ package io.kringle;
 import java.time.Instant;
 
 /**
- * When a task is added to a queue again and again.
+ * The times at which a recurring task is enqueued, and the policy for missed and overlapping
+ * occurrences.
  *
- * @param times {@code every 15m}, {@code once 2030-01-01T00:00:00Z}, or a line of cron and a time
- *     zone, as {@code 0 3 * * * Europe/Berlin}
- * @param missed how many of the times that have passed while no node could add a task are made up
- *     for: the first so many that have not expired, one after the other unless tasks overlap. A
- *     time counts as missed after a minute. 0 to {@link #MAX_MISSED}
- * @param overlaps whether a task is added although the one before it has no outcome yet; otherwise
- *     that time is left out, unless the schedule is making up for missed times
+ * @param times an interval such as {@code every 15m}, a single time such as {@code once
+ *     2030-01-01T00:00:00Z}, or a cron expression with a time zone such as {@code 0 3 * * *
+ *     Europe/Berlin}
+ * @param missed the maximum number of missed occurrences to catch up on, 0 to {@link #MAX_MISSED}.
+ *     An occurrence is missed if no node could enqueue its task within a minute. The earliest
+ *     occurrences that have not expired are caught up on, one at a time unless {@code overlaps} is
+ *     set
+ * @param overlaps whether a task is enqueued even if the previous task has no outcome yet. If
+ *     false, that occurrence is skipped, unless the schedule is catching up on missed occurrences
  */
 public record Schedule(String times, int missed, boolean overlaps) {
-  /** The most {@link #missed}. */
+  /** The upper bound of {@link #missed}. */
   public static final int MAX_MISSED = 100;
 
-  /** Checks the range. */
+  /** Validates the arguments. */
   public Schedule {
     if (missed < 0 || missed > MAX_MISSED) {
-      throw new IllegalArgumentException("missed is 0 to " + MAX_MISSED + ", was " + missed);
+      throw new IllegalArgumentException(
+          "missed must be between 0 and " + MAX_MISSED + ", was " + missed);
     }
   }
 
   /**
-   * At times of day, in the dialect of Vixie cron's crontab(5). A fixed time that the clocks skip
-   * in spring is due at the change, and one that they repeat in autumn is due the first time only.
-   * With {@code *} at the start of the minute or hour, times follow the local clock instead.
+   * Returns a cron schedule, in the syntax of Vixie cron's crontab(5). A fixed time that daylight
+   * saving time skips is due at the clock change, and a fixed time that occurs twice is due only
+   * the first time. If the minute or hour field starts with {@code *}, the schedule follows the
+   * local clock instead.
    *
-   * @param line minute, hour, day of the month, month and day of the week; or a nickname such as
+   * @param line the minute, hour, day of month, month and day of week, or a nickname such as
    *     {@code @daily}
-   * @param zone a name of the tz database, such as {@code Europe/Berlin} or {@code UTC}
+   * @param zone a name from the tz database, such as {@code Europe/Berlin} or {@code UTC}
    */
   public static Schedule cron(String line, String zone) {
     return new Schedule(line + " " + zone, 1, false);
   }
 
-  /** Each time that so much has passed, such as {@code 15m}; at least a second. */
+  /** Returns a schedule with a fixed interval of at least one second, such as {@code 15m}. */
   public static Schedule every(String period) {
     return new Schedule("every " + period, 1, false);
   }
 
   /**
-   * At one time of day, which is still to come. Unlike a task with {@link TaskOptions#at}, it has a
-   * name by which it is moved, paused and listed; it stays until it is removed.
+   * Returns a schedule with a single occurrence in the future. Unlike a task with {@link
+   * TaskOptions#at}, it has a name by which it can be rescheduled, paused and listed. It exists
+   * until it is removed.
    */
   public static Schedule once(Instant time) {
     return new Schedule("once " + time, 1, false);
   }
 
-  /** Makes up for so many missed times. */
+  /** Returns a copy that catches up on at most the given number of missed occurrences. */
   public Schedule missed(int max) {
     return new Schedule(times, max, overlaps);
   }
 
-  /** Adds a task also if the one before it has no outcome yet. */
+  /** Returns a copy that enqueues a task even if the previous task has no outcome yet. */
   public Schedule overlapping() {
     return new Schedule(times, missed, true);
   }

@@ -4,16 +4,16 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A schedule of a queue, and what came of it.
+ * The status of a schedule.
  *
- * @param times as of {@link Schedule}
- * @param next when the next task is added; empty: never
- * @param last for which time a task was added last
- * @param lastTask the id of that
- * @param added how many tasks have been added
- * @param skipped how many times were left out: missed, expired, or while the task before had no
- *     outcome
- * @param reason it adds no task now, in words
+ * @param times the {@link Schedule#times} of the schedule
+ * @param next the time of the next occurrence; empty if there is none
+ * @param last the latest occurrence for which a task was enqueued
+ * @param lastTask the id of that task
+ * @param added the number of tasks enqueued so far
+ * @param skipped the number of occurrences that were skipped because they were missed, had expired,
+ *     or overlapped the previous task
+ * @param reason a human-readable reason why the schedule is not enqueuing a task now
  */
 public record ScheduleStatus(
     String name,

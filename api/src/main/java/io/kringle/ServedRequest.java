@@ -4,11 +4,11 @@ import akka.actor.typed.ActorRef;
 import akka.pattern.StatusReply;
 
 /**
- * A request to a service that an actor answers.
+ * A service request delivered to an actor. See {@link KringleActors#register}.
  *
- * @param request the content; do not change the array
- * @param replyTo takes the answer or an error, once
+ * @param request the content; the array must not be modified
+ * @param replyTo receives one response or error
  */
-// Justification: the bytes are handed over once; such records are not compared.
+// Justification: the array is passed on once, and these records are never compared.
 @SuppressWarnings("ArrayRecordComponent")
 public record ServedRequest(byte[] request, ActorRef<StatusReply<byte[]>> replyTo) {}

@@ -5,16 +5,16 @@ import akka.pattern.StatusReply;
 import java.time.Duration;
 
 /**
- * A request to a service, to be sent to the actor {@link KringleActors#services}. {@code
- * AskPattern.askWithStatus} fits.
+ * A service request for the {@link KringleActors#services} actor, for use with {@code
+ * AskPattern.askWithStatus}.
  *
- * @param key the node that owns this key answers
+ * @param key the key whose owner handles the request
  * @param service the name of the service
- * @param request the content; do not change the array
- * @param timeout how long to wait for the answer; positive
- * @param replyTo gets the answer, or a {@link KringleException}
+ * @param request the content; the array must not be modified
+ * @param timeout the maximum time to wait for the response; positive
+ * @param replyTo receives the response or a {@link KringleException}
  */
-// Justification: the bytes are handed over once; such records are not compared.
+// Justification: the array is passed on once, and these records are never compared.
 @SuppressWarnings("ArrayRecordComponent")
 public record ServiceCall(
     String key,

@@ -2,33 +2,33 @@ package io.kringle;
 
 import java.util.Optional;
 
-/** What a watch of the store tells its listener. */
+/** An event that a store watch delivers to its listener. */
 public sealed interface StoreChange {
 
   /**
-   * The present state of a key. Its versions ascend until the next {@link Reset}; some may be left
-   * out.
+   * The current state of a key. A key's versions increase until the next {@link Reset}, possibly
+   * with gaps.
    *
    * @param key the key
    * @param version the version; 0 if the key was never written
    * @param value the value; empty if the key was deleted or never written
-   * @param contentType the content type that the writer gave; empty if there was none
+   * @param contentType the content type that the writer specified, if any
    */
   record Entry(String key, long version, Optional<byte[]> value, Optional<String> contentType)
       implements StoreChange {}
 
   /**
-   * What the watch has told of some keys no longer holds: forget it. The keys among them that exist
-   * follow as entries.
+   * Invalidates all earlier events for some keys. The listener should discard its state for those
+   * keys; those that exist follow as {@link Entry} events.
    */
   non-sealed interface Reset extends StoreChange {
-    /** Returns whether the reset is about this key. */
+    /** Returns whether this reset applies to the key. */
     boolean affects(String key);
   }
 
   /**
-   * The listener now has all keys that existed when the watch began, or since the last {@link
-   * Reset}.
+   * Signals that the listener has received all keys that existed at the start of the watch, or at
+   * the last {@link Reset}.
    */
   record Current() implements StoreChange {}
 }

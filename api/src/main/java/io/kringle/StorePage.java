@@ -4,16 +4,17 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A page of a scan. To read all keys, call {@link KringleStore#scan} with {@link #next} until it is
+ * One page of a scan. To read all keys, pass {@link #next} to {@link KringleStore#scan} until it is
  * empty.
  *
- * <p>A scan returns each key that exists all the while exactly once, even when nodes join or leave.
- * A key that is written or deleted during the scan may be missing. A page can be short, even empty,
- * if the next keys could not be read in time.
+ * <p>A scan returns each key that exists throughout the scan exactly once, even while nodes join or
+ * leave. A key that is written or deleted during the scan may be missing. A page can be short or
+ * even empty if the next keys could not be read in time.
  *
- * @param entries the entries in the order of their ids, each with a value; up to the limit or 4 MiB
- * @param next the argument for the next page; empty if this is the last. It reveals no key outside
- *     the prefix of the scan
+ * @param entries the entries ordered by key id, each with a value; bounded by the limit and by 4
+ *     MiB
+ * @param next the cursor for the next page; empty on the last page. The cursor reveals no key
+ *     outside the scan's prefix
  */
 public record StorePage(List<StoreEntry> entries, Optional<String> next) {
   /** Copies the list. */

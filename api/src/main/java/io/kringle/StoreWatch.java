@@ -2,12 +2,12 @@ package io.kringle;
 
 import java.util.concurrent.CompletionStage;
 
-/** An open watch of the store. */
+/** A handle to an open watch on the store. */
 public interface StoreWatch {
 
   /**
-   * Closes the watch. When the stage has completed, the listener is not called any more. A second
-   * call has no effect.
+   * Closes the watch. The listener is not called after the stage has completed. Further calls have
+   * no effect.
    */
   CompletionStage<Void> close();
 }

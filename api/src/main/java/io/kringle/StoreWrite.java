@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * One write of {@link KringleStore#writeAll}: it puts or deletes a value.
+ * A put or a delete in a {@link KringleStore#writeAll} batch.
  *
  * @param key the key
- * @param value the new value; empty to delete the present one. Do not change the array
- * @param condition what must be true of the key; otherwise nothing is written
- * @param timeToLive a millisecond to 100 years; empty if the value is to stay
- * @param contentType 1 to 255 characters, without control characters; empty for none
+ * @param value the new value; empty to delete the current value. The array must not be modified
+ * @param condition the precondition on the key; if it does not hold, nothing is written
+ * @param timeToLive from 1 ms to 100 years; empty for no expiry
+ * @param contentType 1 to 255 characters without control characters; empty for none
  */
 public record StoreWrite(
     String key,
@@ -19,19 +19,22 @@ public record StoreWrite(
     Optional<Duration> timeToLive,
     Optional<String> contentType) {
 
-  /** Puts a value, and replaces the present one. */
+  /** Returns a write that stores a value, replacing any current value. */
   public static StoreWrite put(String key, byte[] value) {
     return new StoreWrite(
         key, Optional.of(value), WriteCondition.NONE, Optional.empty(), Optional.empty());
   }
 
-  /** Deletes the value of a key. {@link WriteResult#written} is false if the key had no value. */
+  /**
+   * Returns a write that deletes the value of a key. {@link WriteResult#written} is false if the
+   * key had no value.
+   */
   public static StoreWrite delete(String key) {
     return new StoreWrite(
         key, Optional.empty(), WriteCondition.PRESENT, Optional.empty(), Optional.empty());
   }
 
-  /** Returns the same write under another condition. */
+  /** Returns a copy with the given condition. */
   public StoreWrite when(WriteCondition other) {
     return new StoreWrite(key, value, other, timeToLive, contentType);
   }

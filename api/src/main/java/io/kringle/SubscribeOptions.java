@@ -3,39 +3,43 @@ package io.kringle;
 import java.util.Optional;
 
 /**
- * How a subscriber gets the messages of a topic.
+ * Options for a subscription to a topic.
  *
- * <p><b>Buffer.</b> A subscriber gets further messages as long as those that it has not
- * acknowledged are within {@code bufferMessages} and {@code bufferBytes}. One message that is
- * larger is delivered alone.
+ * <p><b>Buffer.</b> A subscriber receives further messages as long as its unacknowledged messages
+ * stay within {@code bufferMessages} and {@code bufferBytes}. A message larger than the buffer is
+ * delivered on its own.
  *
- * <p><b>Durable subscriptions</b> keep their place in the topic. The next subscriber with the same
- * name, on any node, continues after the last acknowledged message, and ends the subscription of
- * the one before. The place is stored after 256 messages or a second, and when the subscription is
- * cancelled. So after a crash the last messages are delivered again.
+ * <p><b>Durable subscriptions</b> store their offset in the topic. A new subscriber with the same
+ * name, on any node, replaces the previous subscriber and continues after the last acknowledged
+ * message. The offset is committed after 256 messages or one second, and on cancellation, so the
+ * latest messages are redelivered after a crash.
  *
- * @param from where to begin. For a durable subscription that exists, its place counts instead
- * @param whenSlow what happens if the subscriber does not keep up
- * @param bufferMessages 1 to 100 000
- * @param bufferBytes in bytes of payload, at least 1
- * @param durable the name of a durable subscription, 1 to 1 024 bytes of UTF-8; empty for one that
- *     is not durable
+ * @param from the start position. An existing durable subscription continues from its committed
+ *     offset instead
+ * @param whenSlow the policy for a subscriber that cannot keep up
+ * @param bufferMessages the maximum number of unacknowledged messages, 1 to 100 000
+ * @param bufferBytes the maximum total payload size of unacknowledged messages; at least 1
+ * @param durable the name of the durable subscription, 1 to 1 024 bytes of UTF-8; empty for a
+ *     non-durable subscription
  */
 public record SubscribeOptions(
     Start from, WhenSlow whenSlow, int bufferMessages, int bufferBytes, Optional<String> durable) {
-  /** The largest number of a message. */
+  /** The maximum sequence number of a message. */
   public static final long MAX_SEQUENCE = 1L << 60;
 
   private static final int MAX_MESSAGES = 100_000;
 
-  /** From now on, not durable, {@link WhenSlow#BLOCK}, 64 messages or 256 KiB. */
+  /**
+   * The defaults: start with new messages, not durable, {@link WhenSlow#BLOCK}, and a buffer of 64
+   * messages or 256 KiB.
+   */
   public static final SubscribeOptions DEFAULT =
       new SubscribeOptions(new Start.Now(), WhenSlow.BLOCK, 64, 256 << 10, Optional.empty());
 
-  /** Checks the ranges. */
+  /** Validates the arguments. */
   public SubscribeOptions {
-    check(bufferMessages >= 1 && bufferMessages <= MAX_MESSAGES, "bufferMessages", bufferMessages);
-    check(bufferBytes >= 1, "bufferBytes", bufferBytes);
+    check("bufferMessages", bufferMessages, 1, MAX_MESSAGES);
+    check("bufferBytes", bufferBytes, 1, Integer.MAX_VALUE);
     durable.ifPresent(SubscribeOptions::checkName);
   }
 
@@ -47,83 +51,84 @@ public record SubscribeOptions(
     }
   }
 
-  private static void check(boolean isInRange, String what, long value) {
-    if (!isInRange) {
-      throw new IllegalArgumentException(what + " cannot be " + value);
+  private static void check(String name, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          name + " must be between " + min + " and " + max + ", was " + value);
     }
   }
 
-  /** Where a subscription begins. */
+  /** The position at which a subscription starts. */
   public sealed interface Start {
-    /** With the next message that is published, or a little earlier. */
+    /** Starts with the next published message, or slightly earlier. */
     record Now() implements Start {}
 
     /**
-     * After the message with this number. If the topic does not keep the next messages any more,
-     * the subscriber is told. If the topic has not reached the number yet, it is the same as {@link
-     * Now}.
+     * Starts after the given sequence number. The subscriber is notified if the topic no longer
+     * retains the following messages. If the topic has not reached the number yet, this is
+     * equivalent to {@link Now}.
      *
-     * @param sequence 0 to begin with the first message ever published
+     * @param sequence 0 to start with the first message ever published
      */
     record After(long sequence) implements Start {
-      /** Checks the range. */
+      /** Validates the sequence number. */
       public After {
-        check(sequence >= 0 && sequence <= MAX_SEQUENCE, "a message's number", sequence);
+        check("sequence", sequence, 0, MAX_SEQUENCE);
       }
     }
 
     /**
-     * As {@link After}, and for a durable subscription it overrides the stored place. For a
-     * subscriber that knows which messages it has handled.
+     * Like {@link After}, but also overrides the committed offset of a durable subscription. Use it
+     * for a subscriber that tracks its own progress.
      *
-     * @param sequence 0 to begin with the first message ever published
+     * @param sequence 0 to start with the first message ever published
      */
     record Resume(long sequence) implements Start {
-      /** Checks the range. */
+      /** Validates the sequence number. */
       public Resume {
-        check(sequence >= 0 && sequence <= MAX_SEQUENCE, "a message's number", sequence);
+        check("sequence", sequence, 0, MAX_SEQUENCE);
       }
     }
 
-    /** With the oldest message that the topic keeps. */
+    /** Starts with the oldest retained message. */
     record Oldest() implements Start {}
   }
 
   /**
-   * What happens to a subscriber that does not keep up with the topic. Other subscribers never wait
-   * for it.
+   * The policy for a subscriber that cannot keep up with the topic. A slow subscriber never delays
+   * other subscribers.
    */
   public enum WhenSlow {
     /**
-     * The subscriber gets the messages later, from the topic's replicas. It misses those that the
-     * topic does not keep any more by then.
+     * Delivers the messages later, from the topic's replicas. The subscriber misses messages that
+     * the topic no longer retains by then.
      */
     BLOCK,
     /**
-     * The oldest waiting messages are dropped, and the subscriber is told how many. While the
-     * subscriber still catches up with the past, nothing is dropped.
+     * Drops the oldest waiting messages, and notifies the subscriber of their number. Nothing is
+     * dropped while the subscriber is still catching up from an earlier start position.
      */
     DROP_OLDEST,
-    /** The subscription ends where {@link #DROP_OLDEST} would drop a message. */
+    /** Ends the subscription at the point where {@link #DROP_OLDEST} would drop a message. */
     DISCONNECT
   }
 
-  /** Returns these options with another beginning. */
+  /** Returns a copy with the given start position. */
   public SubscribeOptions from(Start start) {
     return new SubscribeOptions(start, whenSlow, bufferMessages, bufferBytes, durable);
   }
 
-  /** Returns these options with another policy for a slow subscriber. */
+  /** Returns a copy with the given policy for a slow subscriber. */
   public SubscribeOptions whenSlow(WhenSlow policy) {
     return new SubscribeOptions(from, policy, bufferMessages, bufferBytes, durable);
   }
 
-  /** Returns these options with another buffer. */
+  /** Returns a copy with the given buffer limits. */
   public SubscribeOptions buffer(int messages, int bytes) {
     return new SubscribeOptions(from, whenSlow, messages, bytes, durable);
   }
 
-  /** Returns these options for a durable subscription. */
+  /** Returns a copy for the durable subscription with the given name. */
   public SubscribeOptions durable(String name) {
     return new SubscribeOptions(from, whenSlow, bufferMessages, bufferBytes, Optional.of(name));
   }

@@ -4,14 +4,14 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * One attempt at a task, as its handler is told of it.
+ * The metadata of an attempt, passed to the task's handler.
  *
- * @param key of the task: the same for all of its attempts, and that of no other. Where an effect
- *     must happen once, it carries this key: an attempt that was cut off may have had the effect
- *     before
- * @param attempt 1 for the first
- * @param maxAttempts after so many that failed the task is dead
- * @param time for which the task was meant: that of its schedule, or {@link TaskOptions#at}
+ * @param key a unique key of the task, which is the same for all its attempts. Use it as the
+ *     idempotency key of any effect that must happen once, because an interrupted attempt may
+ *     already have had the effect
+ * @param attempt the number of this attempt, starting at 1
+ * @param maxAttempts the number of failed attempts after which the task is dead
+ * @param time the time for which the task was scheduled, by a schedule or by {@link TaskOptions#at}
  */
 public record TaskContext(
     String queue, String key, int attempt, int maxAttempts, Optional<Instant> time) {}

@@ -1,11 +1,11 @@
 package io.kringle;
 
-/** Which tasks of a queue are listed. */
+/** Selects the tasks that {@link KringleQueue#list} returns. */
 public enum TaskFilter {
-  /** Those without an outcome, by priority, tenant, and when they are due. */
+  /** Tasks without an outcome, ordered by priority, tenant and due time. */
   OPEN,
-  /** Those that are done, cancelled or expired, as far as that is kept. */
+  /** Tasks that succeeded, were cancelled or expired, as long as their outcomes are retained. */
   ENDED,
-  /** Those without attempts left. */
+  /** Tasks that have no attempts left. */
   DEAD
 }

@@ -5,25 +5,27 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * How a task of a {@link KringleQueue} is to be run.
+ * Options for a task of a {@link KringleQueue}.
  *
- * @param delay how long it waits before it may begin; up to {@link #MAX_DURATION}
- * @param at the time of day before which it does not begin, by the clock of the node that leads its
- *     part of the queue; not together with a delay
- * @param unique a key by which the queue has one task at the most: the task that was enqueued
- *     first. It counts for as long as the queue knows that task or what became of it, unless that
- *     is cancelled or dead. 1 to 256 characters
- * @param tenant on whose behalf it is; tenants take turns, however many tasks each has. Up to 256
- *     characters
- * @param priority 0 to 3; tasks of 0 are begun eight times as often as those of 3 while both wait,
- *     1 four times and 2 twice
- * @param maxAttempts after so many that failed the task is dead; 1 to {@link #MAX_ATTEMPTS}
- * @param timeout how long one attempt may take before it has failed; up to {@link #MAX_DURATION}
- * @param expireAfter after which the task has expired, unless an attempt has begun; it counts from
- *     when the task is due, which is after its delay. Empty: never
- * @param lane whose tasks run one after the other, in the order in which they were added; the next
- *     one begins when the one before has its outcome. A unique key is one of its lane then. 1 to
- *     256 characters
+ * @param delay the time to wait before the task may start; at most {@link #MAX_DURATION}
+ * @param at the earliest start time, by the clock of the node that leads the task's partition;
+ *     cannot be combined with a delay
+ * @param unique a deduplication key of 1 to 256 characters. The queue keeps only the first task
+ *     enqueued with this key. The key stays taken as long as the queue retains that task or its
+ *     outcome, unless the task is cancelled or dead
+ * @param tenant the tenant that owns the task; at most 256 characters. Tenants are served
+ *     round-robin, regardless of how many tasks each has
+ * @param priority from 0 (highest) to 3. While all are waiting, tasks of priorities 0, 1, 2 and 3
+ *     start in the ratio 8:4:2:1
+ * @param maxAttempts the number of failed attempts after which the task is dead; 1 to {@link
+ *     #MAX_ATTEMPTS}
+ * @param timeout the maximum duration of one attempt, after which the attempt fails; at most {@link
+ *     #MAX_DURATION}
+ * @param expireAfter the time after which the task expires if no attempt has started, counted from
+ *     when the task is due, that is, after its delay; empty for no expiry
+ * @param lane the name of a lane, 1 to 256 characters. The tasks of a lane run one at a time in
+ *     enqueue order: each starts when the previous task has an outcome. A unique key is then scoped
+ *     to the lane
  */
 public record TaskOptions(
     Duration delay,
@@ -35,13 +37,16 @@ public record TaskOptions(
     Duration timeout,
     Optional<Duration> expireAfter,
     Optional<String> lane) {
-  /** The longest of all times. */
+  /** The upper bound of {@link #delay}, {@link #timeout} and {@link #expireAfter}. */
   public static final Duration MAX_DURATION = Duration.ofDays(3_650);
 
-  /** The most {@link #maxAttempts}. */
+  /** The upper bound of {@link #maxAttempts}. */
   public static final int MAX_ATTEMPTS = 1_000;
 
-  /** At once, up to ten attempts of five minutes. */
+  /**
+   * The defaults: due immediately, priority 1, and up to ten attempts with a timeout of five
+   * minutes each.
+   */
   public static final TaskOptions DEFAULT =
       new TaskOptions(
           Duration.ZERO,
@@ -59,37 +64,39 @@ public record TaskOptions(
   private static final int MAX_NAME = 256;
   private static final int LOWEST_PRIORITY = 3;
 
-  /** Checks the ranges. */
+  /** Validates the arguments. */
   public TaskOptions {
     check("delay", delay, Duration.ZERO);
     check("timeout", timeout, Duration.ofMillis(1));
     expireAfter.ifPresent(time -> check("expireAfter", time, Duration.ofMillis(1)));
     require(
         at.filter(time -> time.isBefore(Instant.EPOCH) || time.isAfter(LATEST)).isEmpty(),
-        "at is from 1970 to 4000");
-    require(at.isEmpty() || delay.isZero(), "a task has a delay or a time, not both");
+        "at must be between the years 1970 and 4000");
+    require(at.isEmpty() || delay.isZero(), "delay and at cannot both be set");
     checkKey("unique", unique);
     checkKey("lane", lane);
-    require(tenant.length() <= MAX_NAME, "tenant has up to " + MAX_NAME + " characters");
-    require(priority >= 0 && priority <= LOWEST_PRIORITY, "priority is 0 to 3, was " + priority);
+    require(tenant.length() <= MAX_NAME, "tenant must have at most " + MAX_NAME + " characters");
+    require(
+        priority >= 0 && priority <= LOWEST_PRIORITY,
+        "priority must be between 0 and 3, was " + priority);
     require(
         maxAttempts >= 1 && maxAttempts <= MAX_ATTEMPTS,
-        "attempts is 1 to " + MAX_ATTEMPTS + ", was " + maxAttempts);
+        "maxAttempts must be between 1 and " + MAX_ATTEMPTS + ", was " + maxAttempts);
   }
 
   private static void checkKey(String name, Optional<String> given) {
     require(
         given.filter(key -> key.isEmpty() || key.length() > MAX_NAME).isEmpty(),
-        name + " has 1 to " + MAX_NAME + " characters");
+        name + " must have 1 to " + MAX_NAME + " characters");
   }
 
   private static void check(String name, Duration time, Duration min) {
     require(
         time.compareTo(min) >= 0 && time.compareTo(MAX_DURATION) <= 0,
         name
-            + " is "
+            + " must be between "
             + DurationText.of(min)
-            + " to "
+            + " and "
             + DurationText.of(MAX_DURATION)
             + ", was "
             + DurationText.of(time));
@@ -101,7 +108,7 @@ public record TaskOptions(
     }
   }
 
-  /** Begins after such a time, such as {@code 5m}. */
+  /** Returns the default options with the given delay, such as {@code 5m}. */
   public static TaskOptions in(String delay) {
     return DEFAULT.after(time(delay));
   }
@@ -111,10 +118,10 @@ public record TaskOptions(
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "a time is given " + DurationText.EXAMPLES + ", not '" + text + "'"));
+                    "expected a duration " + DurationText.EXAMPLES + ", not '" + text + "'"));
   }
 
-  /** Begins after this time. */
+  /** Returns a copy with the given delay, replacing any start time. */
   public TaskOptions after(Duration newDelay) {
     return new TaskOptions(
         newDelay,
@@ -128,7 +135,7 @@ public record TaskOptions(
         lane);
   }
 
-  /** Begins at this time of day, or later. */
+  /** Returns a copy with the given earliest start time, replacing any delay. */
   public TaskOptions at(Instant time) {
     return new TaskOptions(
         Duration.ZERO,
@@ -142,43 +149,45 @@ public record TaskOptions(
         lane);
   }
 
-  /** Is the only one with this key. */
+  /** Returns a copy with the given deduplication key. */
   public TaskOptions unique(String key) {
     return new TaskOptions(
         delay, at, Optional.of(key), tenant, priority, maxAttempts, timeout, expireAfter, lane);
   }
 
-  /** Is on behalf of this tenant. */
+  /** Returns a copy with the given tenant. */
   public TaskOptions tenant(String newTenant) {
     return new TaskOptions(
         delay, at, unique, newTenant, priority, maxAttempts, timeout, expireAfter, lane);
   }
 
-  /** Has this priority. */
+  /** Returns a copy with the given priority, from 0 (highest) to 3. Default: 1. */
   public TaskOptions priority(int newPriority) {
     return new TaskOptions(
         delay, at, unique, tenant, newPriority, maxAttempts, timeout, expireAfter, lane);
   }
 
-  /** Is tried so often. */
+  /** Returns a copy with the given maximum number of attempts. Default: 10. */
   public TaskOptions maxAttempts(int newAttempts) {
     return new TaskOptions(
         delay, at, unique, tenant, priority, newAttempts, timeout, expireAfter, lane);
   }
 
-  /** Gives each attempt so much time, such as {@code 30s}. */
+  /** Returns a copy with the given timeout per attempt, such as {@code 30s}. Default: 5 minutes. */
   public TaskOptions timeout(String time) {
     return new TaskOptions(
         delay, at, unique, tenant, priority, maxAttempts, time(time), expireAfter, lane);
   }
 
-  /** Expires unless it has begun so long after it was due. */
+  /**
+   * Returns a copy whose task expires if it has not started within the given time after it is due.
+   */
   public TaskOptions expireAfter(String time) {
     return new TaskOptions(
         delay, at, unique, tenant, priority, maxAttempts, timeout, Optional.of(time(time)), lane);
   }
 
-  /** Runs after all tasks that were added to this lane before. */
+  /** Returns a copy whose task runs after all tasks previously enqueued in the given lane. */
   public TaskOptions lane(String name) {
     return new TaskOptions(
         delay, at, unique, tenant, priority, maxAttempts, timeout, expireAfter, Optional.of(name));

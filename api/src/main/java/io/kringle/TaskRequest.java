@@ -10,7 +10,7 @@ import java.util.Objects;
 public record TaskRequest<T>(T task, TaskOptions options) {
   /** Rejects null. */
   public TaskRequest {
-    Objects.requireNonNull(task, "the task is null");
-    Objects.requireNonNull(options, "the options are null");
+    Objects.requireNonNull(task, "task must not be null");
+    Objects.requireNonNull(options, "options must not be null");
   }
 }

@@ -1,17 +1,17 @@
 package io.kringle;
 
-/** What has become of a task. */
+/** The state of a task. */
 public enum TaskState {
-  /** It waits for its time, or for a worker. */
+  /** The task is waiting for its due time or for a worker. */
   WAITING,
-  /** A worker has it. */
+  /** The task is assigned to a worker. */
   RUNNING,
-  /** An attempt has succeeded. */
+  /** An attempt succeeded. */
   DONE,
-  /** All attempts have failed. It can be enqueued again by hand. */
+  /** All attempts failed. The task can be {@linkplain KringleQueue#retry retried} manually. */
   DEAD,
-  /** It was cancelled. */
+  /** The task was cancelled. */
   CANCELLED,
-  /** It did not begin in time. */
+  /** The task did not start within {@link TaskOptions#expireAfter}. */
   EXPIRED
 }

@@ -4,15 +4,16 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * What is known of a task.
+ * The status of a task.
  *
- * @param attempt the last one that has begun; 0 if none has
- * @param maxAttempts how many there may be
- * @param reason what the task waits for, or why its last attempt failed, in words; may be empty.
- *     For an exception: its class and message, and those of its root cause
- * @param output what the handler has returned: bytes as they were, all else as JSON
- * @param body the task itself, encoded likewise. Present for a waiting, running or dead task from
- *     {@link KringleQueue#find}; never in a list
+ * @param attempt the number of the latest attempt that has started; 0 if none has
+ * @param maxAttempts the maximum number of attempts
+ * @param reason a human-readable reason why the task is waiting or why its last attempt failed; may
+ *     be empty. For an exception, it gives the class and message of the exception and of its root
+ *     cause
+ * @param output the handler's result: a {@code byte[]} unchanged, any other type as JSON
+ * @param body the task itself, encoded in the same way. {@link KringleQueue#find} returns it for
+ *     waiting, running and dead tasks; {@link KringleQueue#list} never does
  */
 public record TaskStatus(
     String id,
@@ -22,7 +23,7 @@ public record TaskStatus(
     String reason,
     Optional<byte[]> output,
     Optional<byte[]> body) {
-  /** Returns the output as text. */
+  /** Returns the output decoded as UTF-8. */
   public Optional<String> result() {
     return output.map(bytes -> new String(bytes, StandardCharsets.UTF_8));
   }

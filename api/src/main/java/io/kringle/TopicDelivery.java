@@ -1,20 +1,20 @@
 package io.kringle;
 
-/** What an actor gets from the topic to which it is subscribed, in order. */
+/** An event delivered, in order, to an actor that subscribes to a topic. */
 public sealed interface TopicDelivery {
 
   /**
-   * A message.
+   * A message of the topic.
    *
    * @param message the message
-   * @param done has to be run, from any thread, when the actor has handled the message. Only a
-   *     limited number of messages is sent before that
+   * @param done acknowledges the message. The actor must run it, from any thread, after handling
+   *     the message; only a limited number of unacknowledged messages is delivered
    */
   record Message(TopicMessage message, Runnable done) implements TopicDelivery {}
 
-  /** Messages that the actor does not get. */
+  /** A range of messages that the actor will not receive. */
   record Missed(MissedMessages messages) implements TopicDelivery {}
 
-  /** The subscription has ended without being cancelled. Nothing follows. */
+  /** Signals that the subscription ended without being cancelled. No further events follow. */
   record Ended(KringleException reason) implements TopicDelivery {}
 }

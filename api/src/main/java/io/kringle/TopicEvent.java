@@ -1,6 +1,6 @@
 package io.kringle;
 
-/** What a subscriber of a topic gets, in order: messages, and notices of missed messages. */
+/** An event that a subscriber receives in order: a message, or a notice of missed messages. */
 public sealed interface TopicEvent permits TopicMessage, MissedMessages {
 
   /** Returns the name of the topic. */

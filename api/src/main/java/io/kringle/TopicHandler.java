@@ -5,8 +5,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * A subscriber of a topic, or a member of a group. Its methods are called one after the other. They
- * may block, unless the handler was passed to {@link KringleTopics#onLoop}. Exceptions are logged.
+ * The callback of a subscriber or of a group member. Its methods are called sequentially. They may
+ * block, unless the handler was registered through {@link KringleTopics#onLoop}. Exceptions are
+ * logged.
  */
 @FunctionalInterface
 public interface TopicHandler {
@@ -15,10 +16,10 @@ public interface TopicHandler {
   void received(TopicMessage message);
 
   /**
-   * Handles a published message, which is acknowledged when the stage completes. Implement this
-   * method instead of {@link #received} to handle several messages at a time: further messages come
-   * before the stage has completed, as many as {@link SubscribeOptions} or {@link GroupOptions}
-   * allow.
+   * Handles a published message asynchronously. The message is acknowledged when the stage
+   * completes. Override this method to handle several messages concurrently: further messages are
+   * delivered before the stage completes, up to the limit in {@link SubscribeOptions} or {@link
+   * GroupOptions}. The default implementation calls {@link #received}.
    */
   default CompletionStage<?> accept(TopicMessage message) {
     received(message);
@@ -26,26 +27,26 @@ public interface TopicHandler {
   }
 
   /**
-   * Tells that some messages will not come, because this subscriber was too slow or the topic does
-   * not keep them any more. Called between the messages before and after them.
+   * Called when messages will not be delivered, because this subscriber was too slow or the topic
+   * no longer retains them. The call comes between the messages before and after the gap.
    */
-  default void missed(MissedMessages some) {}
+  default void missed(MissedMessages messages) {}
 
   /**
-   * Tells that the subscription has ended without being cancelled.
+   * Called when the subscription ends without being cancelled.
    *
-   * @param reason {@code OVERLOADED} if this subscriber was too slow, and its options end it then;
-   *     {@code REFUSED} if its durable subscription was deleted or has a new subscriber; otherwise
-   *     what went wrong
+   * @param reason {@code OVERLOADED} if this subscriber was too slow and its policy is to
+   *     disconnect; {@code REFUSED} if its durable subscription was deleted or taken over by
+   *     another subscriber; otherwise the underlying failure
    */
   default void ended(KringleException reason) {}
 
   /**
-   * Accepts or refuses an anycast. The default refuses all. Other subscribers are not asked before
-   * the stage has completed.
+   * Accepts or declines an anycast. The message is not offered to other subscribers until the stage
+   * completes. The default implementation declines.
    *
-   * @return the reply, when this subscriber has handled the message; empty to refuse. An exception
-   *     or a failed stage refuses, too
+   * @return the reply if this subscriber handled the message, or empty to decline. An exception or
+   *     a failed stage also declines
    */
   default CompletionStage<Optional<byte[]>> offered(TopicMessage message) {
     return CompletableFuture.completedFuture(Optional.empty());

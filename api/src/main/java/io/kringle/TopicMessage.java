@@ -6,21 +6,21 @@ import java.nio.charset.StandardCharsets;
  * A message of a topic.
  *
  * @param topic the name of the topic
- * @param sequence the number of the message in the topic; 0 for an anycast
- * @param payload the content; do not change the array
- * @param delivery for a member of a group: 1 for the first delivery, and one more after each
- *     recorded failure. Otherwise 1
+ * @param sequence the sequence number of the message in the topic; 0 for an anycast
+ * @param payload the content; the array must not be modified
+ * @param delivery for a group member, 1 on the first delivery and incremented after each recorded
+ *     failure; otherwise always 1
  */
-// Justification: the bytes are handed over once; such records are not compared.
+// Justification: the array is passed on once, and these records are never compared.
 @SuppressWarnings("ArrayRecordComponent")
 public record TopicMessage(String topic, long sequence, byte[] payload, int delivery)
     implements TopicEvent {
-  /** Makes a message that is delivered for the first time. */
+  /** Creates a message for its first delivery. */
   public TopicMessage(String topic, long sequence, byte[] payload) {
     this(topic, sequence, payload, 1);
   }
 
-  /** Returns the payload as text. Malformed UTF-8 becomes U+FFFD. */
+  /** Returns the payload decoded as UTF-8. Malformed input is replaced with U+FFFD. */
   public String text() {
     return new String(payload, StandardCharsets.UTF_8);
   }

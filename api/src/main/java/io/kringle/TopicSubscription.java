@@ -2,18 +2,18 @@ package io.kringle;
 
 import java.util.concurrent.CompletionStage;
 
-/** A subscription to a topic. */
+/** A handle to a subscription to a topic. */
 public interface TopicSubscription {
 
   /**
-   * Returns the number of the first message of this subscription. To continue later without having
-   * got any message, begin with this number.
+   * Returns the sequence number of this subscription's first message. A subscriber that has not
+   * received any message can later resume from this number.
    */
   long first();
 
   /**
-   * Ends the subscription. When the stage has completed, the handler is not called any more. A
-   * second call has no effect.
+   * Cancels the subscription. The handler is not called after the stage has completed. Further
+   * calls have no effect.
    */
   CompletionStage<Void> cancel();
 }

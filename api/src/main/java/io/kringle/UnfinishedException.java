@@ -1,8 +1,9 @@
 package io.kringle;
 
 /**
- * Says that a handler has no outcome for a request or a task. It is for handlers that pass their
- * work on, such as to another process. Any other exception of a handler is an outcome.
+ * Thrown by a handler that has no outcome for a request or task. It is meant for handlers that
+ * delegate their work, for example to another process. Any other exception thrown by a handler
+ * counts as an outcome.
  */
 public final class UnfinishedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -15,23 +16,24 @@ public final class UnfinishedException extends RuntimeException {
   }
 
   /**
-   * The work has not begun, and never will. A caller gets {@code UNAVAILABLE}, which is not
-   * remembered. A task costs no attempt and is handed out again at once, so the handler closes its
-   * {@link Registration} first.
+   * Returns an exception for work that has not started and never will. A service call fails with
+   * {@code UNAVAILABLE}, which is not stored for deduplication. A task loses no attempt and is
+   * dispatched again immediately, so the handler should close its {@link Registration} first.
    */
   public static UnfinishedException notStarted(String reason) {
     return new UnfinishedException(reason, false);
   }
 
   /**
-   * The work may have had its effect. A caller gets {@code OUTCOME_UNKNOWN}, which is remembered
-   * unless the service is idempotent. An attempt at a task has failed.
+   * Returns an exception for work that may have taken effect. A service call fails with {@code
+   * OUTCOME_UNKNOWN}, which is stored for deduplication unless the service is idempotent. For a
+   * task, the attempt fails.
    */
   public static UnfinishedException lost(String reason) {
     return new UnfinishedException(reason, true);
   }
 
-  /** Returns whether the work may have had an effect. */
+  /** Returns whether the work may have taken effect. */
   public boolean hasStarted() {
     return hasStarted;
   }

@@ -1,34 +1,34 @@
 package io.kringle;
 
-/** What must be true of a key for a write to take effect. */
+/** A precondition that a key must meet for a write to take effect. */
 public sealed interface WriteCondition {
-  /** No condition. */
+  /** The condition that always holds. */
   WriteCondition NONE = new Always();
 
-  /** The key has no value: it was deleted, or never written. */
+  /** Requires that the key has no value, because it was deleted or never written. */
   WriteCondition ABSENT = new Absent();
 
-  /** The key has a value. */
+  /** Requires that the key has a value. */
   WriteCondition PRESENT = new Present();
 
-  /** Returns the condition that the key is at a version; 0 if it was never written. */
+  /** Returns a condition that requires the given version; 0 for a key that was never written. */
   static WriteCondition version(long version) {
     return new AtVersion(version);
   }
 
-  /** No condition. */
+  /** The type of {@link #NONE}. */
   record Always() implements WriteCondition {}
 
-  /** The key has no value. */
+  /** The type of {@link #ABSENT}. */
   record Absent() implements WriteCondition {}
 
-  /** The key has a value. */
+  /** The type of {@link #PRESENT}. */
   record Present() implements WriteCondition {}
 
   /**
-   * The key is at a version.
+   * Requires that the key has the expected version.
    *
-   * @param version the expected version, at least 0
+   * @param version the expected version; at least 0
    */
   record AtVersion(long version) implements WriteCondition {}
 }

@@ -1,12 +1,12 @@
 package io.kringle;
 
 /**
- * The outcome of a write.
+ * The result of a write.
  *
- * @param written whether the write took effect; false if its condition was not met
- * @param version the version of the key after the write; if the condition was not met, the version
- *     that the key has. 0 if the key was never written
+ * @param written whether the write took effect; false if its condition did not hold
+ * @param version the key's version after the write, or its current version if the condition did not
+ *     hold; 0 if the key was never written
  * @param present whether the key has a value at that version
- * @param created whether the write took effect on a key without a value
+ * @param created whether the write took effect on a key that had no value
  */
 public record WriteResult(boolean written, long version, boolean present, boolean created) {}

@@ -1,5 +1,5 @@
 /**
- * The Java API: all types that an application imports. Begin with {@link
+ * The Java API of Kringle, with all types that an application imports. Start with {@link
  * io.kringle.Kringle#builder}.
  */
 @NullMarked

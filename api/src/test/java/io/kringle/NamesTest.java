@@ -33,7 +33,7 @@ class NamesTest {
   @ValueSource(strings = {"\uD83D", "ab\uDE00", "\uDE00\uD83D", "\uD83D\uD83D\uDE00"})
   void halfASurrogatePairIsNamedWithItsPlace(String text) {
     assertThat(Names.validate(text).orElseThrow())
-        .matches("has half a surrogate pair, U\\+D[8E]..?.?, at index \\d");
+        .matches("has an unpaired surrogate, U\\+D[8E]..?.?, at index \\d");
   }
 
   @Test

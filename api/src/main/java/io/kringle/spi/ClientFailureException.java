@@ -1,8 +1,9 @@
 package io.kringle.spi;
 
 /**
- * A failure of a handler that runs in a client of the node's server. The message becomes the reason
- * as it is. The node does not log it, because the stack that matters is in the client's process.
+ * The failure of a handler that runs in a remote client of the node. The message is used verbatim
+ * as the failure reason. The node does not log the exception, because the relevant stack trace is
+ * in the client's process.
  */
 public final class ClientFailureException extends RuntimeException {
   private static final long serialVersionUID = 1L;

@@ -8,22 +8,23 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Settings of the HTTP gateway.
+ * The settings of the HTTP gateway.
  *
- * @param heartbeat between two comments on a silent event stream; 1 ms to 365 d
- * @param eventBuffer how many events wait for a slow subscriber; at least 1
- * @param maxEventStreams how many event streams may be open at a time; at least 0
- * @param reservedConnections how many connections there may be besides; at least 1
- * @param queueShare the part of the heap that bodies of requests may take, and as much again what
- *     waits for slow subscribers; more than 0, at most 0.25
- * @param anycastTimeout how long an anycast may look for an acceptor; 1 ms to 365 d
- * @param walkTimeout how long walking the ring, or a broadcast, may take; 1 ms to 365 d
- * @param allowedHosts names that the node is called by in {@code Host}; {@code *}: any
- * @param allowedOrigins origins of the web pages that may use the node, such as {@code
+ * @param heartbeat the interval between keep-alive comments on an idle event stream; 1 ms to 365 d
+ * @param eventBuffer the maximum number of events buffered for a slow subscriber; at least 1
+ * @param maxEventStreams the maximum number of open event streams; at least 0
+ * @param reservedConnections the number of connections allowed in addition to the event streams; at
+ *     least 1
+ * @param queueShare the fraction of the heap available to request bodies, and separately to the
+ *     buffers of slow subscribers; more than 0, at most 0.25
+ * @param anycastTimeout the timeout of an anycast; 1 ms to 365 d
+ * @param walkTimeout the timeout of a ring walk or a broadcast; 1 ms to 365 d
+ * @param allowedHosts the names accepted in the {@code Host} header; {@code *} accepts any
+ * @param allowedOrigins the origins of web pages that may use the node, such as {@code
  *     https://a.example}
- * @param access whether callers need tokens: {@code tokens} or {@code open}; empty: unless only
- *     this machine can call
- * @param tls how the gateway speaks TLS
+ * @param access {@code tokens} to require tokens, or {@code open}. If empty, tokens are required
+ *     unless only this machine can connect
+ * @param tls the TLS configuration
  */
 public record GatewaySettings(
     Duration heartbeat,
@@ -42,7 +43,7 @@ public record GatewaySettings(
   private static final Duration LONGEST = Duration.ofDays(365);
   private static final Pattern ORIGIN = Pattern.compile("[a-z][a-z0-9+.-]*://[^/?#\\s]+");
 
-  /** Checks the ranges and copies the lists. */
+  /** Validates the arguments and copies the lists. */
   public GatewaySettings {
     allowedHosts = List.copyOf(allowedHosts);
     allowedOrigins = List.copyOf(allowedOrigins);
@@ -78,13 +79,13 @@ public record GatewaySettings(
   }
 
   /**
-   * The files of a certificate, in PEM. Without them the gateway speaks plain HTTP.
+   * The PEM files of the gateway's certificate. Without them, the gateway serves plain HTTP.
    *
-   * @param certificates the certificate, followed by those of its issuers
-   * @param key its private key, without a password
+   * @param certificates the certificate, followed by the certificates of its issuers
+   * @param key the unencrypted private key
    */
   public record Tls(Optional<String> certificates, Optional<String> key) {
-    /** Checks that there are both or none. */
+    /** Checks that either both files or neither is set. */
     public Tls {
       if (certificates.isPresent() != key.isPresent()) {
         throw new IllegalArgumentException("certificates and key belong together: set both");

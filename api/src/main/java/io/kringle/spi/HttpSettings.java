@@ -8,13 +8,13 @@ import java.util.Optional;
 /**
  * The settings of a node's HTTP server.
  *
- * @param host the host name or address at which it listens
- * @param port the port at which it listens; 0 lets the system choose a free port
- * @param names further names of the node, besides those in {@code gateway}
- * @param maxValueBytes the largest value that the store takes, in bytes
- * @param storeTimeout how long an operation of the store may take
- * @param data the data directory of the node; empty if it has none
- * @param gateway the settings below {@code kringle.http-gateway}
+ * @param host the host name or address to listen on
+ * @param port the port to listen on; 0 selects a free port
+ * @param names additional host names of the node, besides those in {@code gateway}
+ * @param maxValueBytes the maximum size of a store value, in bytes
+ * @param storeTimeout the timeout of a store operation
+ * @param data the node's data directory, if any
+ * @param gateway the settings under {@code kringle.http-gateway}
  */
 public record HttpSettings(
     String host,

@@ -3,17 +3,17 @@ package io.kringle.spi;
 import java.util.Optional;
 
 /**
- * The content type of a value, as in the field {@code Content-Type} of HTTP (RFC 9110, section
- * 8.3). The store keeps it with the value, and does not interpret it.
+ * Validates the content type of a value, as in the HTTP header {@code Content-Type} (RFC 9110,
+ * section 8.3). The store saves the content type with the value and does not interpret it.
  */
 public final class MediaType {
-  /** The largest number of characters. */
+  /** The maximum length, in characters. */
   public static final int MAX_LENGTH = 255;
 
   private MediaType() {}
 
   /**
-   * Returns whether a text can be a content type: neither blank nor too long, without control
+   * Returns whether the text is a valid content type: not blank, not too long, and free of control
    * characters.
    */
   public static boolean isValid(String text) {
@@ -23,14 +23,16 @@ public final class MediaType {
   }
 
   /**
-   * Returns a content type unchanged if it is well-formed.
+   * Returns the content type unchanged if it is valid.
    *
-   * @throws IllegalArgumentException if it is malformed
+   * @throws IllegalArgumentException if the content type is malformed
    */
   public static Optional<String> check(Optional<String> contentType) {
     if (!contentType.map(MediaType::isValid).orElse(true)) {
       throw new IllegalArgumentException(
-          "a content type has 1 to " + MAX_LENGTH + " characters, and no control characters");
+          "the content type must have 1 to "
+              + MAX_LENGTH
+              + " characters and no control characters");
     }
     return contentType;
   }

@@ -1,6 +1,6 @@
 /**
- * What the modules of Kringle share and applications do not need: the interfaces by which a node
- * finds its HTTP gateway, and the text forms of durations and content types.
+ * Types that Kringle's modules share and that applications do not need, such as the interfaces
+ * through which a node finds its gateways.
  */
 @NullMarked
 package io.kringle.spi;

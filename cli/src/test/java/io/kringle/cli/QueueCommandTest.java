@@ -198,7 +198,8 @@ class QueueCommandTest {
     output("queue", "limit", "slow", "--none");
     assertThat(output("queue", "list", "--json")).contains("\"limits\":{}");
     assertThat(run("queue", "limit", "slow", "--rate", "many")).isNotEqualTo(Exit.DONE);
-    assertThat(err.toString()).contains("a rate is such as 100/1s, not 'many'");
+    assertThat(err.toString())
+        .contains("rate must be a count and a period such as 100/1s, not 'many'");
     assertThat(run("queue", "limit", "slow")).isEqualTo(Exit.USAGE);
   }
 

@@ -218,7 +218,7 @@ class TaskCommandTest {
     assertThat(run("task", "retry", "codes", waiting)).isEqualTo(Exit.FAILED);
     assertThat(err.toString()).contains(waiting + " is cancelled: only a dead task is run anew");
     assertThat(run("task")).isEqualTo(Exit.USAGE);
-    assertThat(err.toString()).contains("priority is 0 to 3").doesNotContain("\tat ");
+    assertThat(err.toString()).contains("priority must be between 0 and 3").doesNotContain("\tat ");
   }
 
   @Test
