@@ -32,6 +32,7 @@
     <module>pubsub</module>
     <module>services/calls</module>
     <module>services/tasks</module>
+    <module>gateways/auth</module>
     <module>gateways/http</module>
     <module>node/runtime</module>
     <module>simulation/testing</module>
@@ -148,6 +149,11 @@
       <dependency>
         <groupId>io.kringle</groupId>
         <artifactId>kringle-tasks</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-auth</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -551,6 +557,7 @@
                 <exclude>io/kringle/ring/Network.class</exclude>
                 <exclude>io/kringle/ring/identity/**</exclude>
                 <exclude>io/kringle/ring/tcp/**</exclude>
+                <exclude>io/kringle/*/http/**</exclude>
                 <exclude>io/kringle/ring/disk/**</exclude>
                 <exclude>io/kringle/storage/**</exclude>
               </excludes>

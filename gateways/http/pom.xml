@@ -14,12 +14,16 @@
   <artifactId>kringle-http</artifactId>
 
   <name>Kringle http</name>
-  <description>The HTTP gateway, on the Java API alone. Its tests on real nodes are in the module node.</description>
+  <description>The HTTP gateway, on the Java API alone. Each feature contributes its own routes.</description>
 
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-auth</artifactId>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>

@@ -1,9 +1,7 @@
 package io.kringle.spi;
 
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * The settings of a node's HTTP server.
@@ -13,7 +11,6 @@ import java.util.Optional;
  * @param names additional host names of the node, besides those in {@code gateway}
  * @param maxValueBytes the maximum size of a store value, in bytes
  * @param storeTimeout the timeout of a store operation
- * @param data the node's data directory, if any
  * @param gateway the settings under {@code kringle.http-gateway}
  */
 public record HttpSettings(
@@ -22,7 +19,6 @@ public record HttpSettings(
     List<String> names,
     int maxValueBytes,
     Duration storeTimeout,
-    Optional<Path> data,
     GatewaySettings gateway) {
   /** Copies the list. */
   public HttpSettings {

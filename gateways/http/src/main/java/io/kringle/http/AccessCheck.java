@@ -1,8 +1,8 @@
 package io.kringle.http;
 
-import io.kringle.http.access.Authenticator;
-import io.kringle.http.access.Authenticator.Verdict;
-import io.kringle.http.access.Grant;
+import io.kringle.auth.Authenticator;
+import io.kringle.auth.Authenticator.Verdict;
+import io.kringle.auth.Grant;
 import io.kringle.http.server.Response;
 import java.util.List;
 import java.util.Optional;

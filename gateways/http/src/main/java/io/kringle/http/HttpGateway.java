@@ -5,7 +5,8 @@ import io.kringle.http.server.HttpServer;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.RequestHandler;
 import io.kringle.http.server.Response;
-import io.kringle.spi.HttpServerProvider;
+import io.kringle.spi.Frontend;
+import io.kringle.spi.FrontendContext;
 import io.kringle.spi.HttpSettings;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.netty.handler.codec.http.HttpMethod;
@@ -59,14 +60,15 @@ final class HttpGateway implements RequestHandler {
     node.meters().gauge("kringle.http.work.streams", resources.work(), WorkStreams::count);
   }
 
-  /** Starts serving a node, as {@link HttpServerProvider} promises. */
-  static CompletionStage<HttpServerProvider.Server> start(Kringle node, HttpSettings settings) {
+  /** Starts serving a node, as {@link Frontend} promises. */
+  static CompletionStage<Frontend.Server> start(FrontendContext context, HttpSettings settings) {
+    Kringle node = context.node();
     InetSocketAddress at = new InetSocketAddress(settings.host(), settings.port());
     Security security;
     try {
-      security = Security.of(node, settings, at);
+      security = Security.of(context, settings, at);
     } catch (IllegalArgumentException wrong) {
-      return CompletableFuture.failedFuture(wrong);
+      return CompletableFuture.failedFuture(cannotServe(settings, wrong));
     }
     ServerLimits limits = ServerLimits.of(settings.gateway(), settings.storeTimeout());
     HttpGateway gateway = new HttpGateway(node, settings, limits, security);
@@ -85,7 +87,7 @@ final class HttpGateway implements RequestHandler {
   }
 
   private static IOException cannotServe(HttpSettings settings, Throwable failure) {
-    Throwable cause = failure.getCause() == null ? failure : failure.getCause();
+    Throwable cause = Problem.cause(failure);
     return new IOException(
         "cannot serve HTTP on %s:%d (--http, kringle.http): %s"
             .formatted(settings.host(), settings.port(), cause.getMessage()),
@@ -93,8 +95,7 @@ final class HttpGateway implements RequestHandler {
   }
 
   /** A gateway that listens. */
-  private record Server(HttpGateway gateway, HttpServer server)
-      implements HttpServerProvider.Server {
+  private record Server(HttpGateway gateway, HttpServer server) implements Frontend.Server {
     @Override
     public String endpoint() {
       InetSocketAddress address = server.address();

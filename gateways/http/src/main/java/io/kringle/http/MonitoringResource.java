@@ -3,7 +3,7 @@ package io.kringle.http;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.Health;
 import io.kringle.Kringle;
-import io.kringle.http.access.Role;
+import io.kringle.auth.Role;
 import io.kringle.http.server.Response;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletionStage;

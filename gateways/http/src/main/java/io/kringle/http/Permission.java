@@ -1,6 +1,6 @@
 package io.kringle.http;
 
-import io.kringle.http.access.Role;
+import io.kringle.auth.Role;
 import java.util.List;
 import java.util.Optional;
 

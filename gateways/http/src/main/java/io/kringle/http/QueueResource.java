@@ -9,7 +9,7 @@ import io.kringle.QueueStatus;
 import io.kringle.TaskFilter;
 import io.kringle.TaskOptions;
 import io.kringle.TaskStatus;
-import io.kringle.http.access.Role;
+import io.kringle.auth.Role;
 import io.kringle.http.server.Response;
 import java.time.Duration;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.kringle.http;
 
-import io.kringle.http.access.Grant;
+import io.kringle.auth.Grant;
 import io.kringle.http.server.RequestBody;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;

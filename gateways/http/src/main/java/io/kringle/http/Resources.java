@@ -3,7 +3,7 @@ package io.kringle.http;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
 import io.kringle.KringleTopics;
-import io.kringle.http.access.Tokens;
+import io.kringle.auth.Tokens;
 import io.kringle.spi.GatewaySettings;
 import io.kringle.spi.HttpSettings;
 import java.util.concurrent.ForkJoinPool;

@@ -1,6 +1,6 @@
 package io.kringle.http;
 
-import io.kringle.http.access.Role;
+import io.kringle.auth.Role;
 import io.kringle.http.server.Response;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.List;

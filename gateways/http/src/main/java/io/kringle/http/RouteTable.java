@@ -6,7 +6,7 @@ import static io.kringle.http.RouteBuilder.post;
 import static io.kringle.http.RouteBuilder.put;
 import static io.kringle.http.RouteBuilder.stream;
 
-import io.kringle.http.access.Role;
+import io.kringle.auth.Role;
 import java.util.List;
 
 /**

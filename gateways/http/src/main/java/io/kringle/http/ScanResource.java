@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
 import io.kringle.StorePage;
-import io.kringle.http.access.ReservedKeys;
+import io.kringle.auth.ReservedKeys;
 import io.kringle.http.server.Response;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,7 +1,7 @@
 package io.kringle.http;
 
-import io.kringle.http.access.Grant;
-import io.kringle.http.access.Role;
+import io.kringle.auth.Grant;
+import io.kringle.auth.Role;
 import java.util.Optional;
 
 /** Which names a call is about, and so which prefixes of a token count. */

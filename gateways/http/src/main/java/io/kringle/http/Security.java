@@ -1,14 +1,12 @@
 package io.kringle.http;
 
-import io.kringle.Kringle;
-import io.kringle.http.access.Authenticator;
-import io.kringle.http.access.LocalToken;
-import io.kringle.http.access.Tokens;
+import io.kringle.auth.Authenticator;
+import io.kringle.auth.Tokens;
 import io.kringle.http.server.PemFiles;
 import io.kringle.http.server.Tls;
+import io.kringle.spi.FrontendContext;
 import io.kringle.spi.GatewaySettings;
 import io.kringle.spi.HttpSettings;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -33,7 +31,7 @@ record Security(BrowserRules browsers, Tokens tokens, AccessCheck access, Option
    * @param at where the node is going to listen
    * @throws IllegalArgumentException if the settings do not allow to serve HTTP there
    */
-  static Security of(Kringle node, HttpSettings settings, InetSocketAddress at) {
+  static Security of(FrontendContext context, HttpSettings settings, InetSocketAddress at) {
     GatewaySettings gateway = settings.gateway();
     GatewaySettings.Tls files = gateway.tls();
     Optional<Tls> tls =
@@ -48,8 +46,8 @@ record Security(BrowserRules browsers, Tokens tokens, AccessCheck access, Option
             new HostNames(at, names),
             tls.isPresent() ? "https://" : "http://",
             gateway.allowedOrigins());
-    Tokens tokens = new Tokens(node.store().onLoop());
-    Optional<Authenticator> gatekeeper = gatekeeper(settings, at, tokens);
+    Tokens tokens = Tokens.of(context);
+    Optional<Authenticator> gatekeeper = gatekeeper(context, settings, at);
     if (gatekeeper.isPresent() && tls.isEmpty() && !isLocal(at)) {
       LOG.warn(
           "HTTP on {} takes tokens without TLS, so that they can be read on their way:"
@@ -60,28 +58,18 @@ record Security(BrowserRules browsers, Tokens tokens, AccessCheck access, Option
   }
 
   private static Optional<Authenticator> gatekeeper(
-      HttpSettings settings, InetSocketAddress at, Tokens tokens) {
+      FrontendContext context, HttpSettings settings, InetSocketAddress at) {
     Optional<String> access = settings.gateway().access();
     if (access.map("open"::equals).orElseGet(() -> isLocal(at))) {
       return Optional.empty();
     }
-    if (access.isEmpty() && settings.data().isEmpty()) {
+    if (access.isEmpty() && context.data().isEmpty()) {
       throw new IllegalArgumentException(
           "calls from other machines need tokens, and the first one is made with that of a data"
               + " directory: set kringle.data (--data DIR); or set kringle.http-gateway.access to"
               + " tokens, to take those that the ring has, or to open, to let every caller in");
     }
-    try {
-      return Optional.of(
-          new Authenticator(
-              tokens,
-              settings.data().isPresent()
-                  ? Optional.of(LocalToken.in(settings.data().get()))
-                  : Optional.empty()));
-    } catch (IOException unusable) {
-      throw new IllegalArgumentException(
-          "the node's own token cannot be used: " + unusable.getMessage(), unusable);
-    }
+    return Optional.of(Authenticator.of(context));
   }
 
   /** Whether only this machine can call. A host that is unknown ends the start in its own way. */

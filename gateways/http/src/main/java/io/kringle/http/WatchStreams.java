@@ -2,7 +2,7 @@ package io.kringle.http;
 
 import io.kringle.KringleStore;
 import io.kringle.StoreChange;
-import io.kringle.http.access.ReservedKeys;
+import io.kringle.auth.ReservedKeys;
 import io.kringle.http.server.Response;
 import io.kringle.spi.GatewaySettings;
 import java.io.ByteArrayOutputStream;

@@ -9,7 +9,7 @@ import io.kringle.ResourceRequest;
 import io.kringle.TaskContext;
 import io.kringle.TaskOptions;
 import io.kringle.UnfinishedException;
-import io.kringle.http.access.Role;
+import io.kringle.auth.Role;
 import io.kringle.http.model.Utf8;
 import io.kringle.http.server.Response;
 import io.kringle.spi.ClientFailureException;

@@ -3,8 +3,8 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import io.kringle.http.access.Grant;
-import io.kringle.http.access.Role;
+import io.kringle.auth.Grant;
+import io.kringle.auth.Role;
 import io.kringle.http.server.RequestBody;
 import io.netty.handler.codec.http.DefaultHttpRequest;
 import io.netty.handler.codec.http.HttpVersion;

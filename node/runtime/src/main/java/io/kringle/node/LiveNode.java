@@ -21,9 +21,10 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 import io.kringle.routing.AskOptions;
-import io.kringle.spi.HttpServerProvider;
+import io.kringle.spi.Frontend;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
@@ -65,7 +66,7 @@ public final class LiveNode implements Kringle {
   private final AtomicReference<@Nullable Consumer<Kringle>> setup = new AtomicReference<>();
 
   private volatile Optional<KringleException> startFailure = Optional.empty();
-  private volatile HttpServerProvider.@Nullable Server http;
+  private volatile Map<String, Frontend.Server> frontends = Map.of();
 
   public LiveNode(NodeConfig config, Platform platform) {
     this.platform = platform;
@@ -110,7 +111,7 @@ public final class LiveNode implements Kringle {
                     leaving.interrupted("the node has started again, and stays");
                   });
               runSetup();
-              serveHttp();
+              startFrontends();
               platform.started(this);
             },
             () -> {
@@ -179,16 +180,12 @@ public final class LiveNode implements Kringle {
   }
 
   /**
-   * Serves HTTP before the node has joined its ring, which may take long. So health checks are
-   * answered, and a port that is in use ends the start before other nodes know this one.
+   * Starts the front ends before the node has joined its ring, which may take long. So health
+   * checks are answered, and a port that is in use ends the start before other nodes know this one.
    */
-  private void serveHttp() {
-    if (http == null) {
-      try {
-        http = platform.serveHttp(this).toCompletableFuture().join().orElse(null);
-      } catch (CompletionException failed) {
-        throw explain(failed);
-      }
+  private void startFrontends() {
+    if (frontends.isEmpty()) {
+      frontends = platform.startFrontends(this);
     }
   }
 
@@ -204,7 +201,7 @@ public final class LiveNode implements Kringle {
 
   @Override
   public Optional<String> httpEndpoint() {
-    return Optional.ofNullable(http).map(HttpServerProvider.Server::endpoint);
+    return Optional.ofNullable(frontends.get(Frontend.HTTP)).map(Frontend.Server::endpoint);
   }
 
   @Override
@@ -381,10 +378,10 @@ public final class LiveNode implements Kringle {
     }
   }
 
-  /** HTTP ends after the work: clients that run tasks or serve requests answer by it. */
+  /** Front ends stop after the handlers, since clients that run tasks reply through them. */
   private CompletionStage<Void> finishWork() {
     return regardless("waiting for handlers", this::quiesce)
-        .thenCompose(quiet -> stopHttp())
+        .thenCompose(quiet -> stopFrontends())
         .thenCompose(closed -> regardless("ending subscriptions", this::leaveTopics));
   }
 
@@ -396,11 +393,11 @@ public final class LiveNode implements Kringle {
     return CompletableFuture.runAsync(topics::leave, Runnable::run);
   }
 
-  private CompletionStage<Void> stopHttp() {
-    HttpServerProvider.@Nullable Server server = http;
-    return server == null
-        ? CompletableFuture.completedFuture(null)
-        : regardless("stopping HTTP", server::stop);
+  private CompletionStage<Void> stopFrontends() {
+    return CompletableFuture.allOf(
+        frontends.values().stream()
+            .map(server -> regardless("stopping a front end", server::stop).toCompletableFuture())
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   /** Runs a step of the shutdown. The stage never fails: {@link #close} waits for the last step. */
@@ -417,7 +414,7 @@ public final class LiveNode implements Kringle {
 
   private void release(@Nullable Throwable failure) {
     leaving.interrupted("the node has ended before it had left");
-    stopHttp()
+    stopFrontends()
         .thenCompose(closed -> platform.release())
         .whenComplete(
             (ended, ignored) -> {

@@ -4,8 +4,9 @@ import io.kringle.Health;
 import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.KringleException;
-import io.kringle.spi.HttpServerProvider;
+import io.kringle.spi.Frontend;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -66,8 +67,8 @@ public interface Platform {
    */
   Supervisor supervisor(CallQueue calls, Consumer<Mailbox> begun, Runnable restarted);
 
-  /** Starts the HTTP server, if the node has one. */
-  CompletionStage<Optional<HttpServerProvider.Server>> serveHttp(Kringle node);
+  /** Starts the configured front ends, blocks until they listen, and returns them by name. */
+  Map<String, Frontend.Server> startFrontends(Kringle node);
 
   /**
    * Checks that the current thread may wait for a stage of the node.

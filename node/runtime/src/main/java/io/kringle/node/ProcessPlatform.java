@@ -6,7 +6,8 @@ import io.kringle.KringleClock;
 import io.kringle.KringleException;
 import io.kringle.Registration;
 import io.kringle.ring.Endpoint;
-import io.kringle.spi.HttpServerProvider;
+import io.kringle.spi.Frontend;
+import io.kringle.spi.FrontendContext;
 import io.kringle.spi.HttpSettings;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
@@ -18,10 +19,9 @@ import io.micrometer.core.instrument.binder.system.UptimeMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.ServiceLoader;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
@@ -175,37 +175,9 @@ final class ProcessPlatform implements Platform {
   }
 
   @Override
-  public CompletionStage<Optional<HttpServerProvider.Server>> serveHttp(Kringle node) {
-    return config
-        .http()
-        .map(at -> serveHttp(node, at))
-        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-  }
-
-  private CompletionStage<Optional<HttpServerProvider.Server>> serveHttp(
-      Kringle node, Endpoint at) {
-    return ServiceLoader.load(HttpServerProvider.class, Kringle.class.getClassLoader())
-        .findFirst()
-        .orElseThrow(
-            () ->
-                ApiFailures.cannotStart(
-                    "kringle.http is "
-                        + at
-                        + ", and there is no HTTP server on the class path: add kringle-http to the"
-                        + " dependencies, or leave http empty"))
-        .start(node, httpSettings(at))
-        .handle(
-            (server, failure) -> {
-              if (failure != null) {
-                Throwable cause =
-                    failure instanceof CompletionException wrapped && wrapped.getCause() != null
-                        ? wrapped.getCause()
-                        : failure;
-                throw ApiFailures.cannotStart(
-                    "cannot serve HTTP on " + at + ": " + cause.getMessage(), failure);
-              }
-              return Optional.of(server);
-            });
+  public Map<String, Frontend.Server> startFrontends(Kringle node) {
+    return Frontends.start(
+        new FrontendContext(node, config.data(), config.http().map(this::httpSettings)));
   }
 
   private HttpSettings httpSettings(Endpoint at) {
@@ -218,7 +190,6 @@ final class ProcessPlatform implements Platform {
         names,
         config.layers().store().maxValueBytes(),
         config.layers().store().timeout(),
-        config.data(),
         config.gateway());
   }
 

@@ -3,9 +3,10 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
-import io.kringle.spi.HttpServerProvider;
+import io.kringle.spi.Frontend;
 import io.kringle.testkit.Await;
 import java.lang.reflect.Proxy;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -15,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** A node ends though a step of its shutdown fails: {@code close} has no time limit of its own. */
 final class FailingStopTest {
-  private static final class ThrowingServer implements HttpServerProvider.Server {
+  private static final class ThrowingServer implements Frontend.Server {
     @Override
     public String endpoint() {
       return "127.0.0.1:1";
@@ -28,7 +29,7 @@ final class FailingStopTest {
   }
 
   /** A real node, but for one method of its platform. */
-  private static Kringle startWith(String replaced, Supplier<CompletionStage<?>> result) {
+  private static Kringle startWith(String replaced, Supplier<?> result) {
     NodeConfig config = new NodeBuilder().read().config();
     Platform real = new ProcessPlatform(config, Optional.empty());
     Platform platform =
@@ -50,10 +51,7 @@ final class FailingStopTest {
 
   @Test
   void aNodeStopsThoughItsHttpServerThrows() {
-    assertStops(
-        startWith(
-            "serveHttp",
-            () -> CompletableFuture.completedFuture(Optional.of(new ThrowingServer()))));
+    assertStops(startWith("startFrontends", () -> Map.of(Frontend.HTTP, new ThrowingServer())));
   }
 
   @Test

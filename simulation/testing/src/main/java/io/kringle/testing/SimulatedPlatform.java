@@ -12,10 +12,10 @@ import io.kringle.node.Mailbox;
 import io.kringle.node.MetricsSnapshot;
 import io.kringle.node.Platform;
 import io.kringle.node.Supervisor;
-import io.kringle.spi.HttpServerProvider;
+import io.kringle.spi.Frontend;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
@@ -95,8 +95,8 @@ final class SimulatedPlatform implements Platform {
   }
 
   @Override
-  public CompletionStage<Optional<HttpServerProvider.Server>> serveHttp(Kringle node) {
-    return CompletableFuture.completedFuture(Optional.empty());
+  public Map<String, Frontend.Server> startFrontends(Kringle node) {
+    return Map.of();
   }
 
   /** Nothing happens in a simulation while its caller waits. */

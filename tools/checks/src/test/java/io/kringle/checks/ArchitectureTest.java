@@ -48,6 +48,8 @@ final class ArchitectureTest {
   private static Map<String, List<String>> layers() {
     Map<String, List<String>> layers = new LinkedHashMap<>();
     layers.put("api", List.of());
+    layers.put("auth", List.of("api"));
+    layers.put("http", List.of("api", "auth"));
     layers.put("ring", List.of());
     layers.put("testkit", List.of("ring"));
     layers.put("routing", List.of("ring"));
@@ -57,7 +59,7 @@ final class ArchitectureTest {
     layers.put("storage", List.of("api", "ring", "routing", "replication"));
     layers.put("calls", List.of("api", "ring", "routing", "replication"));
     layers.put("tasks", List.of("api", "ring", "routing", "replication"));
-    layers.put("http", List.of("api"));
+
     layers.put(
         "node",
         List.of(

@@ -1,4 +1,4 @@
-package io.kringle.http.access;
+package io.kringle.auth;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,4 +1,4 @@
-package io.kringle.http.access;
+package io.kringle.auth;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;

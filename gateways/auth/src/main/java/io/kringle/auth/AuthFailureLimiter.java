@@ -1,6 +1,5 @@
-package io.kringle.http.access;
+package io.kringle.auth;
 
-import io.kringle.http.server.ClientNetwork;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,8 +1,9 @@
-package io.kringle.http.access;
+package io.kringle.auth;
 
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
 import io.kringle.WriteCondition;
+import io.kringle.spi.FrontendContext;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.time.Instant;
@@ -27,6 +28,11 @@ public final class Tokens {
   public Tokens(KringleStore store) {
     this.store = store;
     recent = new TokenCache(this::read, System::nanoTime);
+  }
+
+  /** Returns the instance that all front ends of a node share. */
+  public static Tokens of(FrontendContext context) {
+    return context.shared(Tokens.class, () -> new Tokens(context.node().store().onLoop()));
   }
 
   /**

@@ -1,4 +1,4 @@
-package io.kringle.http.server;
+package io.kringle.auth;
 
 import java.net.InetAddress;
 import java.util.HexFormat;

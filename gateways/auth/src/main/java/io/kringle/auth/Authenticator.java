@@ -1,6 +1,9 @@
-package io.kringle.http.access;
+package io.kringle.auth;
 
+import io.kringle.spi.FrontendContext;
+import java.io.IOException;
 import java.net.InetAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -24,7 +27,27 @@ public final class Authenticator {
     this.local = local;
   }
 
-  /** What comes of a token. */
+  /**
+   * Returns the authenticator that all front ends of a node share, so that they have one token
+   * cache and one limit on failed attempts.
+   *
+   * @throws IllegalArgumentException if the node's local token cannot be read or created
+   */
+  public static Authenticator of(FrontendContext context) {
+    return context.shared(
+        Authenticator.class,
+        () -> new Authenticator(Tokens.of(context), context.data().map(Authenticator::localToken)));
+  }
+
+  private static IssuedToken localToken(Path data) {
+    try {
+      return LocalToken.in(data);
+    } catch (IOException e) {
+      throw new IllegalArgumentException("cannot use the node's local token: " + e.getMessage(), e);
+    }
+  }
+
+  /** The result of authenticating a token. */
   public sealed interface Verdict {
     /** It is good for this. */
     record Admitted(Grant grant) implements Verdict {}

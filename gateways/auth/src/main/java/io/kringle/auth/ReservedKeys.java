@@ -1,4 +1,4 @@
-package io.kringle.http.access;
+package io.kringle.auth;
 
 /**
  * Records that the ring keeps for itself among those of its users. Callers over HTTP never see

@@ -4,6 +4,6 @@
  * Gatekeeper} judges a token.
  */
 @NullMarked
-package io.kringle.http.access;
+package io.kringle.auth;
 
 import org.jspecify.annotations.NullMarked;

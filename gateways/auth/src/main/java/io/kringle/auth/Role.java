@@ -1,4 +1,4 @@
-package io.kringle.http.access;
+package io.kringle.auth;
 
 import java.util.Locale;
 import java.util.Optional;

@@ -1,4 +1,4 @@
-package io.kringle.http.access;
+package io.kringle.auth;
 
 import io.kringle.KringleTopics;
 import io.kringle.Names;

@@ -1,0 +1,36 @@
+package io.kringle.spi;
+
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * A server through which other programs use a node, such as the HTTP gateway. A node starts every
+ * front end that {@link java.util.ServiceLoader} finds, before it joins its ring.
+ */
+public interface Frontend {
+  /** The name of the HTTP gateway. */
+  String HTTP = "http";
+
+  /** Returns the unique name of this front end. */
+  String name();
+
+  /**
+   * Starts the server, if the node is configured to run it.
+   *
+   * @return completes when the server listens, or with an empty result if it is not configured;
+   *     fails if the server cannot start, and then the node does not start
+   */
+  CompletionStage<Optional<Server>> start(FrontendContext context);
+
+  /** A running front end. */
+  interface Server {
+    /** Returns the address on which the server listens, as {@code host:port}. */
+    String endpoint();
+
+    /**
+     * Ends all event streams, waits up to two seconds for requests in progress, and closes the
+     * port. Idempotent.
+     */
+    CompletionStage<Void> stop();
+  }
+}

@@ -1,0 +1,50 @@
+package io.kringle.spi;
+
+import io.kringle.Kringle;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** The node, its settings and the shared objects that all its front ends use. Thread-safe. */
+public final class FrontendContext {
+  private final Kringle node;
+  private final Optional<Path> data;
+  private final Optional<HttpSettings> http;
+  private final Map<Class<?>, Object> shared = new HashMap<>();
+
+  /** Creates the context of a node. */
+  public FrontendContext(Kringle node, Optional<Path> data, Optional<HttpSettings> http) {
+    this.node = node;
+    this.data = data;
+    this.http = http;
+  }
+
+  /** Returns the node. */
+  public Kringle node() {
+    return node;
+  }
+
+  /** Returns the data directory of the node; empty if it has none. */
+  public Optional<Path> data() {
+    return data;
+  }
+
+  /** Returns the HTTP settings; empty if the node does not serve HTTP. */
+  public Optional<HttpSettings> http() {
+    return http;
+  }
+
+  /**
+   * Returns the node's only instance of a type, such as the authenticator; the first call creates
+   * it.
+   */
+  public synchronized <T> T shared(Class<T> type, Supplier<T> factory) {
+    // Not computeIfAbsent: a factory may call this method for another type.
+    if (!shared.containsKey(type)) {
+      shared.put(type, factory.get());
+    }
+    return type.cast(shared.get(type));
+  }
+}

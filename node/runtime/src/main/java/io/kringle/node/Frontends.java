@@ -1,0 +1,45 @@
+package io.kringle.node;
+
+import io.kringle.Kringle;
+import io.kringle.spi.Frontend;
+import io.kringle.spi.FrontendContext;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.ServiceLoader;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+
+/** Starts the front ends that are on the class path. */
+final class Frontends {
+  private Frontends() {}
+
+  /**
+   * Starts every configured front end, and blocks until all listen.
+   *
+   * @return the servers, by the names of their front ends
+   * @throws KringleException if one cannot start; those that have started are stopped
+   */
+  static Map<String, Frontend.Server> start(FrontendContext context) {
+    Map<String, Frontend.Server> servers = new HashMap<>();
+    try {
+      for (Frontend frontend : ServiceLoader.load(Frontend.class, Kringle.class.getClassLoader())) {
+        CompletableFuture.completedFuture(context)
+            .thenCompose(frontend::start)
+            .join()
+            .ifPresent(server -> servers.put(frontend.name(), server));
+      }
+      if (context.http().isPresent() && !servers.containsKey(Frontend.HTTP)) {
+        throw new CompletionException(
+            "no HTTP gateway",
+            new IllegalStateException(
+                "kringle.http is set, but the HTTP gateway is not on the class path: add"
+                    + " kringle-http to the dependencies, or leave http empty"));
+      }
+      return Map.copyOf(servers);
+    } catch (CompletionException failed) {
+      servers.values().forEach(Frontend.Server::stop);
+      Throwable cause = failed.getCause() == null ? failed : failed.getCause();
+      throw ApiFailures.cannotStart(String.valueOf(cause.getMessage()), cause);
+    }
+  }
+}
