@@ -101,7 +101,7 @@ final class FakeRecords implements Records {
 
   @Override
   public void read(String key, Duration timeout, Consumer<Result<Versioned>> done) {
-    if (isRefused(FieldRanges.wrongKey(key), done)) {
+    if (isRefused(FieldRanges.validateKey(key), done)) {
       return;
     }
     calls.add("read " + key + " within " + timeout.toMillis());
@@ -154,8 +154,8 @@ final class FakeRecords implements Records {
 
   @Override
   public void write(Write write, Duration timeout, Consumer<Result<WriteOutcome>> done) {
-    if (isRefused(FieldRanges.wrongKey(write.key()), done)
-        || isRefused(FieldRanges.wrongLife(write.timeToLive()), done)) {
+    if (isRefused(FieldRanges.validateKey(write.key()), done)
+        || isRefused(FieldRanges.validateTtl(write.timeToLive()), done)) {
       return;
     }
     calls.add("write " + write.key() + " " + write.condition() + " within " + timeout.toMillis());

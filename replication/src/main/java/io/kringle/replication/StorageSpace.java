@@ -29,9 +29,9 @@ public sealed interface StorageSpace {
     private static final long NOMINAL_RESERVE = 128L << 20;
 
     /** Returns a disk in the given state, for a storage that has no file system to measure. */
-    public static Disk of(SpaceLevel room) {
+    public static Disk of(SpaceLevel level) {
       long free =
-          switch (room) {
+          switch (level) {
             case OK -> Long.MAX_VALUE;
             case LOW -> NOMINAL_RESERVE / 2;
             case FULL -> 0;

@@ -59,14 +59,14 @@ final class Keys {
 
   static Bytes record(Id id, String key) {
     byte[] utf8 = key.getBytes(StandardCharsets.UTF_8);
-    byte[] place = new byte[Id.BYTES + utf8.length];
-    id.writeTo(place, 0);
-    System.arraycopy(utf8, 0, place, Id.BYTES, utf8.length);
-    return Bytes.of(place);
+    byte[] position = new byte[Id.BYTES + utf8.length];
+    id.writeTo(position, 0);
+    System.arraycopy(utf8, 0, position, Id.BYTES, utf8.length);
+    return Bytes.of(position);
   }
 
-  static RecordKey recordKey(Bytes place) {
-    byte[] bytes = place.array();
+  static RecordKey recordKey(Bytes position) {
+    byte[] bytes = position.array();
     String key = new String(bytes, Id.BYTES, bytes.length - Id.BYTES, StandardCharsets.UTF_8);
     return new RecordKey(Id.fromBytes(bytes, 0), key);
   }

@@ -43,7 +43,7 @@ final class LogScan {
   record Finding(boolean isTorn, Optional<String> damage) {}
 
   /** Looks at all write-ahead logs of a directory. */
-  static Finding look(Path directory) throws IOException {
+  static Finding scanDirectory(Path directory) throws IOException {
     List<Path> logs = logs(directory);
     boolean isTorn = false;
     for (Path each : logs) {
@@ -52,8 +52,8 @@ final class LogScan {
       boolean isLast = each.equals(logs.get(logs.size() - 1));
       isTorn = bad < scan.log.limit();
       if (isTorn && (!isLast || scan.hasRecordAfter(bad))) {
-        String place = "%s cannot be read from byte %d on".formatted(each.getFileName(), bad);
-        return new Finding(false, Optional.of(place));
+        String position = "%s cannot be read from byte %d on".formatted(each.getFileName(), bad);
+        return new Finding(false, Optional.of(position));
       }
     }
     return new Finding(isTorn, Optional.empty());
@@ -116,8 +116,8 @@ final class LogScan {
   }
 
   private boolean isRecord(int at) {
-    int room = Math.min(log.limit() - at, BLOCK - at % BLOCK) - HEADER;
-    if (room < 0 || length(at) > room || log.get(at + TYPE_AT) == 0) {
+    int available = Math.min(log.limit() - at, BLOCK - at % BLOCK) - HEADER;
+    if (available < 0 || length(at) > available || log.get(at + TYPE_AT) == 0) {
       return false;
     }
     checksum.reset();

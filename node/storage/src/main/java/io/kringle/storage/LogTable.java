@@ -16,28 +16,30 @@ import org.jspecify.annotations.Nullable;
  * <p>Invariant: no page is empty.
  */
 final class LogTable implements MemoryTable {
-  private final NavigableMap<Place, Page> pages = new TreeMap<>();
+  private final NavigableMap<Position, Page> pages = new TreeMap<>();
 
   /** Where the last look-up ended: the next one mostly ends there, too. */
-  private @Nullable Place latestPlace;
+  private @Nullable Position latestPosition;
 
   private @Nullable Page latest;
   private long heapBytes;
 
   /** An entry by its arc and index; or a page, with the number of the page as its index. */
-  private record Place(long arc, long index) implements Comparable<Place> {
-    static Place of(Bytes key) {
-      return new Place(Keys.arcOf(key), Keys.indexOf(key));
+  private record Position(long arc, long index) implements Comparable<Position> {
+    static Position of(Bytes key) {
+      return new Position(Keys.arcOf(key), Keys.indexOf(key));
     }
 
     /** The first place that is not before a bound, which may be one that is just after a key. */
-    static Place from(Bytes bound) {
-      Place place = of(bound);
-      return bound.size() > Keys.LOG_BYTES ? new Place(place.arc, place.index + 1) : place;
+    static Position from(Bytes bound) {
+      Position position = of(bound);
+      return bound.size() > Keys.LOG_BYTES
+          ? new Position(position.arc, position.index + 1)
+          : position;
     }
 
-    Place page() {
-      return new Place(arc, index >>> Page.BITS);
+    Position page() {
+      return new Position(arc, index >>> Page.BITS);
     }
 
     int inPage() {
@@ -45,7 +47,7 @@ final class LogTable implements MemoryTable {
     }
 
     @Override
-    public int compareTo(Place other) {
+    public int compareTo(Position other) {
       int arcs = Long.compareUnsigned(arc, other.arc);
       return arcs == 0 ? Long.compareUnsigned(index, other.index) : arcs;
     }
@@ -85,9 +87,9 @@ final class LogTable implements MemoryTable {
     }
   }
 
-  private @Nullable Page find(Place page) {
-    if (!page.equals(latestPlace)) {
-      latestPlace = page;
+  private @Nullable Page find(Position page) {
+    if (!page.equals(latestPosition)) {
+      latestPosition = page;
       latest = pages.get(page);
     }
     return latest;
@@ -96,38 +98,38 @@ final class LogTable implements MemoryTable {
   @Override
   public LogTable copy() {
     LogTable copy = new LogTable();
-    pages.forEach((place, page) -> copy.pages.put(place, new Page(page)));
+    pages.forEach((position, page) -> copy.pages.put(position, new Page(page)));
     copy.heapBytes = heapBytes;
     return copy;
   }
 
   @Override
   public Optional<Bytes> get(Bytes key) {
-    Place place = Place.of(key);
-    Page page = find(place.page());
-    return page == null ? Optional.empty() : Optional.ofNullable(page.entries[place.inPage()]);
+    Position position = Position.of(key);
+    Page page = find(position.page());
+    return page == null ? Optional.empty() : Optional.ofNullable(page.entries[position.inPage()]);
   }
 
   @Override
   public void put(Bytes key, Bytes value) {
-    Place place = Place.of(key);
-    Page page = find(place.page());
+    Position position = Position.of(key);
+    Page page = find(position.page());
     if (page == null) {
       page = new Page();
-      pages.put(place.page(), page);
+      pages.put(position.page(), page);
       latest = page;
     }
-    heapBytes += page.set(place.inPage(), value);
+    heapBytes += page.set(position.inPage(), value);
   }
 
   @Override
   public void remove(Bytes key) {
-    Place place = Place.of(key);
-    Page page = find(place.page());
+    Position position = Position.of(key);
+    Page page = find(position.page());
     if (page != null) {
-      heapBytes += page.set(place.inPage(), null);
+      heapBytes += page.set(position.inPage(), null);
       if (page.count == 0) {
-        pages.remove(place.page());
+        pages.remove(position.page());
         latest = null;
       }
     }
@@ -145,16 +147,17 @@ final class LogTable implements MemoryTable {
     if (span.isEmpty()) {
       return;
     }
-    Place from = Place.from(span.from());
-    Place to = Place.from(span.to());
-    for (Map.Entry<Place, Page> each :
+    Position from = Position.from(span.from());
+    Position to = Position.from(span.to());
+    for (Map.Entry<Position, Page> each :
         pages.subMap(from.page(), true, to.page(), true).entrySet()) {
-      Place at = each.getKey();
+      Position at = each.getKey();
       int first = at.equals(from.page()) ? from.inPage() : 0;
       int end = at.equals(to.page()) ? to.inPage() : Page.SIZE;
       for (int i = first; i < end; i++) {
         Bytes entry = each.getValue().entries[i];
-        if (entry != null && !visitor.see(new Entry(at.arc, (at.index << Page.BITS) + i, entry))) {
+        if (entry != null
+            && !visitor.visit(new Entry(at.arc, (at.index << Page.BITS) + i, entry))) {
           return;
         }
       }

@@ -21,7 +21,7 @@ final class RecordCache {
   private static final int MAX_BYTES = 8 << 20;
 
   /** Larger ones are not kept: reading them costs more than finding them. */
-  private static final int LARGEST = 16 * 1024;
+  private static final int MAX_RECORD_BYTES = 16 * 1024;
 
   private static final int OVERHEAD = 100;
 
@@ -45,7 +45,7 @@ final class RecordCache {
 
   /** This is the record in the tables. */
   void read(Bytes key, Bytes record) {
-    if (record.size() > LARGEST) {
+    if (record.size() > MAX_RECORD_BYTES) {
       remove(key);
       return;
     }

@@ -34,8 +34,8 @@ final class RecordScan {
             Bytes record = row.value();
             boolean fits = budget.spend(row.key().size() + record.size());
             if (fits || records.isEmpty()) {
-              RecordKey place = Keys.recordKey(row.key());
-              records.add(new StoredRecord(place.id(), place.key(), record));
+              RecordKey position = Keys.recordKey(row.key());
+              records.add(new StoredRecord(position.id(), position.key(), record));
             }
             return fits;
           });
@@ -55,10 +55,10 @@ final class RecordScan {
     if (!arc.contains(after.get().id())) {
       return List.of();
     }
-    Bytes place = Keys.record(after.get().id(), after.get().key());
-    boolean pastTheFirst = Keys.ORDER.compare(place, spans.get(0).from()) < 0;
+    Bytes position = Keys.record(after.get().id(), after.get().key());
+    boolean pastTheFirst = Keys.ORDER.compare(position, spans.get(0).from()) < 0;
     List<Span> left = new ArrayList<>(spans.subList(pastTheFirst ? 1 : 0, spans.size()));
-    left.set(0, left.get(0).after(place));
+    left.set(0, left.get(0).after(position));
     return left;
   }
 }

@@ -17,10 +17,10 @@ final class RocksDamage {
 
   /** Names the file and the place in it, as far as they can be found. */
   static DamagedStorageException describe(Path directory, RocksDBException e) throws IOException {
-    LogScan.Finding logs = LogScan.look(directory);
-    String place = logs.damage().map(found -> " (" + found + ")").orElse("");
+    LogScan.Finding logs = LogScan.scanDirectory(directory);
+    String position = logs.damage().map(found -> " (" + found + ")").orElse("");
     return new DamagedStorageException(
-        "storage directory " + directory + " is damaged: " + e.getMessage() + place,
+        "storage directory " + directory + " is damaged: " + e.getMessage() + position,
         e,
         logs.isTorn());
   }

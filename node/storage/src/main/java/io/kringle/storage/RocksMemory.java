@@ -10,7 +10,7 @@ import static io.kringle.ring.SettingRules.require;
  *     The log and the records have two such memtables each
  */
 public record RocksMemory(long cacheBytes, long memtableBytes) {
-  private static final long LEAST = 1L << 20;
+  private static final long MIN_BYTES = 1L << 20;
   private static final long MAX_CACHE = 1L << 40;
   private static final long MAX_MEMTABLE = 1L << 30;
 
@@ -20,12 +20,12 @@ public record RocksMemory(long cacheBytes, long memtableBytes) {
   /** Checks the ranges. */
   public RocksMemory {
     require(
-        cacheBytes >= LEAST && cacheBytes <= MAX_CACHE,
+        cacheBytes >= MIN_BYTES && cacheBytes <= MAX_CACHE,
         "cache",
         "must be between 1 MiB and 1 TiB",
         cacheBytes);
     require(
-        memtableBytes >= LEAST && memtableBytes <= MAX_MEMTABLE,
+        memtableBytes >= MIN_BYTES && memtableBytes <= MAX_MEMTABLE,
         "memtable",
         "must be between 1 MiB and 1 GiB",
         memtableBytes);

@@ -83,7 +83,7 @@ final class RocksReclaimer implements AutoCloseable {
     if (now - activeUntil >= 0 || now - nextRunAt < 0 || !running.isDone()) {
       return;
     }
-    boolean isPinned = tables.hasOpenMoments();
+    boolean isPinned = tables.hasOpenViews();
     boolean rewriteAll = wasPinned && !isPinned;
     if (hasGarbage || rewriteAll) {
       hasGarbage = false;

@@ -144,7 +144,7 @@ public final class RocksStorage extends TableStorage {
       return;
     }
     long sequence = tables.sequence();
-    Consumer<Result<Void>> told =
+    Consumer<Result<Void>> callback =
         result -> {
           if (result.isOk()) {
             durableSequence = Math.max(durableSequence, sequence);
@@ -152,16 +152,16 @@ public final class RocksStorage extends TableStorage {
           durable.accept(result);
         };
     syncs.ifPresentOrElse(
-        group -> group.await(told), () -> step.execute(() -> told.accept(written)));
+        group -> group.await(callback), () -> step.execute(() -> callback.accept(written)));
   }
 
   @Override
-  public void commitReplayable(Batch batch, Consumer<Result<Void>> told) {
+  public void commitReplayable(Batch batch, Consumer<Result<Void>> callback) {
     Result<Void> written = write(batch);
     if (written.isOk()) {
-      step.execute(() -> told.accept(written));
+      step.execute(() -> callback.accept(written));
     } else {
-      told.accept(written);
+      callback.accept(written);
     }
   }
 
@@ -230,7 +230,7 @@ public final class RocksStorage extends TableStorage {
   @Override
   public View view() {
     checkOpen();
-    RocksTables.Moment moment = tables.moment();
+    RocksTables.ReadView moment = tables.view();
     return new View() {
       @Override
       public List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
@@ -247,7 +247,7 @@ public final class RocksStorage extends TableStorage {
     };
   }
 
-  private void visit(RocksTables.Moment moment, Span span, RowVisitor visitor) {
+  private void visit(RocksTables.ReadView moment, Span span, RowVisitor visitor) {
     checkOpen();
     try {
       if (!span.isEmpty()) {

@@ -36,7 +36,7 @@ final class RocksTables implements AutoCloseable {
   private final WriteBatch batch = new WriteBatch();
 
   private long writtenBytes;
-  private int openMoments;
+  private int openViews;
 
   private RocksTables(RocksTuning tuning, RocksDB database, List<ColumnFamilyHandle> families) {
     this.tuning = tuning;
@@ -126,8 +126,8 @@ final class RocksTables implements AutoCloseable {
   }
 
   /** The same as of some moment. */
-  void visit(Table table, Moment moment, Span span, RowVisitor visitor) throws RocksDBException {
-    try (ReadOptions options = new ReadOptions().setSnapshot(moment.snapshot())) {
+  void visit(Table table, ReadView view, Span span, RowVisitor visitor) throws RocksDBException {
+    try (ReadOptions options = new ReadOptions().setSnapshot(view.snapshot())) {
       visit(table, options, span, visitor);
     }
   }
@@ -139,7 +139,7 @@ final class RocksTables implements AutoCloseable {
             database.newIterator(family(table), options.setIterateUpperBound(end))) {
       Row row = new IteratorRow(iterator);
       iterator.seek(span.from().array());
-      while (iterator.isValid() && visitor.see(row)) {
+      while (iterator.isValid() && visitor.visit(row)) {
         iterator.next();
       }
       iterator.status();
@@ -147,16 +147,16 @@ final class RocksTables implements AutoCloseable {
   }
 
   /** The tables as they are now, for as long as the moment is not closed. */
-  Moment moment() {
-    openMoments++;
-    return new Moment(this, database.getSnapshot());
+  ReadView view() {
+    openViews++;
+    return new ReadView(this, database.getSnapshot());
   }
 
   /** The tables at one moment. */
-  record Moment(RocksTables tables, Snapshot snapshot) implements AutoCloseable {
+  record ReadView(RocksTables tables, Snapshot snapshot) implements AutoCloseable {
     @Override
     public void close() {
-      tables.openMoments--;
+      tables.openViews--;
       tables.database.releaseSnapshot(snapshot);
     }
   }
@@ -195,8 +195,8 @@ final class RocksTables implements AutoCloseable {
     return writtenBytes;
   }
 
-  boolean hasOpenMoments() {
-    return openMoments > 0;
+  boolean hasOpenViews() {
+    return openViews > 0;
   }
 
   /** Writes all memtables to files, and waits for that. */

@@ -4,5 +4,5 @@ package io.kringle.storage;
 @FunctionalInterface
 interface RowVisitor {
   /** Looks at a row; returns whether the next one is to be shown. */
-  boolean see(Row row);
+  boolean visit(Row row);
 }

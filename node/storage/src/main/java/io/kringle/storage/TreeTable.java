@@ -116,7 +116,7 @@ final class TreeTable implements MemoryTable {
       return;
     }
     for (Cell cell : inOrder.subMap(span.from(), span.to()).values()) {
-      if (!visitor.see(cell)) {
+      if (!visitor.visit(cell)) {
         return;
       }
     }

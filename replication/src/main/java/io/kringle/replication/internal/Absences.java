@@ -19,33 +19,33 @@ import java.util.TreeMap;
  * until it is a leaf it is <em>returning</em>: there for its groups, and still expected by whatever
  * goes by the leaves.
  *
- * <p>Invariant: at most {@value #MAX_SIZE} words; beyond that the one that ends first is forgotten,
- * and that member is replaced as a dead one is.
+ * <p>Invariant: at most {@value #MAX_NOTICES} words; beyond that the one that ends first is
+ * forgotten, and that member is replaced as a dead one is.
  */
 public final class Absences {
-  static final int MAX_SIZE = 1_024;
+  static final int MAX_NOTICES = 1_024;
 
-  private final Map<Id, Word> words = new TreeMap<>();
+  private final Map<Id, Notice> notices = new TreeMap<>();
 
-  private record Word(long incarnation, long givenAt, long until, boolean returning) {}
+  private record Notice(long incarnation, long givenAt, long until, boolean returning) {}
 
   /** A member says now that it is away for so long. */
-  public void add(Peer peer, Duration lasts, long now) {
-    words.put(peer.id(), new Word(peer.incarnation(), now, now + lasts.toNanos(), false));
-    if (words.size() > MAX_SIZE) {
-      words.entrySet().stream()
+  public void add(Peer peer, Duration duration, long now) {
+    notices.put(peer.id(), new Notice(peer.incarnation(), now, now + duration.toNanos(), false));
+    if (notices.size() > MAX_NOTICES) {
+      notices.entrySet().stream()
           .min(Comparator.comparingLong(each -> each.getValue().until()))
           .map(Map.Entry::getKey)
-          .ifPresent(words::remove);
+          .ifPresent(notices::remove);
     }
   }
 
   /** The member was heard of: it is back, or returning if the leaves still lack it. */
-  public void heardOf(Peer peer, LeafSet leaves) {
-    Optional<Word> word = word(peer);
-    if (word.isPresent() && leaves.wants(peer)) {
-      Word given = word.get();
-      words.put(peer.id(), new Word(given.incarnation(), given.givenAt(), given.until(), true));
+  public void markSeen(Peer peer, LeafSet leaves) {
+    Optional<Notice> notice = notice(peer);
+    if (notice.isPresent() && leaves.wants(peer)) {
+      Notice given = notice.get();
+      notices.put(peer.id(), new Notice(given.incarnation(), given.givenAt(), given.until(), true));
     } else {
       remove(peer);
     }
@@ -53,43 +53,43 @@ public final class Absences {
 
   /** The member is back, and the ring knows. */
   public void remove(Peer peer) {
-    words.remove(peer.id());
+    notices.remove(peer.id());
   }
 
   public boolean isEmpty() {
-    return words.isEmpty();
+    return notices.isEmpty();
   }
 
-  private Optional<Word> word(Peer peer) {
-    return Optional.ofNullable(words.get(peer.id()))
-        .filter(word -> word.incarnation() == peer.incarnation());
+  private Optional<Notice> notice(Peer peer) {
+    return Optional.ofNullable(notices.get(peer.id()))
+        .filter(notice -> notice.incarnation() == peer.incarnation());
   }
 
   /** Whether the member has given its word, and was not heard of since; its time may be over. */
   public boolean contains(Peer peer) {
-    return !words.isEmpty() && word(peer).filter(word -> !word.returning()).isPresent();
+    return !notices.isEmpty() && notice(peer).filter(notice -> !notice.returning()).isPresent();
   }
 
   /** Whether the member has given its word, and is away or returning; its time may be over. */
-  public boolean hasWordOf(Peer peer) {
-    return !words.isEmpty() && word(peer).isPresent();
+  public boolean hasNotice(Peer peer) {
+    return !notices.isEmpty() && notice(peer).isPresent();
   }
 
   /** How much longer the place of the member is kept; empty if it gave no word, or is late. */
-  public Optional<Duration> left(Peer peer, long now) {
-    return word(peer)
-        .map(word -> Duration.ofNanos(word.until() - now))
+  public Optional<Duration> remaining(Peer peer, long now) {
+    return notice(peer)
+        .map(notice -> Duration.ofNanos(notice.until() - now))
         .filter(left -> !left.isNegative() && !left.isZero());
   }
 
   /** Whether the member gave its word before {@code since}, so that a sign of life is news. */
-  public boolean isOlder(Peer peer, long since) {
-    return word(peer).filter(word -> word.givenAt() < since).isPresent();
+  public boolean isAnnouncedBefore(Peer peer, long since) {
+    return notice(peer).filter(notice -> notice.givenAt() < since).isPresent();
   }
 
   /** Forgets the members that gave their word before {@code since}, and are leaves all the same. */
   public void expire(LeafSet leaves, long since) {
-    words
+    notices
         .entrySet()
         .removeIf(each -> leaves.contains(each.getKey()) && each.getValue().givenAt() < since);
   }

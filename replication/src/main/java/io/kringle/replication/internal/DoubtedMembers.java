@@ -26,10 +26,10 @@ public final class DoubtedMembers {
   }
 
   /** Records a member's report on its own disk. */
-  public void heard(Peer member, boolean isDoubted) {
+  public void onReport(Peer member, boolean isDoubted) {
     reportedAt.values().removeIf(time -> !isRecent(time));
     reportedAt.keySet().removeIf(each -> Configuration.same(each, member));
-    if (isDoubted && node.replicas.isFellow(member.id(), member.incarnation())) {
+    if (isDoubted && node.replicas.isGroupMember(member.id(), member.incarnation())) {
       reportedAt.put(member, node.world.now());
     }
   }

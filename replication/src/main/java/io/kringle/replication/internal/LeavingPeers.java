@@ -12,26 +12,26 @@ import java.util.TreeMap;
  * quickly that the ring never missed it.
  */
 public final class LeavingPeers {
-  private final Map<Id, Word> words = new TreeMap<>();
+  private final Map<Id, Notice> notices = new TreeMap<>();
 
-  private record Word(long incarnation, long givenAt) {}
+  private record Notice(long incarnation, long givenAt) {}
 
   public void add(Peer peer, long now) {
-    words.put(peer.id(), new Word(peer.incarnation(), now));
+    notices.put(peer.id(), new Notice(peer.incarnation(), now));
   }
 
   public void remove(Peer peer) {
-    words.remove(peer.id());
+    notices.remove(peer.id());
   }
 
   boolean contains(Peer peer) {
-    Word word = words.get(peer.id());
-    return word != null && word.incarnation() == peer.incarnation();
+    Notice notice = notices.get(peer.id());
+    return notice != null && notice.incarnation() == peer.incarnation();
   }
 
   /** Forgets the peers that announced it before {@code since} and are leaves all the same. */
   public void expire(LeafSet leaves, long since) {
-    words
+    notices
         .entrySet()
         .removeIf(each -> leaves.contains(each.getKey()) && each.getValue().givenAt() < since);
   }

@@ -24,13 +24,13 @@ import java.util.function.BiPredicate;
  */
 public final class MemberDisks {
   /** In place of an arc's number, which none has. */
-  static final long PLACE = 0;
+  static final long META_KEY = 0;
 
   private static final Comparator<Disk> ORDER =
       Comparator.comparing(Disk::id).thenComparing(Disk::incarnation);
 
   private final Codec codec;
-  private final BiPredicate<Id, Long> isFellow;
+  private final BiPredicate<Id, Long> isGroupMember;
   private final Map<Disk, Known> known = new TreeMap<>(ORDER);
   private final Map<Disk, Known> durable = new TreeMap<>(ORDER);
   private boolean changed;
@@ -49,23 +49,23 @@ public final class MemberDisks {
    *
    * @param firstHand whether the member has said so itself, to this life of this node
    */
-  private record Known(long life, long sequence, boolean firstHand) {}
+  private record Known(long bootId, long sequence, boolean firstHand) {}
 
   /**
    * Nothing is known.
    *
-   * @param isFellow whether a node of this id and incarnation is a member of one of this node's
-   *     groups
+   * @param isGroupMember whether a node of this id and incarnation is a member of one of this
+   *     node's groups
    */
-  MemberDisks(Codec codec, BiPredicate<Id, Long> isFellow) {
+  MemberDisks(Codec codec, BiPredicate<Id, Long> isGroupMember) {
     this.codec = codec;
-    this.isFellow = isFellow;
+    this.isGroupMember = isGroupMember;
   }
 
   /** It was found on the disk. */
-  public void found(DiskReport.All stored) {
+  public void restore(DiskReport.All stored) {
     for (DiskReport each : stored.members()) {
-      Known before = new Known(each.life(), each.sequence(), false);
+      Known before = new Known(each.bootId(), each.sequence(), false);
       known.put(new Disk(each.id(), each.incarnation()), before);
     }
     durable.putAll(known);
@@ -78,7 +78,7 @@ public final class MemberDisks {
    * @param state as of which change the disk is, and how far others know it to have been; empty
    *     once that is settled
    */
-  public void doubtOwn(Optional<DiskState> state, ArcStorage storage) {
+  public void setOwnDoubt(Optional<DiskState> state, ArcStorage storage) {
     doubted = state;
     changed = true;
     save(storage);
@@ -95,17 +95,17 @@ public final class MemberDisks {
    * @return how far it was in an earlier life, if that is more than this one has started with; then
    *     nothing that it says is to be relied on
    */
-  public Optional<Long> lost(Peer from, DiskState state) {
+  public Optional<Long> checkForLoss(Peer from, DiskState state) {
     Disk disk = Disk.of(from);
     Known before = known.get(disk);
-    boolean isSameLife = before != null && before.life() == state.life();
-    if (before != null && !isSameLife && state.start() < before.sequence()) {
+    boolean isSameBoot = before != null && before.bootId() == state.bootId();
+    if (before != null && !isSameBoot && state.start() < before.sequence()) {
       return Optional.of(before.sequence());
     }
     boolean isNews =
         before == null
-            ? isFellow.test(from.id(), from.incarnation())
-            : !isSameLife || state.sequence() > before.sequence();
+            ? isGroupMember.test(from.id(), from.incarnation())
+            : !isSameBoot || state.sequence() > before.sequence();
     if (isNews) {
       put(disk, state);
     }
@@ -113,20 +113,20 @@ public final class MemberDisks {
   }
 
   /** A member has lost something, and goes on without. */
-  public void goesOn(Peer from, DiskState state) {
+  public void acceptLoss(Peer from, DiskState state) {
     if (known.containsKey(Disk.of(from))) {
       put(Disk.of(from), state);
     }
   }
 
   /** A fellow member has heard of another: what is more than is known here is taken over. */
-  public void told(DiskReport other) {
+  public void merge(DiskReport other) {
     Disk disk = new Disk(other.id(), other.incarnation());
     Known before = known.get(disk);
     if (before == null
-        ? isFellow.test(disk.id(), disk.incarnation())
+        ? isGroupMember.test(disk.id(), disk.incarnation())
         : other.sequence() > before.sequence()) {
-      known.put(disk, new Known(other.life(), other.sequence(), false));
+      known.put(disk, new Known(other.bootId(), other.sequence(), false));
       changed = true;
     }
   }
@@ -144,12 +144,12 @@ public final class MemberDisks {
   }
 
   private void put(Disk disk, DiskState state) {
-    known.put(disk, new Known(state.life(), state.sequence(), true));
+    known.put(disk, new Known(state.bootId(), state.sequence(), true));
     changed = true;
   }
 
   /** How far a member's storage has been, as this node knows it even if it ends now; 0: unknown. */
-  public long durablyOf(Peer member) {
+  public long durableSequenceOf(Peer member) {
     Known found = durable.get(Disk.of(member));
     return found == null ? 0 : found.sequence();
   }
@@ -160,11 +160,11 @@ public final class MemberDisks {
       return;
     }
     changed = false;
-    known.keySet().removeIf(disk -> !isFellow.test(disk.id(), disk.incarnation()));
+    known.keySet().removeIf(disk -> !isGroupMember.test(disk.id(), disk.incarnation()));
     List<DiskReport> all =
         known.entrySet().stream().map(each -> entry(each.getKey(), each.getValue())).toList();
     ArcStorage.Batch batch = storage.batch();
-    batch.putMeta(PLACE, Bytes.of(codec.encode(new DiskReport.All(all, doubted))));
+    batch.putMeta(META_KEY, Bytes.of(codec.encode(new DiskReport.All(all, doubted))));
     Map<Disk, Known> written = new TreeMap<>(ORDER);
     written.putAll(known);
     storage.commit(
@@ -178,6 +178,6 @@ public final class MemberDisks {
   }
 
   private static DiskReport entry(Disk disk, Known known) {
-    return new DiskReport(disk.id(), disk.incarnation(), known.life(), known.sequence());
+    return new DiskReport(disk.id(), disk.incarnation(), known.bootId(), known.sequence());
   }
 }

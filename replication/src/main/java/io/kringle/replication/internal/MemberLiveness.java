@@ -15,30 +15,30 @@ import java.util.function.Predicate;
  * until it has another in its place. So the dead are remembered here for as long as they are
  * members.
  *
- * <p>Invariant: {@code lost} were found dead or have left, and were not met since; once {@link
- * #keepOnly} ran all of them are members of a group of this node.
+ * <p>Invariant: {@code dead} were found dead or have left, and were not met since; once {@link
+ * #retainOnly} ran all of them are members of a group of this node.
  */
 public final class MemberLiveness {
   private final RingView ring;
-  private final Map<Id, Peer> lost = new TreeMap<>();
+  private final Map<Id, Peer> dead = new TreeMap<>();
 
   MemberLiveness(RingView ring) {
     this.ring = ring;
   }
 
   /** The ring has found this peer dead, or it has left. */
-  public void lost(Peer peer) {
-    lost.put(peer.id(), peer);
+  public void markLost(Peer peer) {
+    dead.put(peer.id(), peer);
   }
 
   /** The peer has proven to be alive. */
-  public void met(Peer peer) {
-    lost.remove(peer.id());
+  public void markAlive(Peer peer) {
+    dead.remove(peer.id());
   }
 
   /** Forgets those that no group asks for any more. */
-  public void keepOnly(Predicate<Peer> members) {
-    lost.values().removeIf(members.negate());
+  public void retainOnly(Predicate<Peer> members) {
+    dead.values().removeIf(members.negate());
   }
 
   /** Whether the ring looks after this member, so that its death would be noticed. */
@@ -54,11 +54,11 @@ public final class MemberLiveness {
    * Whether a member is there. One that is no leaf is not, where the leaves are the whole ring;
    * else it may live beyond them, and is taken to unless it was found dead.
    */
-  public boolean isThere(Peer member) {
+  public boolean isReachable(Peer member) {
     if (isWatched(member)) {
       return true;
     }
-    return !lost.containsKey(member.id())
+    return !dead.containsKey(member.id())
         && !ring.isFailed(member.id())
         && !ring.leafSet().contains(member.id())
         && !ring.leafSet().isWholeRing();

@@ -18,11 +18,11 @@ import java.util.TreeMap;
  * together might be a majority of an old configuration, and decide beside the present group.
  *
  * <p>Invariant: a new replica of the arc begins only for a leader with a newer configuration than
- * the one that removed the last replica. At most {@value #MAX_SIZE} removals are remembered; beyond
- * that the oldest is forgotten.
+ * the one that removed the last replica. At most {@value #MAX_REMOVALS} removals are remembered;
+ * beyond that the oldest is forgotten.
  */
 public final class RemovedReplicas {
-  static final int MAX_SIZE = 16_384;
+  static final int MAX_REMOVALS = 16_384;
 
   private final Codec codec;
   private final Map<Long, RemovedReplica> byArc = new TreeMap<>();
@@ -33,7 +33,7 @@ public final class RemovedReplicas {
   }
 
   /** A removal was found on the disk. */
-  public void found(long arc, RemovedReplica removed) {
+  public void restore(long arc, RemovedReplica removed) {
     byArc.put(arc, removed);
     latest = Math.max(latest, removed.number());
   }
@@ -63,7 +63,7 @@ public final class RemovedReplicas {
   private void add(long arc, RemovedReplica removed, ArcStorage.Batch batch) {
     byArc.put(arc, removed);
     batch.putMeta(arc, Bytes.of(codec.encode(removed)));
-    if (byArc.size() > MAX_SIZE) {
+    if (byArc.size() > MAX_REMOVALS) {
       long oldest =
           byArc.entrySet().stream()
               .min(Comparator.comparing(each -> each.getValue().number()))

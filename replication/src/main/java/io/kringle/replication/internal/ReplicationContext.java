@@ -28,7 +28,7 @@ import java.util.TreeMap;
 /** What the replicas of one node share. */
 public final class ReplicationContext {
   /** About 146 years, so that differences of two times do not overflow. */
-  private static final Duration FARTHEST = Duration.ofNanos(Long.MAX_VALUE / 2);
+  private static final Duration MAX_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE / 2);
 
   public final World world;
   public final Codec codec;
@@ -47,7 +47,7 @@ public final class ReplicationContext {
 
   public final ReplicationCounters counters = new ReplicationCounters();
   public final RemovedReplicas removedReplicas;
-  public final MemberLiveness presence;
+  public final MemberLiveness liveness;
   public final MemberDisks memberDisks;
   public final DoubtedMembers doubtedMembers = new DoubtedMembers(this);
 
@@ -63,16 +63,16 @@ public final class ReplicationContext {
   /** Of this node's disk, as of the last tick. */
   private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);
 
-  private Promises promises = this::transmit;
+  private PromiseGate promises = this::transmit;
 
   /** The node's replicas, as one of them needs the others. */
   public interface Replicas {
     /**
      * Begins a replica. Its metadata is stored, or about to be.
      *
-     * @param stands whether it stands for election at once
+     * @param campaigns whether it stands for election at once
      */
-    void begin(long arc, ArcMeta meta, boolean stands);
+    void begin(long arc, ArcMeta meta, boolean campaigns);
 
     /** Whether no replica but that of {@code but} has any of an arc. */
     boolean isFree(Arc arc, long but);
@@ -84,7 +84,7 @@ public final class ReplicationContext {
      * @param right the arc that waits for it
      * @param border the first id of that
      */
-    boolean isOff(Merging merging, long right, Id border);
+    boolean isAbandoned(Merging merging, long right, Id border);
 
     /** Two arcs are merged, as this node's replica of the left one has just applied. */
     void merge(PastMerge merge, Entry.CommitMerge entry);
@@ -101,12 +101,12 @@ public final class ReplicationContext {
     void forget(long arc);
 
     /** Whether a node of this id and incarnation is a member of any of their groups. */
-    boolean isFellow(Id id, long incarnation);
+    boolean isGroupMember(Id id, long incarnation);
   }
 
   /** Sends promises, once they may be made. */
-  public interface Promises {
-    void tell(Peer member, ReplicationMessage.Promise promise);
+  public interface PromiseGate {
+    void send(Peer member, ReplicationMessage.Promise promise);
   }
 
   public ReplicationContext(
@@ -126,12 +126,12 @@ public final class ReplicationContext {
     this.replicas = replicas;
     this.journal = new Journal(world, storage);
     this.removedReplicas = new RemovedReplicas(codec);
-    this.presence = new MemberLiveness(ring);
-    this.memberDisks = new MemberDisks(codec, replicas::isFellow);
+    this.liveness = new MemberLiveness(ring);
+    this.memberDisks = new MemberDisks(codec, replicas::isGroupMember);
   }
 
   /** Has promises go through a gate from now on. */
-  public void sendPromisesBy(Promises gate) {
+  public void setPromiseGate(PromiseGate gate) {
     promises = gate;
   }
 
@@ -160,7 +160,7 @@ public final class ReplicationContext {
   }
 
   /** Returns which writes this node's storage accepts. */
-  public SpaceLevel room() {
+  public SpaceLevel spaceLevel() {
     return space.level();
   }
 
@@ -170,7 +170,7 @@ public final class ReplicationContext {
 
   /** When such a time from now on is over; one of more than 146 years counts as 146 years. */
   public long deadline(Duration timeout) {
-    Duration counted = timeout.compareTo(FARTHEST) < 0 ? timeout : FARTHEST;
+    Duration counted = timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT;
     return world.now() + counted.toNanos();
   }
 
@@ -190,13 +190,13 @@ public final class ReplicationContext {
 
   /** Whether the ring misses a member that went away for a while, and whose time is not over. */
   public boolean isAwaited(Peer member) {
-    return absences.hasWordOf(member)
+    return absences.hasNotice(member)
         && !ring.leafSet().contains(member.id())
-        && absences.left(member, world.now()).isPresent();
+        && absences.remaining(member, world.now()).isPresent();
   }
 
   /** Whether the member is about to go, or has gone; nothing is handed over to it. */
-  public boolean isGoing(Peer member) {
+  public boolean isDeparting(Peer member) {
     return absences.contains(member) || isLeaving(member);
   }
 
@@ -233,7 +233,7 @@ public final class ReplicationContext {
    */
   public void send(Peer member, ReplicationMessage message) {
     if (message instanceof ReplicationMessage.Promise promise) {
-      promises.tell(member, promise);
+      promises.send(member, promise);
     } else {
       transmit(member, message);
     }

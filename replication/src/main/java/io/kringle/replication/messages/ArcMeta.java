@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param installing a snapshot is being received, so that the records are of no use yet
  * @param cursor key of the last record that was received of it
  * @param splits what the arc has been through, the latest last
- * @param floor what is left of tombstones, as of {@code applied}
+ * @param watermark what is left of tombstones, as of {@code applied}
  * @param time of the arc's clock, at the least
  */
 public record ArcMeta(
@@ -30,7 +30,7 @@ public record ArcMeta(
     boolean installing,
     Optional<String> cursor,
     List<PastSplit> splits,
-    TombstoneWatermark floor,
+    TombstoneWatermark watermark,
     long time)
     implements Message {
   public ArcMeta {
@@ -53,12 +53,12 @@ public record ArcMeta(
         false,
         Optional.empty(),
         splits,
-        floor,
+        watermark,
         time);
   }
 
   /** Of a replica without records, which is to be filled. */
-  public static ArcMeta toBeFilled(Configuration configuration, long term) {
+  public static ArcMeta awaitingSnapshot(Configuration configuration, long term) {
     return new ArcMeta(
         configuration,
         term,
@@ -75,7 +75,7 @@ public record ArcMeta(
 
   /** Returns the metadata of a new replica that has all records, and an empty log after index. */
   public static ArcMeta startingAt(
-      Configuration configuration, long term, long index, TombstoneWatermark floor, long time) {
+      Configuration configuration, long term, long index, TombstoneWatermark watermark, long time) {
     return new ArcMeta(
         configuration,
         term,
@@ -86,7 +86,7 @@ public record ArcMeta(
         false,
         Optional.empty(),
         List.of(),
-        floor,
+        watermark,
         time);
   }
 }

@@ -87,8 +87,8 @@ public interface ClientMessage extends Message {
       @Added boolean leaderless)
       implements Reply {
     public ConfigurationReply {
-      FieldRanges.place(committed.generation(), term);
-      FieldRanges.place(newest.generation(), term);
+      FieldRanges.sameLineage(committed.generation(), term);
+      FieldRanges.sameLineage(newest.generation(), term);
       splits = List.copyOf(splits);
     }
   }

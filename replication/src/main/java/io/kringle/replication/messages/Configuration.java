@@ -22,7 +22,7 @@ import java.util.stream.Stream;
  * @param generation how many changes led here
  * @param voters the members that count for a majority
  * @param learners members that receive the records, and do not vote yet
- * @param claim of the last recovery that this goes back to, if there was one
+ * @param fence of the last recovery that this goes back to, if there was one
  * @param merging with which arc it is about to be merged
  */
 public record Configuration(
@@ -31,7 +31,7 @@ public record Configuration(
     long generation,
     List<Peer> voters,
     List<Peer> learners,
-    Optional<RecoveryFence> claim,
+    Optional<RecoveryFence> fence,
     @Added Optional<Merging> merging) {
   /** More than any group has, also while all of its members are being replaced. */
   private static final int MAX_MEMBERS = 31;
@@ -48,8 +48,8 @@ public record Configuration(
       long generation,
       List<Peer> voters,
       List<Peer> learners,
-      Optional<RecoveryFence> claim) {
-    this(from, to, generation, voters, learners, claim, Optional.empty());
+      Optional<RecoveryFence> fence) {
+    this(from, to, generation, voters, learners, fence, Optional.empty());
   }
 
   /** Whether both are one node with one disk; where it listens does not matter. */
@@ -57,7 +57,7 @@ public record Configuration(
     return one.incarnation() == other.incarnation() && one.id().equals(other.id());
   }
 
-  public static boolean holds(List<Peer> peers, Peer peer) {
+  public static boolean contains(List<Peer> peers, Peer peer) {
     for (Peer each : peers) {
       if (same(each, peer)) {
         return true;
@@ -67,8 +67,8 @@ public record Configuration(
   }
 
   /** The first configuration of a new arc. */
-  public static Configuration first(Arc arc, Peer keeper) {
-    return new Configuration(arc.from(), arc.to(), 1, List.of(keeper), List.of(), Optional.empty());
+  public static Configuration first(Arc arc, Peer voter) {
+    return new Configuration(arc.from(), arc.to(), 1, List.of(voter), List.of(), Optional.empty());
   }
 
   /** This arc once {@code survivor} has begun anew by itself alone. */
@@ -87,11 +87,11 @@ public record Configuration(
   }
 
   public boolean votes(Peer peer) {
-    return holds(voters, peer);
+    return contains(voters, peer);
   }
 
   public boolean learns(Peer peer) {
-    return holds(learners, peer);
+    return contains(learners, peer);
   }
 
   public boolean includes(Peer peer) {
@@ -113,10 +113,10 @@ public record Configuration(
   /** The configuration once {@code entry} is part of the log. */
   public Configuration after(Entry entry) {
     if (entry instanceof Entry.ChangeMembers change) {
-      return new Configuration(from, to, generation + 1, change.voters(), change.learners(), claim);
+      return new Configuration(from, to, generation + 1, change.voters(), change.learners(), fence);
     }
     if (entry instanceof Entry.Split split) {
-      return new Configuration(from, split.at(), generation + 1, voters, learners, claim);
+      return new Configuration(from, split.at(), generation + 1, voters, learners, fence);
     }
     if (entry instanceof Entry.PrepareMerge merge) {
       return merging(Optional.of(new Merging(merge.left(), merge.leftTerm())));
@@ -128,26 +128,26 @@ public record Configuration(
   }
 
   private Configuration merging(Optional<Merging> with) {
-    return new Configuration(from, to, generation + 1, voters, learners, claim, with);
+    return new Configuration(from, to, generation + 1, voters, learners, fence, with);
   }
 
   /** The arc of this one and the one after it. */
   public Configuration mergedBy(Entry.CommitMerge merge) {
-    return new Configuration(from, merge.to(), merge.generation(), voters, List.of(), claim);
+    return new Configuration(from, merge.to(), merge.generation(), voters, List.of(), fence);
   }
 
   /** The part that a split makes an arc of its own. */
   public Configuration splitOff(Id at) {
-    return new Configuration(at, to, generation + 1, voters, learners, claim);
+    return new Configuration(at, to, generation + 1, voters, learners, fence);
   }
 
   /** Whether it can be one: with voters, not too many members, and no id twice. */
-  public boolean isSound() {
-    return generation > 0 && isSound(voters, learners);
+  public boolean isValid() {
+    return generation > 0 && isValid(voters, learners);
   }
 
   /** Whether these can be the members. */
-  public static boolean isSound(List<Peer> voters, List<Peer> learners) {
+  public static boolean isValid(List<Peer> voters, List<Peer> learners) {
     long members = (long) voters.size() + learners.size();
     long ids = Stream.concat(voters.stream(), learners.stream()).map(Peer::id).distinct().count();
     return !voters.isEmpty() && members <= MAX_MEMBERS && ids == members;

@@ -10,10 +10,10 @@ import java.util.Optional;
 /**
  * How far a member's storage has been, by its own word.
  *
- * @param life of the member, the latest that was heard of
+ * @param bootId of the member, the latest that was heard of
  * @param sequence highest {@link ArcStorage#sequence} in that life
  */
-public record DiskReport(Id id, long incarnation, long life, long sequence) {
+public record DiskReport(Id id, long incarnation, long bootId, long sequence) {
   public DiskReport {
     FieldRanges.notNegative("a sequence number", sequence);
   }

@@ -5,11 +5,11 @@ import io.kringle.replication.ArcStorage;
 /**
  * How far a node's storage is; goes with whatever it promises.
  *
- * @param life drawn at random when the node started
+ * @param bootId drawn at random when the node started
  * @param start {@link ArcStorage#sequence} when the node started
  * @param sequence the same now
  */
-public record DiskState(long life, long start, long sequence) {
+public record DiskState(long bootId, long start, long sequence) {
   public DiskState {
     FieldRanges.notNegative("a sequence number", start);
     FieldRanges.atLeast(start, "a sequence number", sequence);

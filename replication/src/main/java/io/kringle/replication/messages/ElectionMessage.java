@@ -26,7 +26,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       implements ElectionMessage, Promise {
     /** Checks the ranges. */
     public RequestVote {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("the last index", lastIndex);
       FieldRanges.notNegative("the last term", lastTerm);
     }
@@ -66,7 +66,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       implements ElectionMessage, Promise {
     /** Checks the ranges. */
     public VoteReply {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("the term asked about", asked);
     }
 
@@ -86,7 +86,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
   record TimeoutNow(long arc, long generation, long term) implements ElectionMessage {
     /** Checks the ranges. */
     public TimeoutNow {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
     }
   }
 
@@ -94,7 +94,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
   record Ping(long arc, long generation, long term) implements ElectionMessage {
     /** Checks the ranges. */
     public Ping {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
     }
   }
 
@@ -102,7 +102,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
   record NotLeading(long arc, long generation, long term) implements ElectionMessage {
     /** Checks the ranges. */
     public NotLeading {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
     }
   }
 }

@@ -46,7 +46,7 @@ public sealed interface Entry extends Message {
   }
 
   /** Where the one thing lies that it is about; empty if it is about the arc. */
-  default Optional<Id> place() {
+  default Optional<Id> targetId() {
     if (this instanceof Put put) {
       return Optional.of(Id.ofKey(put.write().key()));
     }

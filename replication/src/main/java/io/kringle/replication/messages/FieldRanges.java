@@ -48,7 +48,7 @@ public final class FieldRanges {
    *
    * @param generation 0: the sender has no replica
    */
-  static void place(long generation, long term) {
+  static void sameLineage(long generation, long term) {
     notNegative("a generation", generation);
     notNegative("a term", term);
     if (generation != 0 && RecoveryFence.lineage(generation) != RecoveryFence.lineage(term)) {
@@ -92,21 +92,23 @@ public final class FieldRanges {
   }
 
   /** What is wrong with a record's key; empty: nothing. */
-  public static Optional<String> wrongKey(String key) {
+  public static Optional<String> validateKey(String key) {
     return Names.validate(key).map(reason -> "the key " + Names.abbreviate(key) + " " + reason);
   }
 
   /** What is wrong with the beginning of keys. */
-  public static Optional<String> wrongPrefix(String prefix) {
+  public static Optional<String> validatePrefix(String prefix) {
     return Names.validatePrefix(prefix)
         .map(reason -> "the prefix " + Names.abbreviate(prefix) + " " + reason);
   }
 
   /** What is wrong with the life of a record. */
-  public static Optional<String> wrongLife(Optional<Duration> timeToLive) {
+  public static Optional<String> validateTtl(Optional<Duration> timeToLive) {
     return timeToLive
-        .filter(life -> life.compareTo(Records.MIN_TTL) < 0 || life.compareTo(Records.MAX_TTL) > 0)
-        .map(life -> "a time to live must be between 1 ms and 100 years, was " + life);
+        .filter(
+            bootId ->
+                bootId.compareTo(Records.MIN_TTL) < 0 || bootId.compareTo(Records.MAX_TTL) > 0)
+        .map(bootId -> "a time to live must be between 1 ms and 100 years, was " + bootId);
   }
 
   /** Bytes of a write's key and value. */
@@ -115,9 +117,9 @@ public final class FieldRanges {
   }
 
   /** Throws if something is wrong. */
-  static void refuse(Optional<String> wrong) {
-    if (wrong.isPresent()) {
-      throw new IllegalArgumentException(wrong.get());
+  static void require(Optional<String> violation) {
+    if (violation.isPresent()) {
+      throw new IllegalArgumentException(violation.get());
     }
   }
 }

@@ -35,7 +35,7 @@ public sealed interface LogMessage extends ReplicationMessage {
       implements LogMessage, Promise {
     /** Checks the ranges, and copies the list. */
     public Append {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("an index", previous);
       FieldRanges.notNegative("a term", previousTerm);
       FieldRanges.notNegative("a commit index", commit);
@@ -98,7 +98,7 @@ public sealed interface LogMessage extends ReplicationMessage {
    * @param accepted whether the log fits up to {@code index}; if not, {@code index} is where to try
    *     next, or {@link #NOTHING}
    * @param commit what the member knows to be committed
-   * @param hasRoom whether its storage accepts new data
+   * @param hasSpace whether its storage accepts new data
    * @param leased whether the member elects no other leader for the time that it was asked to
    * @param mergeable whether the member can take part in a merge: it knows of them, and has all of
    *     the records
@@ -113,7 +113,7 @@ public sealed interface LogMessage extends ReplicationMessage {
       long index,
       long commit,
       long round,
-      boolean hasRoom,
+      boolean hasSpace,
       @Added Optional<DiskState> disk,
       @Added boolean leased,
       @Added boolean mergeable,
@@ -122,7 +122,7 @@ public sealed interface LogMessage extends ReplicationMessage {
       implements LogMessage, Promise {
     /** Checks the ranges. */
     public AppendReply {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       FieldRanges.atLeast(NOTHING, "an index", index);
       FieldRanges.notNegative("a commit index", commit);
       FieldRanges.notNegative("a round", round);
@@ -137,7 +137,7 @@ public sealed interface LogMessage extends ReplicationMessage {
         long index,
         long commit,
         long round,
-        boolean hasRoom,
+        boolean hasSpace,
         boolean leased) {
       this(
           arc,
@@ -147,12 +147,12 @@ public sealed interface LogMessage extends ReplicationMessage {
           index,
           commit,
           round,
-          hasRoom,
+          hasSpace,
           Optional.empty(),
           leased,
           false,
           true,
-          !hasRoom);
+          !hasSpace);
     }
 
     @Override
@@ -165,7 +165,7 @@ public sealed interface LogMessage extends ReplicationMessage {
           index,
           commit,
           round,
-          hasRoom,
+          hasSpace,
           Optional.of(state),
           leased,
           mergeable,

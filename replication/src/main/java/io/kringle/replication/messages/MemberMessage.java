@@ -18,7 +18,7 @@ public sealed interface MemberMessage extends ReplicationMessage {
       implements MemberMessage {
     /** Checks the ranges. */
     public StaleCheck {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
     }
   }
 
@@ -37,7 +37,7 @@ public sealed interface MemberMessage extends ReplicationMessage {
       implements MemberMessage {
     /** Checks the ranges, and copies the list. */
     public Removed {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       splits = FieldRanges.splits(generation, term, splits);
     }
   }
@@ -53,7 +53,7 @@ public sealed interface MemberMessage extends ReplicationMessage {
       implements MemberMessage {
     /** Checks the range. */
     public Away {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("millis", millis);
       FieldRanges.atMost(ReplicationConfig.Stop.MAX_KEEP_PLACE.toMillis(), "millis", millis);
     }
@@ -67,7 +67,7 @@ public sealed interface MemberMessage extends ReplicationMessage {
   record AwayReply(long arc, long generation, long term, boolean spared) implements MemberMessage {
     /** Checks the ranges. */
     public AwayReply {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
     }
   }
 
@@ -75,7 +75,7 @@ public sealed interface MemberMessage extends ReplicationMessage {
   record Leave(long arc, long generation, long term) implements MemberMessage {
     /** Checks the ranges. */
     public Leave {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
     }
   }
 }

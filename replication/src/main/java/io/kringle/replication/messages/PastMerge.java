@@ -18,7 +18,7 @@ public record PastMerge(
     implements Message {
   public PastMerge {
     FieldRanges.notNegative("an index", index);
-    FieldRanges.place(whole.generation(), term);
+    FieldRanges.sameLineage(whole.generation(), term);
   }
 
   /**

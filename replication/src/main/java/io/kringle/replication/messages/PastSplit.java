@@ -12,7 +12,7 @@ import io.kringle.ring.Message;
 public record PastSplit(long index, long term, Configuration half) implements Message {
   public PastSplit {
     FieldRanges.notNegative("an index", index);
-    FieldRanges.place(half.generation(), term);
+    FieldRanges.sameLineage(half.generation(), term);
   }
 
   /**

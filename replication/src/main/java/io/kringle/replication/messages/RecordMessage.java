@@ -31,7 +31,7 @@ public sealed interface RecordMessage extends ClientMessage {
   /** Reads a key. */
   record Read(String key) implements ByKey, SentOnce {
     public Read {
-      FieldRanges.refuse(FieldRanges.wrongKey(key));
+      FieldRanges.require(FieldRanges.validateKey(key));
     }
 
     @Override
@@ -51,7 +51,7 @@ public sealed interface RecordMessage extends ClientMessage {
   /** Reads a key from any replica. */
   record ReadStale(String key) implements RecordMessage, SentOnce {
     public ReadStale {
-      FieldRanges.refuse(FieldRanges.wrongKey(key));
+      FieldRanges.require(FieldRanges.validateKey(key));
     }
   }
 
@@ -63,7 +63,7 @@ public sealed interface RecordMessage extends ClientMessage {
   record ScanRequest(Id id, String key, String prefix, int limit)
       implements RecordMessage, SentOnce {
     public ScanRequest {
-      FieldRanges.refuse(FieldRanges.wrongPrefix(prefix));
+      FieldRanges.require(FieldRanges.validatePrefix(prefix));
       FieldRanges.atLeast(1, "a limit", limit);
     }
   }
@@ -81,8 +81,8 @@ public sealed interface RecordMessage extends ClientMessage {
     private static final int ENVELOPE_BYTES = 64;
 
     public WriteRequest {
-      FieldRanges.refuse(FieldRanges.wrongKey(write.key()));
-      FieldRanges.refuse(FieldRanges.wrongLife(write.timeToLive()));
+      FieldRanges.require(FieldRanges.validateKey(write.key()));
+      FieldRanges.require(FieldRanges.validateTtl(write.timeToLive()));
       FieldRanges.notNegative("an index", born);
       FieldRanges.notNegative("a counter", endedBefore);
       FieldRanges.atMost(op.counter(), "the counter below which all has ended", endedBefore);
@@ -145,9 +145,9 @@ public sealed interface RecordMessage extends ClientMessage {
     }
 
     /** The record of one of the keys, counted from 0. */
-    public record At(int place, ReadReply found) implements Message {
+    public record At(int position, ReadReply found) implements Message {
       public At {
-        FieldRanges.notNegative("a place", place);
+        FieldRanges.notNegative("a place", position);
       }
     }
 
@@ -155,10 +155,10 @@ public sealed interface RecordMessage extends ClientMessage {
     public boolean fits(int asked) {
       int next = 0;
       for (At at : found) {
-        if (at.place() < next) {
+        if (at.position() < next) {
           return false;
         }
-        next = at.place() + 1;
+        next = at.position() + 1;
       }
       return next <= asked && !(full && found.isEmpty());
     }

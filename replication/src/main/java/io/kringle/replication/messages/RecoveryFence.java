@@ -20,7 +20,7 @@ import java.util.random.RandomGenerator;
  * @param from first id of the arc then
  * @param to first id after it
  * @param generation the first one of the lineage
- * @param former the members of before, at most {@value #MAX_SIZE}
+ * @param former the members of before, at most {@value #MAX_FORMER}
  */
 public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer> former) {
   private static final int CHANGE_BITS = 32;
@@ -28,7 +28,7 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
   private static final long MAX_RECOVERIES = (1L << (Long.SIZE - 1 - CHANGE_BITS - DRAWN_BITS)) - 1;
 
   /** Further members of before are not told, but only answered. */
-  private static final int MAX_SIZE = 16;
+  private static final int MAX_FORMER = 16;
 
   public RecoveryFence {
     former = List.copyOf(former);
@@ -39,13 +39,13 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
     long recoveries = 1 + (before.generation() >>> (CHANGE_BITS + DRAWN_BITS));
     long lineage = recoveries << DRAWN_BITS | random.nextInt(1 << DRAWN_BITS);
     List<Peer> former = new ArrayList<>(before.members());
-    before.claim().ifPresent(earlier -> former.addAll(earlier.former()));
+    before.fence().ifPresent(earlier -> former.addAll(earlier.former()));
     return new RecoveryFence(
         arc,
         before.from(),
         before.to(),
         lineage << CHANGE_BITS,
-        former.stream().distinct().limit(MAX_SIZE).toList());
+        former.stream().distinct().limit(MAX_FORMER).toList());
   }
 
   /** Which recovery a generation comes after; 0: none. */

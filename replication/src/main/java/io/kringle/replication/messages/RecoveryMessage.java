@@ -14,7 +14,7 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       implements RecoveryMessage {
     /** Checks the ranges. */
     public Survey {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
     }
   }
 
@@ -23,7 +23,7 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       implements RecoveryMessage {
     /** Checks the ranges, and copies the list. */
     public SurveyReply {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       replicas = List.copyOf(replicas);
     }
   }
@@ -34,7 +34,7 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
    * @param generation of its newest configuration
    * @param lastIndex of the last entry in its log
    * @param lastTerm of that entry
-   * @param filled whether it has all records up to there
+   * @param complete whether it has all records up to there
    * @param broken whether its disk has failed
    */
   record ReplicaInfo(
@@ -43,7 +43,7 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       long term,
       long lastIndex,
       long lastTerm,
-      boolean filled,
+      boolean complete,
       boolean broken) {
     /** Checks the ranges. */
     public ReplicaInfo {
@@ -61,11 +61,11 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
    * @param splits which the arc has been through
    */
   record Recovered(
-      long arc, long generation, long term, RecoveryFence claim, List<PastSplit> splits)
+      long arc, long generation, long term, RecoveryFence fence, List<PastSplit> splits)
       implements RecoveryMessage {
     /** Checks the ranges, and copies the list. */
     public Recovered {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       // The arc has gone on since the recovery, and may have been split.
       splits = FieldRanges.splits(RecoveryFence.lastOfLineage(generation), term, splits);
     }

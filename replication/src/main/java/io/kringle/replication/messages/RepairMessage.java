@@ -15,7 +15,7 @@ public sealed interface RepairMessage extends ReplicationMessage {
       implements RepairMessage {
     /** Checks the ranges, and copies the list. */
     public AuditReport {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       digests = List.copyOf(digests);
     }
   }
@@ -28,7 +28,7 @@ public sealed interface RepairMessage extends ReplicationMessage {
       implements RepairMessage {
     /** Checks the ranges. */
     public DigestMismatch {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
     }
   }
 
@@ -43,7 +43,7 @@ public sealed interface RepairMessage extends ReplicationMessage {
       implements RepairMessage {
     /** Checks the ranges. */
     public RepairRequest {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("an applied index", applied);
     }
   }
@@ -68,7 +68,7 @@ public sealed interface RepairMessage extends ReplicationMessage {
       implements RepairMessage {
     /** Checks the ranges, and copies the list. */
     public RepairReply {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("an applied index", applied);
       records = List.copyOf(records);
     }

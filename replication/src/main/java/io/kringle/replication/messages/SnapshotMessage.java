@@ -12,29 +12,29 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
   /**
    * Offers an arc's records to a member that the log no longer reaches.
    *
-   * @param anew whether what is there is to be cleared; if not, it may be a beginning
+   * @param restart whether what is there is to be cleared; if not, it may be a beginning
    * @param index the log goes on after this one
    * @param configuration as of {@code index}, like all that follows
    * @param splits which the arc has been through
-   * @param floor what is left of tombstones
+   * @param watermark what is left of tombstones
    * @param time of the arc's clock
    */
   record InstallSnapshot(
       long arc,
       long generation,
       long term,
-      boolean anew,
+      boolean restart,
       long index,
       long indexTerm,
       Configuration configuration,
       List<PastSplit> splits,
-      TombstoneWatermark floor,
+      TombstoneWatermark watermark,
       long time)
       implements SnapshotMessage {
     /** Checks the ranges, and copies the list. */
     public InstallSnapshot {
-      FieldRanges.place(generation, term);
-      FieldRanges.place(configuration.generation(), term);
+      FieldRanges.sameLineage(generation, term);
+      FieldRanges.sameLineage(configuration.generation(), term);
       FieldRanges.notNegative("an index", index);
       FieldRanges.notNegative("a term", indexTerm);
       FieldRanges.notNegative("a time", time);
@@ -61,7 +61,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       implements SnapshotMessage {
     /** Checks the ranges, and copies the list. */
     public Chunk {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("an index", index);
       FieldRanges.notNegative("a term", indexTerm);
       records = List.copyOf(records);
@@ -96,7 +96,7 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       implements SnapshotMessage, Promise {
     /** Checks the ranges. */
     public SnapshotStatus {
-      FieldRanges.place(generation, term);
+      FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("an index", index);
       FieldRanges.notNegative("a term", indexTerm);
     }

@@ -49,10 +49,10 @@ public record StoredState(
     @Added Optional<String> contentType)
     implements Stored {
   /** How many operations a record remembers at the most. */
-  static final int REMEMBERED = 16;
+  static final int DEDUP_WINDOW = 16;
 
   private static final long NEVER = 0;
-  private static final long CONCURRENCY = 1;
+  private static final long IMMEDIATELY = 1;
 
   public StoredState {
     done = List.copyOf(done);
@@ -60,9 +60,9 @@ public record StoredState(
   }
 
   /** Of a key without a record: it was never written, or its tombstone was collected. */
-  public static StoredState absent(TombstoneWatermark floor) {
+  public static StoredState absent(TombstoneWatermark watermark) {
     return new StoredState(
-        0, 0, 0, Optional.empty(), 0, 0, List.of(), floor.index(), Optional.empty());
+        0, 0, 0, Optional.empty(), 0, 0, List.of(), watermark.index(), Optional.empty());
   }
 
   /**
@@ -131,7 +131,7 @@ public record StoredState(
   }
 
   /** What a write would come to now. */
-  public WriteOutcome judge(WriteCondition condition, TombstoneWatermark floor) {
+  public WriteOutcome evaluate(WriteCondition condition, TombstoneWatermark watermark) {
     boolean met;
     if (condition instanceof WriteCondition.AtVersion at) {
       met = at.version() == version;
@@ -143,7 +143,8 @@ public record StoredState(
       met = true;
     }
     return met
-        ? new WriteOutcome.Written(after(version == 0 ? floor.version() : version), value.isEmpty())
+        ? new WriteOutcome.Written(
+            after(version == 0 ? watermark.version() : version), value.isEmpty())
         : new WriteOutcome.Conflict(version, value.isPresent());
   }
 
@@ -161,12 +162,12 @@ public record StoredState(
       }
     }
     remembered.add(new CompletedOp(put.op(), entryIndex, outcome, ended));
-    long lost = remembered.size() > REMEMBERED ? remembered.remove(0).index() : forgotten;
+    long lost = remembered.size() > DEDUP_WINDOW ? remembered.remove(0).index() : forgotten;
     if (!(outcome instanceof WriteOutcome.Written written)) {
       return new StoredState(
           entryIndex, changed, version, value, put.time(), expires, remembered, lost, contentType);
     }
-    long end = put.write().timeToLive().map(life -> end(put.time(), life)).orElse(NEVER);
+    long end = put.write().timeToLive().map(ttl -> end(put.time(), ttl)).orElse(NEVER);
     return new StoredState(
         entryIndex,
         entryIndex,
@@ -188,11 +189,11 @@ public record StoredState(
    * When a value is to be gone. A log of an older build may hold lives that do not fit the clock:
    * one that is too long never ends, and one that is negative ends at once.
    */
-  private static long end(long time, Duration life) {
+  private static long end(long time, Duration ttl) {
     try {
-      return Math.addExact(time, life.toMillis());
+      return Math.addExact(time, ttl.toMillis());
     } catch (ArithmeticException beyondTheClock) {
-      return life.isNegative() ? CONCURRENCY : NEVER;
+      return ttl.isNegative() ? IMMEDIATELY : NEVER;
     }
   }
 

@@ -34,7 +34,7 @@ public sealed interface WatchMessage extends ClientMessage {
       boolean hold)
       implements WatchMessage {
     public WatchRequest {
-      FieldRanges.refuse(FieldRanges.wrongPrefix(text));
+      FieldRanges.require(FieldRanges.validatePrefix(text));
       FieldRanges.atLeast(FROM_NOW, "an index", after);
       FieldRanges.notNegative("an index", target);
     }

@@ -97,10 +97,10 @@ public final class Replication {
   private final SpaceMonitor spaceMonitor;
   private final Merges merges;
   private final Merger merger;
-  private final RecoveryFencing claims;
+  private final RecoveryFencing fencing;
   private final Recoveries recoveries;
   private final PlannedAbsence plannedAbsence;
-  private final Decommission departure;
+  private final Decommission decommission;
   private final DiskGossip diskGossip;
   private final Records records;
   private final Ledgers ledgers;
@@ -123,17 +123,17 @@ public final class Replication {
     this.laterVoters = new NewerVoterSets(node);
     this.diskCheck = new DiskCheck(node, groups.all(), laterVoters::of);
     this.peerDisks = new PeerDiskCheck(node, groups.all(), diskCheck);
-    node.sendPromisesBy(diskCheck);
+    node.setPromiseGate(diskCheck);
     this.server = new OperationServer(node, groups);
-    this.departure = new Decommission(node, groups.byArc());
+    this.decommission = new Decommission(node, groups.byArc());
     this.creation =
         new ReplicaCreation(
-            node, groups.byArc(), verification, this::adoptOffered, staleReplicas, departure);
+            node, groups.byArc(), verification, this::adoptOffered, staleReplicas, decommission);
     this.underReplication = new UnderReplication(node);
     this.spaceMonitor = new SpaceMonitor(node, groups);
     this.merges = new Merges(node, groups.byArc(), staleReplicas);
     this.merger = new Merger(node, groups);
-    this.claims = new RecoveryFencing(node, groups.byArc(), verification);
+    this.fencing = new RecoveryFencing(node, groups.byArc(), verification);
     this.recoveries = new Recoveries(node, groups.byArc(), this::adopt);
     this.plannedAbsence = new PlannedAbsence(node, groups.byArc());
     this.diskGossip = new DiskGossip(node);
@@ -148,9 +148,9 @@ public final class Replication {
     for (ArcStorage.Meta stored : node.storage.metas()) {
       Message meta = node.codec.decode(stored.meta().array());
       if (meta instanceof RemovedReplica removed) {
-        node.removedReplicas.found(stored.arc(), removed);
+        node.removedReplicas.restore(stored.arc(), removed);
       } else if (meta instanceof DiskReport.All heard) {
-        node.memberDisks.found(heard);
+        node.memberDisks.restore(heard);
       } else {
         RaftGroup group = adopt(stored.arc(), (ArcMeta) meta);
         group.recover();
@@ -160,7 +160,7 @@ public final class Replication {
     diskCheck.begin();
     hasStarted = true;
     server.listen();
-    node.ring.listen(new RingObserver(node, groups, claims));
+    node.ring.listen(new RingObserver(node, groups, fencing));
     spaceMonitor.start();
     node.world.after(TICK, this::tick);
   }
@@ -181,7 +181,7 @@ public final class Replication {
     }
     Configuration alone = Configuration.first(Arc.CIRCLE, node.self());
     ArcMeta meta = ArcMeta.startingAt(alone, 0, 0, TombstoneWatermark.NONE, 0);
-    adopt(FIRST_ARC, meta).election.standNow();
+    adopt(FIRST_ARC, meta).election.campaignNow();
   }
 
   /**
@@ -198,25 +198,25 @@ public final class Replication {
     }
     RaftGroup group = groups.byArc().get(message.arc());
     if (message instanceof DiskMessage.RestartNotice returned) {
-      peerDisks.returned(from, returned);
+      peerDisks.onRestartNotice(from, returned);
     } else if (message instanceof DiskMessage.RestartReply recalled) {
-      diskCheck.recalled(from, recalled);
+      diskCheck.onRestartReply(from, recalled);
     } else if (message instanceof DiskMessage.DiskReports heard) {
       diskGossip.received(from, heard);
     } else if (message instanceof RecoveryMessage.Recovered recovered) {
-      claims.received(from, recovered);
+      fencing.received(from, recovered);
     } else if (message instanceof RecoveryMessage.Survey survey) {
-      recoveries.asked(from, survey);
+      recoveries.onSurvey(from, survey);
     } else if (message instanceof RecoveryMessage.SurveyReply surveyed) {
-      recoveries.answered(from, surveyed);
+      recoveries.onSurveyReply(from, surveyed);
     } else if (message instanceof MemberMessage.AwayReply noted) {
-      plannedAbsence.noted(from, noted);
+      plannedAbsence.onReply(from, noted);
     } else if (group == null) {
       creation.received(from, message);
-    } else if (claims.isOfOurs(group, from, message)) {
+    } else if (fencing.isSameLineage(group, from, message)) {
       verification.received(group, from, message);
-      if (diskCheck.waitsInVain(group.replica.arc) && verification.isKnown(group, from)) {
-        laterVoters.ask(group, from);
+      if (diskCheck.isStalled(group.replica.arc) && verification.isKnown(group, from)) {
+        laterVoters.query(group, from);
       }
     }
   }
@@ -241,14 +241,14 @@ public final class Replication {
    * How far this node knows the storage of another to have been, also if it ends now; 0: unknown.
    */
   public long durableSequenceOf(Peer other) {
-    return node.memberDisks.durablyOf(other);
+    return node.memberDisks.durableSequenceOf(other);
   }
 
   /** Hears that a connection was lost: pings the peer if a replica here follows it. */
   public void unreachable(Peer peer, String reason) {
     for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.leader().filter(leader -> leader.id().equals(peer.id())).isPresent()) {
-        group.election.doubtLeader();
+        group.election.pingLeader();
       }
     }
   }
@@ -262,7 +262,7 @@ public final class Replication {
    * @param done called once, when the others are ready or the time for it is over
    */
   public void prepareRestart(Runnable done) {
-    departure.cancel();
+    decommission.cancel();
     Runnable thenSaveClocks = () -> FinalCheckpoint.write(node, groups.all(), done);
     if (plannedAbsence.isTooFew()) {
       handOver(thenSaveClocks);
@@ -277,8 +277,8 @@ public final class Replication {
    * @param done called once, when this node keeps nothing any more or the time for it is over
    */
   public void handOver(Runnable done) {
-    departure.cancel();
-    departure.begin(true, node.config.stop().within(), result -> done.run());
+    decommission.cancel();
+    decommission.begin(true, node.config.stop().within(), result -> done.run());
   }
 
   /**
@@ -291,10 +291,10 @@ public final class Replication {
    *     #cancelLeave}, {@code OVERLOADED} if the node is leaving already
    */
   public void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
-    if (departure.isInFlight()) {
+    if (decommission.isInFlight()) {
       done.accept(Result.failed(Failure.Kind.OVERLOADED, "the node is leaving already"));
     } else {
-      departure.begin(forced, within, done);
+      decommission.begin(forced, within, done);
     }
   }
 
@@ -309,12 +309,12 @@ public final class Replication {
 
   /** Takes {@link #leave} back, if that is under way; what was given away comes back in time. */
   public void cancelLeave() {
-    departure.cancel();
+    decommission.cancel();
   }
 
   /** What speaks against leaving for good, one line each; nothing if there are others enough. */
   public List<String> obstaclesToLeaving() {
-    return departure.obstacles();
+    return decommission.obstacles();
   }
 
   private void tick() {
@@ -323,22 +323,22 @@ public final class Replication {
     node.absences.expire(node.ring.leafSet(), since);
     spaceMonitor.tick();
     node.deadSince.keySet().removeIf(id -> !node.ring.isFailed(id));
-    node.presence.keepOnly(this::isMember);
+    node.liveness.retainOnly(this::isMember);
     for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.isAlive()) {
-        group.election.look();
-        group.leadership().ifPresent(Leadership::govern);
-        group.availability.ask();
-        group.availability.look();
+        group.election.checkLeader();
+        group.leadership().ifPresent(Leadership::reconcile);
+        group.availability.probe();
+        group.availability.check();
       }
     }
-    underReplication.look(groups.all());
-    verification.look();
-    laterVoters.keep(diskCheck::waitsInVain);
-    staleReplicas.look();
-    merger.look();
-    claims.look();
-    diskGossip.tell(groups.all());
+    underReplication.check(groups.all());
+    verification.expire();
+    laterVoters.retain(diskCheck::isStalled);
+    staleReplicas.checkAll();
+    merger.check();
+    fencing.check();
+    diskGossip.send(groups.all());
     node.memberDisks.save(node.storage);
     node.world.after(TICK, this::tick);
   }
@@ -440,10 +440,10 @@ public final class Replication {
 
   private final class Registry implements ReplicationContext.Replicas {
     @Override
-    public void begin(long arc, ArcMeta meta, boolean stands) {
+    public void begin(long arc, ArcMeta meta, boolean campaigns) {
       RaftGroup group = adopt(arc, meta);
-      if (stands) {
-        group.election.standNow();
+      if (campaigns) {
+        group.election.campaignNow();
       } else {
         group.election.begin();
       }
@@ -456,7 +456,7 @@ public final class Replication {
     }
 
     @Override
-    public boolean isOff(Merging merging, long right, Id border) {
+    public boolean isAbandoned(Merging merging, long right, Id border) {
       RaftGroup left = groups.byArc().get(merging.with());
       return left != null
           ? left.replica.hasOutlived(merging.term())
@@ -469,12 +469,12 @@ public final class Replication {
 
     @Override
     public void merge(PastMerge merge, Entry.CommitMerge entry) {
-      merges.carryOut(merge, entry);
+      merges.apply(merge, entry);
     }
 
     @Override
     public void merged(PastMerge merge, long arc, List<PastSplit> splits) {
-      merges.heard(merge, arc, splits);
+      merges.learn(merge, arc, splits);
     }
 
     @Override
@@ -483,7 +483,7 @@ public final class Replication {
     }
 
     @Override
-    public boolean isFellow(Id id, long incarnation) {
+    public boolean isGroupMember(Id id, long incarnation) {
       return groups.all().stream()
           .flatMap(group -> group.replica.configuration().members().stream())
           .anyMatch(each -> each.incarnation() == incarnation && each.id().equals(id));

@@ -42,7 +42,7 @@ public final class ReplicaFixture
   public final FakeRing ring;
   public final ReplicationContext node;
   public final Replica replica;
-  public final LogApplier application;
+  public final LogApplier applier;
 
   public Optional<Election> election = Optional.empty();
   public Optional<Follower> follower = Optional.empty();
@@ -71,7 +71,7 @@ public final class ReplicaFixture
             new Disk().open(world),
             this);
     this.replica = new Replica(node, ARC, startOf(configuration), this);
-    this.application = new LogApplier(replica, this);
+    this.applier = new LogApplier(replica, this);
     ring.see(configuration.members(), List.of());
   }
 
@@ -131,14 +131,14 @@ public final class ReplicaFixture
   }
 
   @Override
-  public void lead(boolean takesBack) {
+  public void lead(boolean rollsBack) {
     replica.follow(Optional.of(node.self()));
-    elected.add(takesBack);
+    elected.add(rollsBack);
   }
 
   @Override
-  public void reassure(Peer member) {
-    leadership.ifPresent(lead -> lead.reassure(member));
+  public void sendHeartbeat(Peer member) {
+    leadership.ifPresent(lead -> lead.sendHeartbeat(member));
   }
 
   @Override
@@ -168,7 +168,7 @@ public final class ReplicaFixture
   }
 
   @Override
-  public boolean isFellow(Id id, long incarnation) {
+  public boolean isGroupMember(Id id, long incarnation) {
     return replica.configurations.members().stream()
         .anyMatch(member -> member.id().equals(id) && member.incarnation() == incarnation);
   }
@@ -183,13 +183,13 @@ public final class ReplicaFixture
   public void split(long number, ArcMeta half) {}
 
   @Override
-  public void begin(long arc, ArcMeta meta, boolean stands) {}
+  public void begin(long arc, ArcMeta meta, boolean campaigns) {}
 
   @Override
   public void forget(long arc) {}
 
   @Override
-  public boolean isOff(Merging merging, long right, Id border) {
+  public boolean isAbandoned(Merging merging, long right, Id border) {
     return false;
   }
 

@@ -25,7 +25,8 @@ final class StoredStateTest {
     StoredState state = StoredState.absent(TombstoneWatermark.NONE);
     for (int i = 1; i <= count; i++) {
       state =
-          state.after(10L * i, put(i), state.judge(WriteCondition.NONE, TombstoneWatermark.NONE));
+          state.after(
+              10L * i, put(i), state.evaluate(WriteCondition.NONE, TombstoneWatermark.NONE));
     }
     return state;
   }
@@ -50,17 +51,17 @@ final class StoredStateTest {
     return state.after(
         state.index() + 10,
         put(op, endedBefore),
-        state.judge(WriteCondition.NONE, TombstoneWatermark.NONE));
+        state.evaluate(WriteCondition.NONE, TombstoneWatermark.NONE));
   }
 
   @Test
   void whatHasEndedMakesRoomForOtherSessions() {
     StoredState state = StoredState.absent(TombstoneWatermark.NONE);
     for (int i = 1; i <= 100; i++) {
-      state = then(state, new OpId(i % StoredState.REMEMBERED, i), i);
+      state = then(state, new OpId(i % StoredState.DEDUP_WINDOW, i), i);
     }
     assertThat(state.mayForget(0)).as("one for each session").isFalse();
-    assertThat(state.outcomeOf(new OpId(100 % StoredState.REMEMBERED, 100))).isPresent();
+    assertThat(state.outcomeOf(new OpId(100 % StoredState.DEDUP_WINDOW, 100))).isPresent();
   }
 
   @Test
@@ -85,7 +86,7 @@ final class StoredStateTest {
   @Test
   void aConflictChangesNothingButIsRemembered() {
     StoredState before = afterPuts(2);
-    WriteOutcome conflict = before.judge(WriteCondition.version(1), TombstoneWatermark.NONE);
+    WriteOutcome conflict = before.evaluate(WriteCondition.version(1), TombstoneWatermark.NONE);
     StoredState after = before.after(30, put(3), conflict);
     assertThat(conflict).isEqualTo(new WriteOutcome.Conflict(2, true));
     assertThat(after.versioned()).isEqualTo(before.versioned());

@@ -305,7 +305,7 @@ final class BatchTest {
         () -> node.replication.records().writeAll(writes(keys), Cluster.TIMEOUT, answer));
     cluster.run(Duration.ofMillis(2));
     cluster.node(3).kill();
-    cluster.run(answer::isThere, Duration.ofSeconds(10));
+    cluster.run(answer::isReachable, Duration.ofSeconds(10));
     assertThat(value(answer.get()))
         .allMatch(each -> each.equals(Result.ok(new WriteOutcome.Written(1, true))));
     assertThat(value(readAll(node, keys))).allMatch(each -> value(each).version() == 1);

@@ -182,7 +182,7 @@ final class CheckerTest {
         Bytes item = Bytes.utf8("item " + values++);
         node.replication
             .ledgers()
-            .append(LEDGER, item, TIMEOUT, result -> result.map(each -> ledger.told(item, each)));
+            .append(LEDGER, item, TIMEOUT, result -> result.map(each -> ledger.reply(item, each)));
         return;
       }
       if (kind < 4) {
@@ -222,10 +222,10 @@ final class CheckerTest {
               COLLECTION,
               CountingHandler.request(request),
               TIMEOUT,
-              result -> result.map(answer -> told(request, CountingHandler.answered(answer))));
+              result -> result.map(answer -> reply(request, CountingHandler.answered(answer))));
     }
 
-    private long told(long request, long number) {
+    private long reply(long request, long number) {
       assertThat(numbered.putIfAbsent(request, number)).isIn(null, number);
       return number;
     }

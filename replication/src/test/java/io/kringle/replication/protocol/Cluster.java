@@ -299,7 +299,7 @@ public final class Cluster {
     }
 
     private <T> Result<T> wait(Answer<T> answer) {
-      simulation.runUntil(answer::isThere, Duration.ofSeconds(30));
+      simulation.runUntil(answer::isReachable, Duration.ofSeconds(30));
       return answer.get();
     }
   }
@@ -316,7 +316,7 @@ public final class Cluster {
       result = Optional.of(answer);
     }
 
-    boolean isThere() {
+    boolean isReachable() {
       return result.isPresent();
     }
 

@@ -31,7 +31,7 @@ public final class Disk {
   private Tables flushed = new Tables();
   private Deque<Changes> unflushed = new ArrayDeque<>();
   private boolean failing;
-  private SpaceLevel room = SpaceLevel.OK;
+  private SpaceLevel level = SpaceLevel.OK;
   private long limitBytes;
   private Duration flushTime = Duration.ofMillis(1);
   private Optional<Tables> opened = Optional.empty();
@@ -43,8 +43,8 @@ public final class Disk {
   }
 
   /** How much it takes from now on. */
-  void room(SpaceLevel left) {
-    room = left;
+  void level(SpaceLevel left) {
+    level = left;
   }
 
   /** Measures the records and logs against a limit from now on, as the memory engine does. */
@@ -73,9 +73,9 @@ public final class Disk {
 
   /** One bit of a record is not what it was. */
   void rot(String key) {
-    ArcStorage.RecordKey place = StorageKeys.of(key);
+    ArcStorage.RecordKey position = StorageKeys.of(key);
     for (Tables tables : List.of(flushed, opened.orElseThrow())) {
-      tables.records.computeIfPresent(place, (each, record) -> withABitFlipped(record));
+      tables.records.computeIfPresent(position, (each, record) -> withABitFlipped(record));
     }
   }
 
@@ -87,9 +87,9 @@ public final class Disk {
 
   /** A record is lost, with nothing to show for it. */
   void forget(String key) {
-    ArcStorage.RecordKey place = StorageKeys.of(key);
+    ArcStorage.RecordKey position = StorageKeys.of(key);
     for (Tables tables : List.of(flushed, opened.orElseThrow())) {
-      tables.records.remove(place);
+      tables.records.remove(position);
     }
   }
 
@@ -279,7 +279,7 @@ public final class Disk {
     @Override
     public StorageSpace space() {
       return limitBytes == 0
-          ? StorageSpace.Disk.of(room)
+          ? StorageSpace.Disk.of(level)
           : new StorageSpace.Memory(tables.bytes(), limitBytes, limitBytes * 5 / 4);
     }
 

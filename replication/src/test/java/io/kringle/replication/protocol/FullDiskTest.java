@@ -31,9 +31,9 @@ final class FullDiskTest {
     assertThat(cluster.node(0).put("k", "before")).isInstanceOf(Result.Ok.class);
   }
 
-  private void room(SpaceLevel room, Cluster.Node... nodes) {
+  private void level(SpaceLevel level, Cluster.Node... nodes) {
     for (Cluster.Node node : nodes) {
-      node.disk.room(room);
+      node.disk.level(level);
     }
     cluster.run(TICKS);
   }
@@ -61,7 +61,7 @@ final class FullDiskTest {
 
   @Test
   void withEveryDiskFullValuesAreRefusedAndAllElseGoesOn() {
-    room(SpaceLevel.LOW, cluster.node(0), cluster.node(1), cluster.node(2));
+    level(SpaceLevel.LOW, cluster.node(0), cluster.node(1), cluster.node(2));
     assertRefused(cluster.node(1).put("k", "more"));
     assertThat(cluster.node(1).get("k").isOk()).isTrue();
     Cluster.Node leader = leader();
@@ -71,7 +71,7 @@ final class FullDiskTest {
     assertThat(other.delete("k")).isEqualTo(Result.ok(new WriteOutcome.Written(2, false)));
     assertRefused(other.put("k", "more"));
     leader.restart();
-    room(SpaceLevel.OK, cluster.node(0), cluster.node(1), cluster.node(2));
+    level(SpaceLevel.OK, cluster.node(0), cluster.node(1), cluster.node(2));
     assertThat(cluster.node(1).put("k", "after"))
         .isEqualTo(Result.ok(new WriteOutcome.Written(3, true)));
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
@@ -102,10 +102,10 @@ final class FullDiskTest {
   @Test
   void aLeaderWithAFullDiskGivesWayToOneWithRoom() {
     Cluster.Node before = leader();
-    room(SpaceLevel.FULL, before);
+    level(SpaceLevel.FULL, before);
     assertThat(leader()).isNotEqualTo(before);
     assertThat(cluster.node(1).put("k", "more")).isInstanceOf(Result.Ok.class);
-    room(SpaceLevel.OK, before);
+    level(SpaceLevel.OK, before);
     assertThat(cluster.settles(Duration.ofSeconds(60))).as(cluster::describe).isTrue();
     assertThat(leader()).isEqualTo(before);
   }
@@ -115,7 +115,7 @@ final class FullDiskTest {
     Cluster.Node leader = leader();
     Cluster.Node follower =
         cluster.live().stream().filter(node -> !node.equals(leader)).findFirst().orElseThrow();
-    room(SpaceLevel.FULL, follower);
+    level(SpaceLevel.FULL, follower);
     for (int i = 0; i < 100; i++) {
       assertThat(leader.put("k", "value " + i)).isInstanceOf(Result.Ok.class);
     }
@@ -123,7 +123,7 @@ final class FullDiskTest {
     cluster.run(Duration.ofSeconds(20));
     assertThat(cluster.simulation.messages() - before).as("asked seldom").isLessThan(400);
     assertThat(cluster.replicasAgree()).isFalse();
-    room(SpaceLevel.OK, follower);
+    level(SpaceLevel.OK, follower);
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
     assertThat(cluster.replicasAgree()).isTrue();
   }
@@ -138,7 +138,7 @@ final class FullDiskTest {
     for (int i = 0; i < 40; i++) {
       assertThat(full.put("k" + i, "value")).isInstanceOf(Result.Ok.class);
     }
-    full.disk.room(SpaceLevel.FULL);
+    full.disk.level(SpaceLevel.FULL);
     shortLog.run(TICKS);
     for (int i = 0; i < 6; i++) {
       assertThat(shortLog.node(0).put("k" + i, "more")).isInstanceOf(Result.Ok.class);
@@ -150,7 +150,7 @@ final class FullDiskTest {
     shortLog.partition(List.of(full));
     shortLog.run(TICKS);
     shortLog.heal();
-    full.disk.room(SpaceLevel.OK);
+    full.disk.level(SpaceLevel.OK);
     shortLog.restartAll();
     assertThat(shortLog.settles(Duration.ofSeconds(60))).isTrue();
     assertThat(shortLog.replicasAgree()).isTrue();
@@ -163,6 +163,6 @@ final class FullDiskTest {
                 group.replica.node.self().equals(among.node(1).peer)
                     && group.replica.log.base() > 0)
         .flatMap(group -> group.leadership().orElseThrow().progress(follower.peer).stream())
-        .anyMatch(progress -> !progress.hasRoom && progress.match == 0);
+        .anyMatch(progress -> !progress.hasSpace && progress.match == 0);
   }
 }

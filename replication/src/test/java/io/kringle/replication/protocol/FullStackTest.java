@@ -123,14 +123,14 @@ final class FullStackTest {
           .records()
           .write(
               new Write(key, WriteCondition.NONE, Optional.of(Bytes.utf8(value))), TIMEOUT, answer);
-      simulation.runUntil(answer::isThere, Duration.ofSeconds(10));
+      simulation.runUntil(answer::isReachable, Duration.ofSeconds(10));
       return answer.get();
     }
 
     Result<Versioned> get(String key) {
       Cluster.Answer<Versioned> answer = new Cluster.Answer<>();
       replication.records().read(key, TIMEOUT, answer);
-      simulation.runUntil(answer::isThere, Duration.ofSeconds(10));
+      simulation.runUntil(answer::isReachable, Duration.ofSeconds(10));
       return answer.get();
     }
   }

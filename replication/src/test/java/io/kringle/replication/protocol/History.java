@@ -36,14 +36,14 @@ final class History {
   }
 
   /** The highest version that was known before {@code time}. */
-  private long floor(long time) {
-    long floor = 0;
+  private long watermark(long time) {
+    long watermark = 0;
     for (Seen each : seen) {
       if (each.at() < time) {
-        floor = Math.max(floor, each.version());
+        watermark = Math.max(watermark, each.version());
       }
     }
-    return floor;
+    return watermark;
   }
 
   long acknowledged() {
@@ -53,12 +53,14 @@ final class History {
   void wrote(long began, long ended, Optional<Bytes> value, Result<WriteOutcome> result) {
     if (result instanceof Result.Ok<WriteOutcome> ok) {
       if (ok.value() instanceof WriteOutcome.Written written) {
-        require(written.version() > floor(began), "wrote " + written + " after " + floor(began));
+        require(
+            written.version() > watermark(began),
+            "wrote " + written + " after " + watermark(began));
         bind(written.version(), value);
         acknowledged = Math.max(acknowledged, written.version());
         seen.add(new Seen(ended, written.version()));
       } else if (ok.value() instanceof WriteOutcome.Conflict conflict) {
-        require(conflict.version() >= floor(began), conflict + " after " + floor(began));
+        require(conflict.version() >= watermark(began), conflict + " after " + watermark(began));
         seen.add(new Seen(ended, conflict.version()));
       }
     }
@@ -67,7 +69,7 @@ final class History {
   void read(long began, long ended, Result<Versioned> result) {
     if (result instanceof Result.Ok<Versioned> ok) {
       Versioned found = ok.value();
-      require(found.version() >= floor(began), "read " + found + " after " + floor(began));
+      require(found.version() >= watermark(began), "read " + found + " after " + watermark(began));
       if (found.version() > 0) {
         bind(found.version(), found.value());
       }

@@ -202,7 +202,7 @@ final class ItemCollectionsTest {
     for (int request = 0; request < answers.size(); request += 2) {
       List<Long> both = new ArrayList<>();
       for (Cluster.Answer<Message> answer : answers.subList(request, request + 2)) {
-        if (answer.isThere() && answer.get() instanceof Result.Ok<Message> ok) {
+        if (answer.isReachable() && answer.get() instanceof Result.Ok<Message> ok) {
           both.add(CountingHandler.answered(ok.value()));
         }
       }
@@ -222,7 +222,7 @@ final class ItemCollectionsTest {
                 .register(CountingHandler.KIND, new CountingHandler(node.collections()));
     grow(3);
     Cluster.Answer<Message> first = ask(leader(), 7);
-    assertThat(cluster.run(first::isThere, LONG)).isTrue();
+    assertThat(cluster.run(first::isReachable, LONG)).isTrue();
     Cluster.Node old = leader();
     cluster.partition(List.of(old));
     List<Cluster.Answer<Message>> late = new ArrayList<>();
@@ -241,7 +241,7 @@ final class ItemCollectionsTest {
     }
     assertThat(both).as("times at which two take themselves for the leader").isPositive();
     cluster.run(LONG);
-    assertThat(late).noneMatch(answer -> answer.isThere() && answer.get().isOk());
+    assertThat(late).noneMatch(answer -> answer.isReachable() && answer.get().isOk());
   }
 
   /** Its first entry takes longer than it takes to look for item collections. */

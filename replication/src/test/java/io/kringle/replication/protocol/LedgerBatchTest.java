@@ -70,7 +70,7 @@ final class LedgerBatchTest {
   }
 
   private List<Long> numbers(List<Cluster.Answer<Appended>> answers) {
-    cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), Cluster.TIMEOUT);
+    cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isReachable), Cluster.TIMEOUT);
     return answers.stream().map(each -> valueOf(each.get()).sequence()).toList();
   }
 
@@ -226,7 +226,7 @@ final class LedgerBatchTest {
     }
     far.run(Duration.ofSeconds(1));
 
-    assertThat(answers).allMatch(Cluster.Answer::isThere);
+    assertThat(answers).allMatch(Cluster.Answer::isReachable);
     assertThat(numbers(answers)).isSorted();
   }
 
@@ -254,9 +254,10 @@ final class LedgerBatchTest {
     cluster.run(Cluster.TIMEOUT.dividedBy(2));
     List<Cluster.Answer<Appended>> late = begin(client, texts("late ", 1_000));
     cluster.run(Cluster.TIMEOUT.dividedBy(2).plusMillis(10));
-    assertThat(early).allMatch(Cluster.Answer::isThere);
-    assertThat(late).noneMatch(Cluster.Answer::isThere);
+    assertThat(early).allMatch(Cluster.Answer::isReachable);
+    assertThat(late).noneMatch(Cluster.Answer::isReachable);
     cluster.run(Cluster.TIMEOUT.dividedBy(2));
-    assertThat(late).allMatch(answer -> answer.isThere() && answer.get() instanceof Result.Failed);
+    assertThat(late)
+        .allMatch(answer -> answer.isReachable() && answer.get() instanceof Result.Failed);
   }
 }

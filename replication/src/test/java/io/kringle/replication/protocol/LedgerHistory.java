@@ -8,11 +8,11 @@ import java.util.TreeMap;
 
 /** What was told of a ledger, and whether what is in it at the end agrees with that. */
 final class LedgerHistory {
-  private final TreeMap<Long, Bytes> told = new TreeMap<>();
+  private final TreeMap<Long, Bytes> reply = new TreeMap<>();
 
   /** An append was acknowledged. */
-  Bytes told(Bytes payload, Ledgers.Appended appended) {
-    Bytes other = told.put(appended.sequence(), payload);
+  Bytes reply(Bytes payload, Ledgers.Appended appended) {
+    Bytes other = reply.put(appended.sequence(), payload);
     assertThat(other).as("two items have number %s", appended.sequence()).isNull();
     return payload;
   }
@@ -21,7 +21,7 @@ final class LedgerHistory {
   Ledgers.Page is(Ledgers.Page page) {
     assertThat(page.items()).hasSize((int) page.last());
     assertThat(page.items()).extracting(Ledgers.Item::payload).doesNotHaveDuplicates();
-    told.forEach(
+    reply.forEach(
         (sequence, payload) ->
             assertThat(page.items()).contains(new Ledgers.Item(sequence, payload)));
     return page;

@@ -204,13 +204,13 @@ final class LedgerTest {
     Cluster.Answer<Appended> answer = begin(client, "once");
     cluster.run(Duration.ofMillis(500));
     assertThat(read(leader, 0).last()).isEqualTo(2);
-    assertThat(answer.isThere()).isFalse();
+    assertThat(answer.isReachable()).isFalse();
     return answer;
   }
 
   private void assertAppendedOnce(Cluster.Answer<Appended> answer) {
     cluster.simulation.network().heal();
-    cluster.run(answer::isThere, Duration.ofSeconds(10));
+    cluster.run(answer::isReachable, Duration.ofSeconds(10));
     assertThat(answer.get()).isEqualTo(Result.ok(new Appended(2, 0)));
     assertThat(read(anyNode(), 0).items()).containsExactly(item(1, "before"), item(2, "once"));
   }
@@ -286,7 +286,7 @@ final class LedgerTest {
       for (int i = 0; i < atATime; i++) {
         answers.add(begin(anyNode(), "another"));
       }
-      cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), Cluster.TIMEOUT);
+      cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isReachable), Cluster.TIMEOUT);
       assertThat(answers).allMatch(each -> each.get() instanceof Result.Ok);
     }
     return (leader().disk.reads() - before) / 400;

@@ -310,7 +310,7 @@ final class MergeTest {
     }
 
     private void poll(String key, Cluster.Answer<WriteOutcome> answer, int waited) {
-      if (answer.isThere()) {
+      if (answer.isReachable()) {
         if (answer.get() instanceof Result.Ok<WriteOutcome> ok
             && ok.value() instanceof WriteOutcome.Written done) {
           long before = written.getOrDefault(key, 0L);

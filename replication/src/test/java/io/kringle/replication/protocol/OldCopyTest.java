@@ -342,11 +342,11 @@ class OldCopyTest {
     Replication replication = cluster.node(1).replication;
     Peer stranger = new Peer(Id.ofKey("stranger"), new Endpoint("10.0.0.9", 9), 9);
     ReplicationContext other = cluster.node(0).groups().get(0).replica.node;
-    long life = other.memberDisks.of(List.of(cluster.node(1).peer)).get(0).life();
+    long bootId = other.memberDisks.of(List.of(cluster.node(1).peer)).get(0).bootId();
 
     replication.received(
         stranger,
-        new DiskMessage.RestartReply(life, Long.MAX_VALUE, DiskIntegrity.SOUND, List.of()));
+        new DiskMessage.RestartReply(bootId, Long.MAX_VALUE, DiskIntegrity.SOUND, List.of()));
 
     assertThat(replication.diskProblem()).isEmpty();
     cluster.run(Duration.ofSeconds(5));

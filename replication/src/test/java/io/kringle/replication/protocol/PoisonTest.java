@@ -39,8 +39,8 @@ final class PoisonTest {
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
   }
 
-  private static Write living(Duration life) {
-    return new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")), Optional.of(life));
+  private static Write living(Duration bootId) {
+    return new Write("k", WriteCondition.NONE, Optional.of(Bytes.utf8("v")), Optional.of(bootId));
   }
 
   private RaftGroup leader() {

@@ -37,11 +37,11 @@ final class RecordLifeTest {
     assertThat(cluster.settles(Duration.ofSeconds(60))).isTrue();
   }
 
-  private Result<WriteOutcome> put(String key, Duration life) {
+  private Result<WriteOutcome> put(String key, Duration bootId) {
     Write write =
-        new Write(key, WriteCondition.NONE, Optional.of(Bytes.utf8("v")), Optional.of(life));
+        new Write(key, WriteCondition.NONE, Optional.of(Bytes.utf8("v")), Optional.of(bootId));
     Cluster.Answer<WriteOutcome> answer = cluster.node(0).write(write, Cluster.TIMEOUT);
-    cluster.run(answer::isThere, Duration.ofSeconds(10));
+    cluster.run(answer::isReachable, Duration.ofSeconds(10));
     return answer.get();
   }
 
@@ -103,7 +103,7 @@ final class RecordLifeTest {
   private Result<WriteOutcome> put(WriteCondition condition, Optional<String> type) {
     Write write = new Write("k", condition, Optional.of(Bytes.utf8("v")), Optional.empty(), type);
     Cluster.Answer<WriteOutcome> answer = cluster.node(0).write(write, Cluster.TIMEOUT);
-    cluster.run(answer::isThere, Duration.ofSeconds(10));
+    cluster.run(answer::isReachable, Duration.ofSeconds(10));
     return answer.get();
   }
 
@@ -202,7 +202,7 @@ final class RecordLifeTest {
                     Optional.of(Bytes.utf8("w")),
                     Optional.of(Duration.ofMinutes(1))),
                 Cluster.TIMEOUT);
-    cluster.run(answer::isThere, Duration.ofSeconds(10));
+    cluster.run(answer::isReachable, Duration.ofSeconds(10));
     assertThat(answer.get().isOk()).isTrue();
     cluster.heal();
     assertThat(cluster.settles(Duration.ofSeconds(50))).isTrue();
@@ -254,9 +254,9 @@ final class RecordLifeTest {
             .filter(each -> each.replica.range().contains(Id.ofKey("k")))
             .findFirst()
             .orElseThrow();
-    assertThat(group.replica.floor().version()).isEqualTo(2);
-    StoredState absent = StoredState.absent(group.replica.floor());
-    assertThat(absent.mayForget(group.replica.floor().index() - 1)).isTrue();
+    assertThat(group.replica.watermark().version()).isEqualTo(2);
+    StoredState absent = StoredState.absent(group.replica.watermark());
+    assertThat(absent.mayForget(group.replica.watermark().index() - 1)).isTrue();
     assertThat(absent.mayForget(group.replica.applied())).isFalse();
   }
 
@@ -279,8 +279,9 @@ final class RecordLifeTest {
   @Test
   void aLifeIsAMillisecondToAHundredYears() {
     grow();
-    for (Duration life : List.of(Duration.ZERO, Duration.ofSeconds(-1), Duration.ofDays(40_000))) {
-      assertThat(put("k", life).fold(ok -> Failure.Kind.REFUSED, Failure::kind))
+    for (Duration bootId :
+        List.of(Duration.ZERO, Duration.ofSeconds(-1), Duration.ofDays(40_000))) {
+      assertThat(put("k", bootId).fold(ok -> Failure.Kind.REFUSED, Failure::kind))
           .isEqualTo(Failure.Kind.INVALID);
     }
     assertThat(put("k", Duration.ofMillis(1)).isOk()).isTrue();

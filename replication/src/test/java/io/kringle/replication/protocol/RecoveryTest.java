@@ -214,7 +214,7 @@ class RecoveryTest {
 
     Recovery found =
         new RecoverySurvey(group, List.of(new RecoverySurvey.Answer(other, List.of(newer))))
-            .found();
+            .result();
 
     assertThat(found.obstacles())
         .anyMatch(each -> each.contains("newer configuration") && each.contains(other.toString()));

@@ -237,10 +237,10 @@ final class ReplicationTest {
             new Write("key 0", WriteCondition.NONE, Optional.of(Bytes.utf8("once"))),
             Cluster.TIMEOUT);
     cluster.run(Duration.ofMillis(1_500));
-    assertThat(answer.isThere()).isFalse();
+    assertThat(answer.isReachable()).isFalse();
     assertThat(leader.get("key 0")).isEqualTo(value(2, "once"));
     cluster.simulation.network().heal();
-    cluster.run(answer::isThere, Duration.ofSeconds(5));
+    cluster.run(answer::isReachable, Duration.ofSeconds(5));
     assertThat(answer.get()).isEqualTo(written(2));
     assertThat(leader.get("key 0")).isEqualTo(value(2, "once"));
   }
@@ -356,7 +356,7 @@ final class ReplicationTest {
     settle(cluster);
     Cluster.Answer<ArcStatus> answer = new Cluster.Answer<>();
     cluster.node(0).replication.records().locate("key 1", Cluster.TIMEOUT, answer);
-    cluster.run(answer::isThere, Duration.ofSeconds(5));
+    cluster.run(answer::isReachable, Duration.ofSeconds(5));
     ArcStatus status = answer.get().fold(ok -> ok, failed -> null);
     Peer leader = leaderOf(cluster, "key 1").peer;
     assertThat(status.leader()).contains(leader.id());
@@ -392,7 +392,7 @@ final class ReplicationTest {
     }
     long before = cluster.simulation.messages();
     for (int i = 0; i < 100; i++) {
-      leader.leadership().ifPresent(Leadership::govern);
+      leader.leadership().ifPresent(Leadership::reconcile);
       cluster.run(Duration.ofMillis(50));
     }
     assertThat(cluster.simulation.messages() - before).isLessThan(400);

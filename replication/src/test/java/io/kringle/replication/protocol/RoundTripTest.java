@@ -146,7 +146,7 @@ final class RoundTripTest {
       Write write = new Write(KEY, WriteCondition.NONE, Optional.of(Bytes.utf8("value " + i)));
       answers.add(leader.write(write, Cluster.TIMEOUT));
     }
-    assertThat(cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), QUIET))
+    assertThat(cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isReachable), QUIET))
         .isTrue();
     expectOneRoundTrip(0);
   }

@@ -70,7 +70,7 @@ final class SenderVerificationTest {
     RECOVERED {
       @Override
       ReplicationMessage of(RaftGroup group, Peer from) {
-        RecoveryFence claim =
+        RecoveryFence fence =
             new RecoveryFence(
                 group.replica.arc,
                 group.replica.range().from(),
@@ -78,7 +78,7 @@ final class SenderVerificationTest {
                 1L << 52,
                 group.replica.configuration().voters());
         return new RecoveryMessage.Recovered(
-            group.replica.arc, claim.generation(), claim.generation(), claim, List.of());
+            group.replica.arc, fence.generation(), fence.generation(), fence, List.of());
       }
     },
     VOTE {
@@ -250,7 +250,7 @@ final class SenderVerificationTest {
             before.generation() + 1,
             List.of(from),
             List.of(to),
-            before.claim());
+            before.fence());
     return new SnapshotMessage.InstallSnapshot(
         arc,
         configuration.generation(),
@@ -444,13 +444,13 @@ final class SenderVerificationTest {
             false,
             Optional.empty(),
             List.of(),
-            now.floor(),
+            now.watermark(),
             now.time());
 
     ReplicationContext node = group.replica.node;
     RaftGroup read =
         new RaftGroup(node, new Transfers(node.world, node.config.transfer()), 7, poisoned);
-    read.election.standNow();
+    read.election.campaignNow();
 
     assertThat(read.replica.term()).isEqualTo(LAST_OF_LINEAGE);
     assertThat(read.replica.isLeader()).isFalse();

@@ -33,7 +33,7 @@ final class SpaceRecoveryTest {
         new Write(
             key, WriteCondition.NONE, Optional.of(Bytes.of(new byte[size])), ttl, Optional.empty());
     Cluster.Answer<WriteOutcome> answer = cluster.node(0).write(write, Duration.ofSeconds(5));
-    assertThat(cluster.run(answer::isThere, RECOVERY)).isTrue();
+    assertThat(cluster.run(answer::isReachable, RECOVERY)).isTrue();
     return answer.get();
   }
 

@@ -42,14 +42,14 @@ final class StuckArcTest {
       String key = keyIn(healthy);
       List<Cluster.Answer<Versioned>> answers = new ArrayList<>();
       IntStream.range(0, CONCURRENCY).forEach(i -> answers.add(origin.read(key, TIMEOUT)));
-      cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isThere), Cluster.TIMEOUT);
+      cluster.run(() -> answers.stream().allMatch(Cluster.Answer::isReachable), Cluster.TIMEOUT);
       assertThat(answers)
           .as("after %s operations", done)
           .allMatch(answer -> answer.get() instanceof Result.Ok<Versioned>);
-      assertThat(waits.isThere()).as("the one that waits").isFalse();
+      assertThat(waits.isReachable()).as("the one that waits").isFalse();
     }
 
-    cluster.run(waits::isThere, TIMEOUT);
+    cluster.run(waits::isReachable, TIMEOUT);
     assertThat(waits.get())
         .isInstanceOfSatisfying(
             Result.Failed.class,

@@ -109,7 +109,7 @@ class TakenBackTest {
     RaftGroup member = voter(newcomer).orElseThrow();
     Cluster.Node former = cluster.node(member.replica.leader().orElseThrow());
     former.kill();
-    member.election.standNow();
+    member.election.campaignNow();
     assertThat(cluster.run(() -> member.replica.isLeader(), Duration.ofSeconds(1))).isTrue();
     cluster.live().stream().filter(node -> node != newcomer).forEach(Cluster.Node::kill);
     Duration longerThanPatience = ReplicationConfig.DEFAULT.quorumTimeout().multipliedBy(2);

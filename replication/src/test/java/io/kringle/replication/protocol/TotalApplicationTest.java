@@ -85,13 +85,13 @@ final class TotalApplicationTest {
 
     String apply(long index, Entry entry, Configuration configuration) {
       String result = result(index, entry, configuration);
-      clocks.get(0).hear(entry.time());
+      clocks.get(0).advanceTo(entry.time());
       clocks.get(0).applied(entry.time());
       ArcStorage.Batch batch = storage.get(0).batch();
       machine.drain(batch);
       machine.ledgers().drain(new ArrayList<>(), new LinkedHashSet<>());
       storage.get(0).commit(batch, committed -> {});
-      return result + " " + machine.floor() + " " + clocks.get(0).note();
+      return result + " " + machine.watermark() + " " + clocks.get(0).checkpoint();
     }
 
     private String result(long index, Entry entry, Configuration configuration) {
@@ -188,10 +188,10 @@ final class TotalApplicationTest {
           case 1 -> WriteCondition.version(number.getAsLong());
           default -> WriteCondition.NONE;
         };
-    Optional<Duration> life =
+    Optional<Duration> bootId =
         random.nextInt(3) == 0
             ? Optional.empty()
             : Optional.of(Duration.ofSeconds(number.getAsLong(), random.nextInt(1_000_000_000)));
-    return new Write(key, condition, random.nextInt(5) == 0 ? Optional.empty() : value, life);
+    return new Write(key, condition, random.nextInt(5) == 0 ? Optional.empty() : value, bootId);
   }
 }

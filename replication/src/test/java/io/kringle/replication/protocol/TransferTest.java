@@ -215,9 +215,9 @@ final class TransferTest {
     Cluster.Node receiver = returnAfterTheLogWasCut(1);
     runUntilSent(RECORDS / 4);
     cluster.node(2).kill();
-    receiver.disk.room(SpaceLevel.FULL);
+    receiver.disk.level(SpaceLevel.FULL);
     cluster.run(Duration.ofSeconds(3));
-    receiver.disk.room(SpaceLevel.OK);
+    receiver.disk.level(SpaceLevel.OK);
     for (int i = 0; i < 1_000 && isInstalling(receiver); i++) {
       cluster.node(0).read("key " + i % RECORDS, Duration.ofSeconds(5));
       cluster.run(Duration.ofMillis(20));

@@ -56,7 +56,7 @@ public final class Forgery {
         offer.arc(),
         offer.generation(),
         offer.term(),
-        offer.anew(),
+        offer.restart(),
         offer.index(),
         offer.indexTerm(),
         offer.configuration(),
@@ -142,7 +142,7 @@ public final class Forgery {
             disk ->
                 promise.on(
                     new DiskState(
-                        disk.life(),
+                        disk.bootId(),
                         Math.max(sequence, disk.start()),
                         Math.max(sequence, disk.sequence()))))
         .orElse(promise);

@@ -32,22 +32,22 @@ public final class ArcClock {
   private long since;
 
   /** What the leader of this term has told last; what was sent before that may come after it. */
-  private long told;
+  private long leaderTime;
 
   private long term;
 
   /** Of the latest committed entry, which every leader has from now on. */
-  private long settled;
+  private long committedTime;
 
   /** From where on a restart would count. */
-  private long noted;
+  private long checkpointed;
 
   private long reserve = RESERVE_MILLIS;
 
   public ArcClock(World world, long time) {
     this.world = world;
-    this.settled = time;
-    this.noted = time;
+    this.committedTime = time;
+    this.checkpointed = time;
     set(time);
   }
 
@@ -62,7 +62,7 @@ public final class ArcClock {
   }
 
   /** An entry, which this node is to lead with, is of this time. */
-  public void hear(long time) {
+  public void advanceTo(long time) {
     if (time > now()) {
       set(time);
     }
@@ -70,7 +70,7 @@ public final class ArcClock {
 
   /** An entry of this time is committed. */
   public void applied(long time) {
-    settled = Math.max(settled, time);
+    committedTime = Math.max(committedTime, time);
   }
 
   /**
@@ -79,30 +79,30 @@ public final class ArcClock {
    * @return whether that is so much earlier that it is to be noted anew
    */
   boolean follow(long newTerm, long time) {
-    if (newTerm == term && time <= told) {
+    if (newTerm == term && time <= leaderTime) {
       return false;
     }
     term = newTerm;
-    told = time;
+    leaderTime = time;
     set(time);
     // A restart initializes settled from the note, which may be ahead of this leader.
-    settled = Math.min(settled, time);
-    return time < noted;
+    committedTime = Math.min(committedTime, time);
+    return time < checkpointed;
   }
 
   /** Returns the milliseconds since the latest committed time, or since the start. */
   public long sinceCommitted() {
-    return Math.max(0, now() - settled);
+    return Math.max(0, now() - committedTime);
   }
 
-  /** Makes every further {@link #note} exact, because the node is about to stop. */
+  /** Makes every further {@link #checkpoint} exact, because the node is about to stop. */
   void stopping() {
     reserve = 0;
   }
 
   /** The time to go on from after a restart. */
-  public long note() {
-    noted = Math.max(settled, now() - reserve);
-    return noted;
+  public long checkpoint() {
+    checkpointed = Math.max(committedTime, now() - reserve);
+    return checkpointed;
   }
 }

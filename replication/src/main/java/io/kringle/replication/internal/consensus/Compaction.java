@@ -13,13 +13,13 @@ final class Compaction {
    * How many times the allowed length is kept while a member is being filled; with more than that
    * it is begun anew.
    */
-  private static final int KEPT = 32;
+  private static final int MAX_LOG_FACTOR = 32;
 
   private static final int OVERHEAD = 64;
 
   private final Replica replica;
   private final LongUnaryOperator neededByMembers;
-  private long mark;
+  private long cutIndex;
   private long bytes;
   private long delayedBytes;
   private long needed = Long.MAX_VALUE;
@@ -33,7 +33,7 @@ final class Compaction {
   Compaction(Replica replica, LongUnaryOperator neededByMembers) {
     this.replica = replica;
     this.neededByMembers = neededByMembers;
-    this.mark = replica.log.base();
+    this.cutIndex = replica.log.base();
   }
 
   /** An entry with a value of this size. */
@@ -53,22 +53,22 @@ final class Compaction {
 
   void run() {
     ReplicationConfig config = replica.node.config;
-    long entries = replica.applied() - Math.max(mark, replica.log.base());
+    long entries = replica.applied() - Math.max(cutIndex, replica.log.base());
     if (entries < Math.max(1, config.log().entries() / 2) && bytes < config.log().bytes() / 2) {
       return;
     }
-    if (needed() < mark && delayedBytes < (long) KEPT * config.log().bytes()) {
+    if (needed() < cutIndex && delayedBytes < (long) MAX_LOG_FACTOR * config.log().bytes()) {
       delayedBytes += bytes;
     } else {
       delayedBytes = 0;
       cut();
     }
-    mark = replica.applied();
+    cutIndex = replica.applied();
     bytes = 0;
   }
 
   private void cut() {
-    long to = Math.min(mark, replica.log.durable());
+    long to = Math.min(cutIndex, replica.log.durable());
     if (to > replica.log.base()) {
       replica.log.compactTo(to);
       replica.metaChanged();

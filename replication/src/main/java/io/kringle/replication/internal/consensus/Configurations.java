@@ -74,7 +74,7 @@ public final class Configurations {
   }
 
   /** Whether a node is a member by any of them. */
-  public boolean know(Peer peer) {
+  public boolean contains(Peer peer) {
     return known.stream().anyMatch(at -> at.configuration().includes(peer));
   }
 

@@ -41,7 +41,7 @@ public record DamagedSplitHalf(long split, Arc arc) {
 
   /** Whether an entry before the split is about something in the half. */
   boolean has(Entry entry) {
-    return entry.place().filter(arc::contains).isPresent();
+    return entry.targetId().filter(arc::contains).isPresent();
   }
 
   /**
@@ -49,16 +49,16 @@ public record DamagedSplitHalf(long split, Arc arc) {
    * as well. Where nothing is, all that comes before the split is applied at once, so that this
    * replica never stands between.
    */
-  public Optional<Arc> damagedBeside(Replica replica) {
+  public Optional<Arc> damageInRemainder(Replica replica) {
     for (long index = replica.applied() + 1; index < split; index++) {
       Optional<Arc> damaged =
           replica
               .log
               .entry(index)
-              .place()
+              .targetId()
               .filter(id -> !arc.contains(id))
               .map(id -> new Arc(id, id.next()))
-              .filter(place -> isDamaged(replica.node.storage, place));
+              .filter(position -> isDamaged(replica.node.storage, position));
       if (damaged.isPresent()) {
         return damaged;
       }
@@ -66,16 +66,16 @@ public record DamagedSplitHalf(long split, Arc arc) {
     return Optional.empty();
   }
 
-  private static boolean isDamaged(ArcStorage storage, Arc place) {
+  private static boolean isDamaged(ArcStorage storage, Arc position) {
     Optional<ArcStorage.RecordKey> after = Optional.empty();
-    List<ArcStorage.StoredRecord> chunk = storage.scan(place, after, CHUNK_BYTES);
+    List<ArcStorage.StoredRecord> chunk = storage.scan(position, after, CHUNK_BYTES);
     while (!chunk.isEmpty()) {
       if (!chunk.stream().allMatch(each -> RecordChecksum.isIntact(each.record()))) {
         return true;
       }
       ArcStorage.StoredRecord last = chunk.get(chunk.size() - 1);
       after = Optional.of(new ArcStorage.RecordKey(last.id(), last.key()));
-      chunk = storage.scan(place, after, CHUNK_BYTES);
+      chunk = storage.scan(position, after, CHUNK_BYTES);
     }
     return false;
   }

@@ -42,8 +42,8 @@ public final class Election {
 
   private Stage stage = Stage.WAITING;
   private Timer timer = NONE;
-  private Timer doubt = NONE;
-  private boolean doubting;
+  private Timer pingTimer = NONE;
+  private boolean pinging;
 
   /** The leader before has asked this node to stand, and has given up its lease. */
   private boolean released;
@@ -55,8 +55,8 @@ public final class Election {
 
   private enum Stage {
     WAITING,
-    ASKING,
-    STANDING
+    PRE_CANDIDATE,
+    CANDIDATE
   }
 
   public Election(Replica replica, RoleTransitions roles) {
@@ -67,11 +67,11 @@ public final class Election {
 
   /** Takes the messages by which a leader is found, or missed. */
   public void listen(MessageDispatcher inbox) {
-    inbox.on(ElectionMessage.RequestVote.class, this::requested);
-    inbox.on(ElectionMessage.VoteReply.class, this::answered);
-    inbox.on(ElectionMessage.TimeoutNow.class, (from, now) -> handedOver(now));
-    inbox.on(ElectionMessage.Ping.class, (from, ping) -> pinged(from));
-    inbox.on(ElectionMessage.NotLeading.class, this::denied);
+    inbox.on(ElectionMessage.RequestVote.class, this::onRequestVote);
+    inbox.on(ElectionMessage.VoteReply.class, this::onVoteReply);
+    inbox.on(ElectionMessage.TimeoutNow.class, (from, now) -> onTimeoutNow(now));
+    inbox.on(ElectionMessage.Ping.class, (from, ping) -> onPing(from));
+    inbox.on(ElectionMessage.NotLeading.class, this::onNotLeading);
   }
 
   // Giving up a leader.
@@ -92,7 +92,7 @@ public final class Election {
   }
 
   /** Looks whether the ring still knows the leader. */
-  public void look() {
+  public void checkLeader() {
     if (replica.leader().filter(node::isGone).isPresent()) {
       leaderLost();
     } else if (replica.leader().isEmpty() && timer == NONE) {
@@ -101,9 +101,9 @@ public final class Election {
   }
 
   /** A caller or another member has not reached the leader: pings it. */
-  public void doubtLeader() {
-    if (!doubting && !replica.isLeader() && replica.leader().isPresent()) {
-      doubting = true;
+  public void pingLeader() {
+    if (!pinging && !replica.isLeader() && replica.leader().isPresent()) {
+      pinging = true;
       ping(1);
     }
   }
@@ -111,30 +111,30 @@ public final class Election {
   private void ping(int count) {
     Optional<Peer> leader = replica.leader();
     if (leader.isEmpty()) {
-      doubting = false;
+      pinging = false;
     } else if (count > PINGS) {
-      doubting = false;
+      pinging = false;
       node.ring.suspect(leader.get());
       leaderLost();
     } else {
       node.send(
           leader.get(),
           new ElectionMessage.Ping(replica.arc, replica.generation(), replica.term()));
-      doubt = node.world.after(PING_INTERVAL, () -> ping(count + 1));
+      pingTimer = node.world.after(PING_INTERVAL, () -> ping(count + 1));
     }
   }
 
   /** A member asks whether its leader, for which it takes this node, is there. */
-  void pinged(Peer from) {
+  void onPing(Peer from) {
     if (replica.isLeader()) {
-      roles.reassure(from);
+      roles.sendHeartbeat(from);
     } else {
       node.send(from, notLeading());
     }
   }
 
   /** Lets the other voters know that they have to find another leader. */
-  public void tellNotLeading() {
+  public void announceNotLeading() {
     for (Peer voter : replica.configuration().voters()) {
       if (!node.isSelf(voter)) {
         node.send(voter, notLeading());
@@ -146,7 +146,7 @@ public final class Election {
     return new ElectionMessage.NotLeading(replica.arc, replica.generation(), replica.term());
   }
 
-  private void denied(Peer from, ElectionMessage.NotLeading denial) {
+  private void onNotLeading(Peer from, ElectionMessage.NotLeading denial) {
     if (denial.term() > replica.term()) {
       roles.follow(denial.term(), Optional.empty());
       schedule(randomWait());
@@ -157,9 +157,9 @@ public final class Election {
 
   /** The replica follows a leader as of now, or none. */
   public void followed() {
-    if (doubting) {
-      doubt.cancel();
-      doubting = false;
+    if (pinging) {
+      pingTimer.cancel();
+      pinging = false;
     }
     stage = Stage.WAITING;
     if (replica.leader().isPresent()) {
@@ -172,7 +172,7 @@ public final class Election {
   }
 
   public void stop() {
-    doubt.cancel();
+    pingTimer.cancel();
     held.values().forEach(Timer::cancel);
     held.clear();
     cancel();
@@ -195,15 +195,15 @@ public final class Election {
 
   private void schedule(Duration wait) {
     timer.cancel();
-    timer = node.world.after(wait, this::timeUp);
+    timer = node.world.after(wait, this::onTimeout);
   }
 
-  private void timeUp() {
+  private void onTimeout() {
     timer = NONE;
     if (replica.isAlive() && replica.leader().isEmpty()) {
-      Duration bound = replica.lease.leftFor(node.self());
+      Duration bound = replica.lease.remainingFor(node.self());
       if (bound.isZero()) {
-        ask();
+        preVote();
       } else {
         schedule(bound);
       }
@@ -215,7 +215,9 @@ public final class Election {
     Id owner = node.ring.leafSet().closest(replica.range().from()).id();
     Peer best = node.self();
     for (Peer voter : replica.configuration().voters()) {
-      if (!node.isGone(voter) && !node.isGoing(voter) && owner.isCloserTo(voter.id(), best.id())) {
+      if (!node.isGone(voter)
+          && !node.isDeparting(voter)
+          && owner.isCloserTo(voter.id(), best.id())) {
         best = voter;
       }
     }
@@ -224,7 +226,7 @@ public final class Election {
 
   // Standing.
 
-  private boolean mayStand() {
+  private boolean mayCampaign() {
     return replica.isAlive()
         && !replica.isLeader()
         && !replica.isInstalling()
@@ -234,11 +236,11 @@ public final class Election {
         && replica.configuration().votes(node.self());
   }
 
-  private void ask() {
-    if (!mayStand()) {
+  private void preVote() {
+    if (!mayCampaign()) {
       return;
     }
-    stage = Stage.ASKING;
+    stage = Stage.PRE_CANDIDATE;
     granted.clear();
     attempts++;
     schedule(randomWait());
@@ -247,33 +249,33 @@ public final class Election {
   }
 
   /** Stands without asking first, unless this voter is bound by a lease. */
-  public void standNow() {
-    stand(false);
+  public void campaignNow() {
+    campaign(false);
   }
 
-  private void stand(boolean isReleased) {
-    boolean free = isReleased || replica.lease.leftFor(node.self()).isZero();
-    if (!free || !mayStand()) {
+  private void campaign(boolean isReleased) {
+    boolean free = isReleased || replica.lease.remainingFor(node.self()).isZero();
+    if (!free || !mayCampaign()) {
       return;
     }
     released = isReleased;
     roles.beginTerm();
-    stage = Stage.STANDING;
+    stage = Stage.CANDIDATE;
     granted.clear();
     schedule(randomWait());
     long standing = replica.term();
     replica.whenSaved(
         () -> {
-          if (stage == Stage.STANDING && replica.term() == standing) {
+          if (stage == Stage.CANDIDATE && replica.term() == standing) {
             grantedBy(node.self().id());
             request(false, standing);
           }
         });
   }
 
-  private void handedOver(ElectionMessage.TimeoutNow now) {
+  private void onTimeoutNow(ElectionMessage.TimeoutNow now) {
     if (now.term() == replica.term()) {
-      stand(true);
+      campaign(true);
     }
   }
 
@@ -299,7 +301,7 @@ public final class Election {
     List<Peer> all = new ArrayList<>(replica.configuration().voters());
     ChangeRollback.ofCandidate(replica).stream()
         .flatMap(before -> before.voters().stream())
-        .filter(voter -> !Configuration.holds(all, voter))
+        .filter(voter -> !Configuration.contains(all, voter))
         .forEach(all::add);
     return all;
   }
@@ -312,9 +314,9 @@ public final class Election {
     if (!regular && ChangeRollback.ofCandidate(replica).filter(this::isElectedBy).isEmpty()) {
       return;
     }
-    if (stage == Stage.ASKING) {
-      standNow();
-    } else if (stage == Stage.STANDING) {
+    if (stage == Stage.PRE_CANDIDATE) {
+      campaignNow();
+    } else if (stage == Stage.CANDIDATE) {
       stage = Stage.WAITING;
       attempts = 0;
       cancel();
@@ -327,27 +329,33 @@ public final class Election {
     return votes >= configuration.majority();
   }
 
-  private void answered(Peer from, ElectionMessage.VoteReply reply) {
+  private void onVoteReply(Peer from, ElectionMessage.VoteReply reply) {
     if (reply.term() > replica.term()) {
       roles.follow(reply.term(), Optional.empty());
       return;
     }
-    boolean ours = reply.granted() && Configuration.holds(electorate(), from);
-    if (ours && reply.pre() && stage == Stage.ASKING && reply.asked() == replica.term() + 1) {
+    boolean ours = reply.granted() && Configuration.contains(electorate(), from);
+    if (ours
+        && reply.pre()
+        && stage == Stage.PRE_CANDIDATE
+        && reply.asked() == replica.term() + 1) {
       grantedBy(from.id());
-    } else if (ours && !reply.pre() && stage == Stage.STANDING && reply.asked() == replica.term()) {
+    } else if (ours
+        && !reply.pre()
+        && stage == Stage.CANDIDATE
+        && reply.asked() == replica.term()) {
       grantedBy(from.id());
     }
   }
 
   // Voting.
 
-  private void requested(Peer from, ElectionMessage.RequestVote request) {
+  private void onRequestVote(Peer from, ElectionMessage.RequestVote request) {
     if (!replica.configuration().includes(from)) {
-      FormerMembers.tell(replica, from, request.generation());
+      FormerMembers.notifyRemoved(replica, from, request.generation());
     }
     if (request.pre()) {
-      askedBefore(from, request);
+      onPreVote(from, request);
     } else if (request.released() || !holdWhileLeased(from, request)) {
       vote(from, request);
     }
@@ -358,8 +366,8 @@ public final class Election {
    * the request is not answered.
    */
   private boolean holdWhileLeased(Peer from, ElectionMessage.RequestVote request) {
-    Duration bound = replica.lease.leftFor(from);
-    if (!bound.isZero() && Configuration.holds(electorate(), from)) {
+    Duration bound = replica.lease.remainingFor(from);
+    if (!bound.isZero() && Configuration.contains(electorate(), from)) {
       Timer end = node.world.after(bound, () -> leaseEnded(from, request));
       Optional.ofNullable(held.put(from.id(), end)).ifPresent(Timer::cancel);
     }
@@ -368,8 +376,8 @@ public final class Election {
 
   private void leaseEnded(Peer from, ElectionMessage.RequestVote request) {
     held.remove(from.id());
-    if (replica.lease.leftFor(from).isZero()) {
-      requested(from, request);
+    if (replica.lease.remainingFor(from).isZero()) {
+      onRequestVote(from, request);
     }
   }
 
@@ -381,9 +389,9 @@ public final class Election {
     if (request.term() == replica.term() && free && mayVote() && isUpToDate(request)) {
       replica.voteFor(from);
       schedule(MAX_WAIT_MILLIS + randomWait());
-      replica.whenSaved(() -> answer(from, request, true));
+      replica.whenSaved(() -> reply(from, request, true));
     } else {
-      answer(from, request, false);
+      reply(from, request, false);
     }
   }
 
@@ -392,26 +400,26 @@ public final class Election {
    * not disturb the others. A leader that asks for votes leads no more: it has restarted, maybe
    * without the end of its log, and needs a leader itself.
    */
-  private void askedBefore(Peer from, ElectionMessage.RequestVote request) {
+  private void onPreVote(Peer from, ElectionMessage.RequestVote request) {
     Optional<Peer> leader = replica.leader();
     boolean content =
         leader.isPresent() && !Configuration.same(leader.get(), from) && !node.isGone(leader.get());
     boolean grants =
         !content && mayVote() && request.term() > replica.term() && isUpToDate(request);
     if (!grants || !holdWhileLeased(from, request)) {
-      answer(from, request, grants);
+      reply(from, request, grants);
     }
     boolean isNew = request.term() > replica.term();
     boolean ledBefore = isNew && leader.filter(each -> Configuration.same(each, from)).isPresent();
     if (replica.isLeader()) {
-      roles.reassure(from);
+      roles.sendHeartbeat(from);
     } else if (isNew && !content && mayVote() && !isUpToDate(request)) {
-      standInPlaceOfLesser();
+      campaignOverStaleCandidate();
     } else if (ledBefore) {
       leaderLost();
     } else if (content) {
       refused |= isNew;
-      doubtLeader();
+      pingLeader();
     }
   }
 
@@ -420,11 +428,11 @@ public final class Election {
    * once. Members that get new entries a little later are often the first to stand. If it has asked
    * already, it asks again: the candidate may have refused it while it still had a leader.
    */
-  private void standInPlaceOfLesser() {
+  private void campaignOverStaleCandidate() {
     if (replica.leader().isPresent()) {
       roles.follow(replica.term(), Optional.empty());
     }
-    if (stage != Stage.STANDING) {
+    if (stage != Stage.CANDIDATE) {
       attempts = 0;
       schedule(0);
     }
@@ -444,7 +452,7 @@ public final class Election {
         || (request.lastTerm() == term && request.lastIndex() >= replica.log.last());
   }
 
-  private void answer(Peer to, ElectionMessage.RequestVote request, boolean grant) {
+  private void reply(Peer to, ElectionMessage.RequestVote request, boolean grant) {
     if (grant && !request.pre() && replica.term() != request.term()) {
       return;
     }

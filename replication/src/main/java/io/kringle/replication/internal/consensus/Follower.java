@@ -22,23 +22,20 @@ public final class Follower {
 
   private final Replica replica;
   private final RoleTransitions roles;
-  private final LogApplier application;
+  private final LogApplier applier;
   private final RecordConsistency consistency;
 
   /** Up to here the log is known to be the leader's, in this term. */
   private long verified;
 
   private long round;
-  private boolean answerDue;
+  private boolean replyDue;
 
   public Follower(
-      Replica replica,
-      RoleTransitions roles,
-      LogApplier application,
-      RecordConsistency consistency) {
+      Replica replica, RoleTransitions roles, LogApplier applier, RecordConsistency consistency) {
     this.replica = replica;
     this.roles = roles;
-    this.application = application;
+    this.applier = applier;
     this.consistency = consistency;
   }
 
@@ -52,7 +49,7 @@ public final class Follower {
     verified = 0;
     round = 0;
     replica.lease.termEnded();
-    answerDue = false;
+    replyDue = false;
   }
 
   private void append(Peer from, LogMessage.Append append) {
@@ -61,32 +58,32 @@ public final class Follower {
       LOG.warn("{} sends entries for {} that this node cannot read", from, replica);
       return;
     }
-    if (!heeds(from, append)) {
+    if (!acceptsLeader(from, append)) {
       return;
     }
     replica.followTime(append.time());
-    replica.lease.asked(from, append.round(), append.lease());
-    application.keep(append.needed() == 0 ? Long.MAX_VALUE : append.needed());
+    replica.lease.grant(from, append.round(), append.lease());
+    applier.keep(append.needed() == 0 ? Long.MAX_VALUE : append.needed());
     if (replica.isInstalling()) {
-      answer(from, false, LogMessage.AppendReply.NOTHING, append.round());
+      reply(from, false, LogMessage.AppendReply.NOTHING, append.round());
       return;
     }
-    Optional<Long> misfit = misfit(append);
+    Optional<Long> misfit = findConflict(append);
     if (misfit.isPresent()) {
-      answer(from, false, misfit.get(), append.round());
+      reply(from, false, misfit.get(), append.round());
       return;
     }
     if (!arePossible(append.previous(), entries.get())) {
       LOG.warn("{} sends entries for {} that cannot follow its log", from, replica);
       return;
     }
-    List<Entry> taken = withinRoom(entries.get());
+    List<Entry> taken = withinSpace(entries.get());
     take(append, taken);
     verified = Math.max(verified, append.previous() + taken.size());
     round = Math.max(round, append.round());
-    answerDue = true;
+    replyDue = true;
     consistency.committed(append.commit());
-    application.commitTo(Math.min(append.commit(), verified));
+    applier.commitTo(Math.min(append.commit(), verified));
     saved();
   }
 
@@ -94,7 +91,7 @@ public final class Follower {
    * Whether the sender leads in this term or a later one; then it is followed. If not, it hears of
    * the present term.
    */
-  public boolean heeds(Peer from, ReplicationMessage message) {
+  public boolean acceptsLeader(Peer from, ReplicationMessage message) {
     boolean leadsItself = message.term() == replica.term() && replica.isLeader();
     if (leadsItself) {
       LOG.warn(
@@ -104,7 +101,7 @@ public final class Follower {
           replica.term());
     }
     if (leadsItself || message.term() < replica.term()) {
-      answer(from, false, replica.log.last(), 0);
+      reply(from, false, replica.log.last(), 0);
       return false;
     }
     roles.follow(message.term(), Optional.of(from));
@@ -115,7 +112,7 @@ public final class Follower {
    * Where to try next if the log does not fit: before the whole term that differs (Raft, section
    * 5.3).
    */
-  private Optional<Long> misfit(LogMessage.Append append) {
+  private Optional<Long> findConflict(LogMessage.Append append) {
     Log log = replica.log;
     long previous = append.previous();
     if (previous > log.last()) {
@@ -124,9 +121,9 @@ public final class Follower {
     if (previous <= replica.commit() || log.termAt(previous) == append.previousTerm()) {
       return Optional.empty();
     }
-    long wrong = log.termAt(previous);
+    long conflictingTerm = log.termAt(previous);
     long hint = previous - 1;
-    while (hint > replica.commit() && log.termAt(hint) == wrong) {
+    while (hint > replica.commit() && log.termAt(hint) == conflictingTerm) {
       hint--;
     }
     return Optional.of(hint);
@@ -138,7 +135,7 @@ public final class Follower {
     for (Bytes encoded : append.entries()) {
       try {
         if (!(replica.node.codec.decode(encoded.array()) instanceof Entry entry)
-            || !isSound(entry, append.term())) {
+            || !isValid(entry, append.term())) {
           return Optional.empty();
         }
         entries.add(entry);
@@ -181,18 +178,18 @@ public final class Follower {
   }
 
   /** Whether a leader of this term can have it in its log. */
-  private static boolean isSound(Entry entry, long term) {
+  private static boolean isValid(Entry entry, long term) {
     boolean isOfMembers =
         !(entry instanceof Entry.ChangeMembers change)
-            || Configuration.isSound(change.voters(), change.learners());
+            || Configuration.isValid(change.voters(), change.learners());
     return entry.term() >= 0 && entry.term() <= term && isOfMembers;
   }
 
   /** With a full disk it takes no more values, but all that comes before the first of them. */
-  private List<Entry> withinRoom(List<Entry> entries) {
+  private List<Entry> withinSpace(List<Entry> entries) {
     int count = 0;
     while (count < entries.size()
-        && (replica.node.room() != SpaceLevel.FULL || !entries.get(count).hasValue())) {
+        && (replica.node.spaceLevel() != SpaceLevel.FULL || !entries.get(count).hasValue())) {
       count++;
     }
     return entries.subList(0, count);
@@ -218,26 +215,26 @@ public final class Follower {
 
   /** Something became durable: one answer for all that waited. */
   public void saved() {
-    if (answerDue && verified <= replica.log.durable() && replica.leader().isPresent()) {
-      answerDue = false;
-      answer(replica.leader().get(), true, verified, round);
+    if (replyDue && verified <= replica.log.durable() && replica.leader().isPresent()) {
+      replyDue = false;
+      reply(replica.leader().get(), true, verified, round);
     }
   }
 
   /** The disk has come to be full, or is so no more: the leader needs to know. */
-  public void roomChanged() {
+  public void spaceChanged() {
     if (replica.leader().isEmpty() || replica.isLeader()) {
       return;
     }
     if (replica.isInstalling()) {
-      answer(replica.leader().get(), false, LogMessage.AppendReply.NOTHING, 0);
+      reply(replica.leader().get(), false, LogMessage.AppendReply.NOTHING, 0);
     } else {
-      answerDue = true;
+      replyDue = true;
       saved();
     }
   }
 
-  private void answer(Peer to, boolean accepted, long index, long ofRound) {
+  private void reply(Peer to, boolean accepted, long index, long ofRound) {
     replica.node.send(
         to,
         new LogMessage.AppendReply(
@@ -248,11 +245,11 @@ public final class Follower {
             index,
             replica.commit(),
             ofRound,
-            replica.node.room() == SpaceLevel.OK,
+            replica.node.spaceLevel() == SpaceLevel.OK,
             Optional.empty(),
             replica.lease.covers(ofRound),
             !replica.isInstalling() && !replica.isRepairing(),
             true,
-            replica.node.room() == SpaceLevel.FULL));
+            replica.node.spaceLevel() == SpaceLevel.FULL));
   }
 }

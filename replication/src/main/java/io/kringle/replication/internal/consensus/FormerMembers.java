@@ -15,7 +15,7 @@ public final class FormerMembers {
    * RemovedReplica}. What is committed has one configuration of each generation, so that a member's
    * other one of the same generation was never committed.
    */
-  public static void tell(Replica replica, Peer peer, long itsGeneration) {
+  public static void notifyRemoved(Replica replica, Peer peer, long itsGeneration) {
     Configuration committed = replica.configurations.applied();
     if (committed.generation() >= itsGeneration
         && !committed.includes(peer)

@@ -20,8 +20,8 @@ public final class LeaderLease {
   private final Replica replica;
   private final Quorum members;
   private final ReadQueue rounds;
-  private final long asked;
-  private final long used;
+  private final long requestedMillis;
+  private final long usableNanos;
 
   /** The round whose answers count for the next lease, and when it began; 0 if none does. */
   private long round;
@@ -36,13 +36,13 @@ public final class LeaderLease {
     this.members = members;
     this.rounds = rounds;
     Duration lease = replica.node.config.readLease();
-    this.asked = lease.toMillis();
-    this.used = (long) (PART_USED * lease.toNanos());
+    this.requestedMillis = lease.toMillis();
+    this.usableNanos = (long) (PART_USED * lease.toNanos());
   }
 
   /** For how many milliseconds the voters are asked; 0 if they are not. */
-  long asked() {
-    return released ? 0 : asked;
+  long requestedMillis() {
+    return released ? 0 : requestedMillis;
   }
 
   /**
@@ -58,7 +58,7 @@ public final class LeaderLease {
 
   /** It is made use of: asks for the next one in good time. */
   public void use() {
-    boolean isYoung = until - replica.node.world.clock() > used / 2;
+    boolean isYoung = until - replica.node.world.clock() > usableNanos / 2;
     if (!isYoung && round == 0) {
       rounds.wantRound();
       replica.touch();
@@ -67,18 +67,18 @@ public final class LeaderLease {
 
   /** A new round has begun: the members are about to be asked. */
   void roundBegun() {
-    if (round == 0 && asked() > 0) {
+    if (round == 0 && requestedMillis() > 0) {
       round = rounds.round();
       since = replica.node.world.clock();
     }
   }
 
   /** A member has answered. */
-  void answered() {
+  void onReply() {
     if (round > 0 && members.agreed(progress -> progress.leasedRound, round) >= round) {
       round = 0;
       held = true;
-      until = since + used;
+      until = since + usableNanos;
     }
   }
 

@@ -21,15 +21,15 @@ import java.util.function.Function;
  */
 public final class Leadership {
   private static final Duration TICK = Duration.ofMillis(200);
-  private static final Duration LATE = Duration.ofMillis(5);
-  private static final long SIGN_NANOS = Duration.ofMillis(100).toNanos();
-  private static final long ROOM_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final Duration LAZY_SEND_DELAY = Duration.ofMillis(5);
+  private static final long PROBE_INTERVAL_NANOS = Duration.ofMillis(100).toNanos();
+  private static final long SPACE_POLL_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Timer NONE = () -> {};
 
   private final Replica replica;
   private final ReplicationContext node;
   private final RoleTransitions roles;
-  private final LogApplier application;
+  private final LogApplier applier;
   private final RecordConsistency consistency;
   private final ReadQueue reads = new ReadQueue();
   private final Quorum members;
@@ -56,7 +56,7 @@ public final class Leadership {
 
   private boolean over;
   private Timer tick = NONE;
-  private Timer lateTimer = NONE;
+  private Timer lazyTimer = NONE;
 
   /** Decides which nodes are to be members, and which of them is to lead. */
   public interface Placement {
@@ -71,7 +71,7 @@ public final class Leadership {
      *
      * @return whether there is a way back: see {@link ChangeRollback}
      */
-    boolean takesBack();
+    boolean tryRollBack();
 
     public void end();
   }
@@ -85,18 +85,18 @@ public final class Leadership {
   public Leadership(
       Replica replica,
       RoleTransitions roles,
-      LogApplier application,
+      LogApplier applier,
       RecordConsistency consistency,
       Function<MemberProgress, SnapshotTransfer> transfers,
       Function<Leadership, Placement> placement) {
     this.replica = replica;
     this.node = replica.node;
     this.roles = roles;
-    this.application = application;
+    this.applier = applier;
     this.consistency = consistency;
     this.members = new Quorum(replica);
     this.lease = new LeaderLease(replica, members, reads);
-    this.replicator = new Replicator(replica, application, reads, lease, transfers);
+    this.replicator = new Replicator(replica, applier, reads, lease, transfers);
     this.transfer = new LeadershipTransfer(replica, members, lease);
     this.placement = placement.apply(this);
   }
@@ -155,10 +155,10 @@ public final class Leadership {
   }
 
   /** Asks the members with full disks whether they have room again. */
-  public void askForRoom() {
+  public void pollSpace() {
     for (MemberProgress progress : members.others()) {
-      if (!progress.hasRoom && node.world.now() - progress.sentAt >= ROOM_NANOS) {
-        replicator.sendBare(progress);
+      if (!progress.hasSpace && node.world.now() - progress.sentAt >= SPACE_POLL_NANOS) {
+        replicator.sendEmpty(progress);
       }
     }
   }
@@ -184,8 +184,8 @@ public final class Leadership {
       boolean settled = isSettled();
       busySince = node.world.now();
       members.reached(candidate);
-      application.commitTo(candidate);
-      tellLater();
+      applier.commitTo(candidate);
+      scheduleLazySend();
       if (!over && !settled && isSettled()) {
         settledAt = node.world.now();
         node.world.report(
@@ -196,47 +196,47 @@ public final class Leadership {
                 .with("term", replica.term())
                 .with("members", replica.configuration().voters()));
         consistency.committed(replica.commit());
-        govern();
+        reconcile();
         node.leadershipChanged();
       }
     }
     if (!over) {
-      lease.answered();
-      long confirmed = members.agreed(progress -> progress.answeredRound, reads.round());
+      lease.onReply();
+      long confirmed = members.agreed(progress -> progress.ackedRound, reads.round());
       reads.serve(confirmed, replica.applied());
     }
   }
 
-  private void tellLater() {
-    if (!over && lateTimer == NONE) {
-      lateTimer = node.world.after(LATE, this::tellRest);
+  private void scheduleLazySend() {
+    if (!over && lazyTimer == NONE) {
+      lazyTimer = node.world.after(LAZY_SEND_DELAY, this::sendPending);
     }
   }
 
   /** Tells the members what they have not heard yet: entries, and what is committed. */
-  private void tellRest() {
-    lateTimer = NONE;
+  private void sendPending() {
+    lazyTimer = NONE;
     for (MemberProgress progress : members.others()) {
-      replicator.pump(progress);
-      if (progress.toldCommit < replica.commit()) {
-        replicator.sendBare(progress);
+      replicator.sendEntries(progress);
+      if (progress.sentCommit < replica.commit()) {
+        replicator.sendEmpty(progress);
       }
     }
   }
 
   /** Tells all members at once what is committed. */
-  public void tellCommit() {
-    members.others().forEach(replicator::sendBare);
+  public void broadcastCommit() {
+    members.others().forEach(replicator::sendEmpty);
   }
 
   /**
    * Asks a member for a sign of life, unless the leader sent it something just now: its answer may
    * be what makes the leader ask again.
    */
-  public void askForSign(Peer member) {
+  public void probe(Peer member) {
     progress(member)
-        .filter(progress -> node.world.now() - progress.sentAt >= SIGN_NANOS)
-        .ifPresent(replicator::sendBare);
+        .filter(progress -> node.world.now() - progress.sentAt >= PROBE_INTERVAL_NANOS)
+        .ifPresent(replicator::sendEmpty);
   }
 
   /** Asks every member for an answer to a new question; the number of that round. */
@@ -245,13 +245,13 @@ public final class Leadership {
     return reads.wantRound();
   }
 
-  public boolean hasAnswered(Peer member, long round) {
-    return progress(member).filter(progress -> progress.answeredRound >= round).isPresent();
+  public boolean hasReplied(Peer member, long round) {
+    return progress(member).filter(progress -> progress.ackedRound >= round).isPresent();
   }
 
   /** Shows {@code from} that its leader lives. */
-  public void reassure(Peer from) {
-    progress(from).ifPresent(replicator::sendBare);
+  public void sendHeartbeat(Peer from) {
+    progress(from).ifPresent(replicator::sendEmpty);
   }
 
   // Members.
@@ -267,7 +267,7 @@ public final class Leadership {
   }
 
   private void appended(MemberProgress progress, LogMessage.AppendReply reply) {
-    replicator.answered(progress, reply);
+    replicator.onAppendReply(progress, reply);
     proceed(progress);
   }
 
@@ -286,7 +286,7 @@ public final class Leadership {
     advance();
     if (!over && replica.isAlive()) {
       if (replica.configuration().learns(progress.peer) || placement.isWaiting()) {
-        govern();
+        reconcile();
       }
       replica.touch();
     }
@@ -314,7 +314,7 @@ public final class Leadership {
               .with("members", now.voters()));
     }
     for (Peer peer : before.members()) {
-      FormerMembers.tell(replica, peer, before.generation());
+      FormerMembers.notifyRemoved(replica, peer, before.generation());
     }
     recording = true;
     replica.whenSaved(this::recorded);
@@ -322,27 +322,27 @@ public final class Leadership {
 
   private void recorded() {
     recording = false;
-    govern();
+    reconcile();
   }
 
   /**
    * Makes the voters of before a change the voters again, after they have elected this node for
    * that.
    */
-  public void takeBack() {
-    placement.takesBack();
+  public void rollBack() {
+    placement.tryRollBack();
   }
 
   /** Compares the group with the ring, and takes the next step towards it. */
-  public void govern() {
+  public void reconcile() {
     if (!over && isSettled() && !recording && !transfer.isInFlight() && node.ring.isActive()) {
       placement.step();
     }
   }
 
   /** Whether the arc does without {@code member} while that is away. */
-  public boolean spares(Peer member) {
-    return isSettled() && members.spare(member);
+  public boolean canSpare(Peer member) {
+    return isSettled() && members.canSpare(member);
   }
 
   /** A member is back from an absence: it is brought up to date, out of the log if that reaches. */
@@ -357,7 +357,7 @@ public final class Leadership {
   }
 
   /** Hands over to {@code peer}. */
-  public void handOver(Peer peer) {
+  public void transferTo(Peer peer) {
     transfer.begin(peer);
   }
 
@@ -373,7 +373,7 @@ public final class Leadership {
       lease.roundBegun();
     }
     replicate();
-    transfer.pursue();
+    transfer.advance();
     boolean working = isWorking();
     if (working && !busy) {
       busySince = node.world.now();
@@ -391,9 +391,9 @@ public final class Leadership {
     boolean mayWait = !transfer.isInFlight() && members.isPromptMajority();
     for (MemberProgress progress : members.others()) {
       if (mayWait && replicator.mayWait(progress)) {
-        tellLater();
+        scheduleLazySend();
       } else {
-        replicator.pump(progress);
+        replicator.sendEntries(progress);
       }
     }
   }
@@ -413,8 +413,8 @@ public final class Leadership {
 
   private void ticked() {
     tick = NONE;
-    if (isWorking() && !hearsMajority()) {
-      if (!placement.takesBack()) {
+    if (isWorking() && !hasActiveQuorum()) {
+      if (!placement.tryRollBack()) {
         roles.follow(replica.term(), Optional.empty());
         return;
       }
@@ -425,7 +425,7 @@ public final class Leadership {
   }
 
   /** Check-quorum (Ongaro 2014, section 6.2): callers that wait are better sent to another node. */
-  private boolean hearsMajority() {
+  private boolean hasActiveQuorum() {
     long timeout = node.config.quorumTimeout().toNanos();
     long now = node.world.now();
     return members.agree(progress -> now - Math.max(progress.heardAt, busySince) <= timeout);
@@ -441,6 +441,6 @@ public final class Leadership {
     placement.end();
     transfer.end();
     tick.cancel();
-    lateTimer.cancel();
+    lazyTimer.cancel();
   }
 }

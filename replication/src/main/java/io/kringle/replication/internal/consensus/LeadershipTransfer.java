@@ -69,7 +69,7 @@ public final class LeadershipTransfer {
   }
 
   /** This node leads on. */
-  private void giveUp() {
+  private void abort() {
     takeHeld().forEach(write -> write.goOn().run());
   }
 
@@ -81,13 +81,13 @@ public final class LeadershipTransfer {
   }
 
   /** At the end of a turn: asks the successor if it is ready, or gives up. */
-  void pursue() {
+  void advance() {
     if (successor.isEmpty() && replica.configuration().merging().isPresent()) {
       return;
     }
     Optional<MemberProgress> next = successor.flatMap(members::progress);
     if (next.isEmpty() || replica.node.world.now() - since > TIMEOUT_NANOS) {
-      giveUp();
+      abort();
     } else if (next.get().match == replica.log.last()
         && next.get().knownCommit == replica.commit()) {
       lease.release();

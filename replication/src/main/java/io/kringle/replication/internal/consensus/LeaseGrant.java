@@ -31,7 +31,7 @@ final class LeaseGrant {
   }
 
   /** This node has started anew, and may have granted something before. */
-  void forgotten() {
+  void restarted() {
     extend(ReplicationConfig.MAX_LEASE.toNanos());
   }
 
@@ -46,7 +46,7 @@ final class LeaseGrant {
    * @param newRound with which it asks; that it asks again with the same changes nothing
    * @param millis from now on; 0 if it does not ask
    */
-  void asked(Peer leader, long newRound, long millis) {
+  void grant(Peer leader, long newRound, long millis) {
     if (newRound > round && millis > 0 && millis <= ReplicationConfig.MAX_LEASE.toMillis()) {
       holder = Optional.of(leader);
       round = newRound;
@@ -66,7 +66,7 @@ final class LeaseGrant {
   }
 
   /** How long the voter has to wait before it may elect this candidate; zero if it may now. */
-  Duration leftFor(Peer candidate) {
+  Duration remainingFor(Peer candidate) {
     boolean isHolder = holder.filter(each -> Configuration.same(each, candidate)).isPresent();
     return !given || isHolder
         ? Duration.ZERO

@@ -58,7 +58,7 @@ public final class Log {
   }
 
   /** What a batch wrote, to be remembered until it is durable. */
-  record Mark(long last, long truncations) {}
+  record SavePoint(long last, long truncations) {}
 
   public Log(long arc, ArcStorage storage, Codec codec, long base, long baseTerm) {
     this.arc = arc;
@@ -263,12 +263,12 @@ public final class Log {
     }
   }
 
-  public Mark mark() {
-    return new Mark(saved, truncations);
+  public SavePoint savePoint() {
+    return new SavePoint(saved, truncations);
   }
 
   /** What was written up to {@code mark} is durable; batches become so in order. */
-  void durable(Mark mark) {
+  void durable(SavePoint mark) {
     if (mark.truncations() == truncations) {
       durable = Math.max(durable, mark.last());
     }

@@ -136,23 +136,23 @@ public final class LogApplier {
 
   private void apply() {
     Effects effects = new Effects();
-    boolean isSound = true;
-    while (isSound
+    boolean isValid = true;
+    while (isValid
         && replica.isAlive()
         && !replica.isRepairing()
         && replica.applied() < replica.commit()) {
       long index = replica.applied() + 1;
       Entry entry = replica.log.entry(index);
-      isSound = apply(index, entry, effects);
+      isValid = apply(index, entry, effects);
       if (entry.isChange() || entry instanceof Entry.Audit) {
         drain(effects);
       }
-      if (entry instanceof Entry.CommitMerge && isSound && replica.isAlive()) {
+      if (entry instanceof Entry.CommitMerge && isValid && replica.isAlive()) {
         // The callers that wait are told before the arc is over.
         listener.applied(effects);
         effects = new Effects();
       }
-      if (isSound && replica.isAlive()) {
+      if (isValid && replica.isAlive()) {
         replica.applied(index);
         node.counters.applied++;
         replica.clock.applied(entry.time());
@@ -293,8 +293,9 @@ public final class LogApplier {
     Configuration other = before.splitOff(split.at());
     ArcMeta half =
         isLost
-            ? ArcMeta.toBeFilled(other, split.term())
-            : ArcMeta.startingAt(other, split.term(), index, machine.floor(), replica.clock.now());
+            ? ArcMeta.awaitingSnapshot(other, split.term())
+            : ArcMeta.startingAt(
+                other, split.term(), index, machine.watermark(), replica.clock.now());
     replica.splits.add(new PastSplit(index, split.term(), half.configuration()));
     ArcStorage.Batch batch = node.storage.batch();
     Consumer<Result<Void>> saved = replica.save(batch);

@@ -46,7 +46,7 @@ final class LogTrimmer {
   }
 
   void applied(long index, Entry entry) {
-    if (entry.place().isPresent() || entry.isDelete()) {
+    if (entry.targetId().isPresent() || entry.isDelete()) {
       lastData = index;
     }
     if (entry.isDelete()) {

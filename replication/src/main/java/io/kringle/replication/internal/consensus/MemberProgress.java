@@ -16,12 +16,12 @@ public final class MemberProgress {
   /** Entries that a member may be behind and still count as up to date. */
   private static final long SMALL_LAG = 64;
 
-  static final long FIRST_TIMEOUT = Duration.ofMillis(300).toNanos();
-  private static final long LAST_TIMEOUT = Duration.ofSeconds(2).toNanos();
+  static final long MIN_TIMEOUT = Duration.ofMillis(300).toNanos();
+  private static final long MAX_TIMEOUT = Duration.ofSeconds(2).toNanos();
   private static final int WINDOW = 16;
 
   /** So often, with growing pauses, that a node which has died is missed by then. */
-  private static final int MAX_ASKED = 4;
+  private static final int MAX_PROBES = 4;
 
   final Peer peer;
 
@@ -34,25 +34,25 @@ public final class MemberProgress {
   /** What it knows, and what it was told, to be committed. */
   long knownCommit;
 
-  long toldCommit;
+  long sentCommit;
 
   /** Latest round of confirming leadership that it answered, and that it was asked. */
-  long answeredRound;
+  long ackedRound;
 
-  long askedRound;
+  long sentRound;
 
   /** Latest round with which it has granted the leader's lease. */
   long leasedRound;
 
   long heardAt;
   long sentAt;
-  long timeout = FIRST_TIMEOUT;
+  long timeout = MIN_TIMEOUT;
 
   /** How often it was asked for the end of its log since it was heard of. */
-  private int asked;
+  private int probes;
 
   /** Whether its disk takes more values. */
-  public boolean hasRoom = true;
+  public boolean hasSpace = true;
 
   /** Whether its storage rejects even values that the leader has accepted. */
   boolean exhausted;
@@ -101,8 +101,8 @@ public final class MemberProgress {
   }
 
   /** Whether its disk takes more values. */
-  public boolean hasRoom() {
-    return hasRoom;
+  public boolean hasSpace() {
+    return hasSpace;
   }
 
   /** Whether it has all of a log up to {@code index}, and knows that to be committed. */
@@ -116,7 +116,7 @@ public final class MemberProgress {
   }
 
   /** Whether it gets a snapshot. */
-  public boolean isBeingFilled() {
+  public boolean isInstallingSnapshot() {
     return snapshot.isPresent();
   }
 
@@ -185,14 +185,14 @@ public final class MemberProgress {
    * nothing never says, until it is offered everything.
    */
   void probeAgain(long last) {
-    boolean isAsked = match == 0 && asked < MAX_ASKED;
-    asked++;
+    boolean isAsked = match == 0 && probes < MAX_PROBES;
+    probes++;
     probeFrom(isAsked ? last + 1 : match + 1);
   }
 
   /** It cannot be asked at present. */
   void absent() {
-    asked = 0;
+    probes = 0;
   }
 
   /** Whatever it has said of its log is not so any more. */
@@ -203,13 +203,13 @@ public final class MemberProgress {
 
   void heard(long now) {
     heardAt = now;
-    timeout = FIRST_TIMEOUT;
-    asked = 0;
+    timeout = MIN_TIMEOUT;
+    probes = 0;
   }
 
   /** Waits longer next time; whether it has waited for as long as it ever does. */
-  boolean lostPatience() {
-    timeout = Math.min(LAST_TIMEOUT, 2 * timeout);
-    return timeout == LAST_TIMEOUT;
+  boolean backOff() {
+    timeout = Math.min(MAX_TIMEOUT, 2 * timeout);
+    return timeout == MAX_TIMEOUT;
   }
 }

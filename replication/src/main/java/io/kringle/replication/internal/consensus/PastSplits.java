@@ -8,11 +8,11 @@ import java.util.List;
  * The splits of an arc, to be told to members that a snapshot or their removal takes past them: see
  * {@link SkippedArc}.
  *
- * <p>Invariant: indexes ascend; at most {@value #MAX_SIZE} are known, and a member that was away
+ * <p>Invariant: indexes ascend; at most {@value #MAX_SPLITS} are known, and a member that was away
  * for more than that stays without the oldest.
  */
 public final class PastSplits {
-  private static final int MAX_SIZE = 64;
+  private static final int MAX_SPLITS = 64;
 
   private final List<PastSplit> known;
 
@@ -28,7 +28,7 @@ public final class PastSplits {
   void add(PastSplit split) {
     if (known.isEmpty() || known.get(known.size() - 1).index() < split.index()) {
       known.add(split);
-      if (known.size() > MAX_SIZE) {
+      if (known.size() > MAX_SPLITS) {
         known.remove(0);
       }
     }

@@ -95,7 +95,7 @@ public final class Quorum {
   }
 
   /** Whether most of the voters are there and up to date, {@code one} not counted. */
-  boolean spare(Peer one) {
+  boolean canSpare(Peer one) {
     long last = replica.log.last();
     long current =
         replica.configuration().voters().stream()
@@ -107,18 +107,18 @@ public final class Quorum {
 
   private boolean isCurrent(Peer voter, long last) {
     return !node.isGone(voter)
-        && !node.isGoing(voter)
+        && !node.isDeparting(voter)
         && progress(voter).filter(each -> each.isCloseTo(last)).isPresent();
   }
 
   /** Whether this node and a majority can store values. */
-  public boolean haveRoom() {
-    return node.room() == SpaceLevel.OK && agree(progress -> progress.hasRoom);
+  public boolean haveSpace() {
+    return node.spaceLevel() == SpaceLevel.OK && agree(progress -> progress.hasSpace);
   }
 
   /** Returns whether every other member accepts new data. */
   public boolean allHaveSpace() {
-    return others().stream().allMatch(MemberProgress::hasRoom);
+    return others().stream().allMatch(MemberProgress::hasSpace);
   }
 
   /** Whether no member is known to be of a build that does not know of item collections. */

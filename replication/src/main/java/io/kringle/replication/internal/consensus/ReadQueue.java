@@ -20,10 +20,10 @@ public final class ReadQueue {
   private boolean wanted;
 
   private record Waiting(
-      long round, long index, Question request, Consumer<ClientMessage.Reply> done) {}
+      long round, long index, Read request, Consumer<ClientMessage.Reply> done) {}
 
   /** What is asked of the records. */
-  public interface Question {
+  public interface Read {
     /** Answers it from what is applied, now or later. */
     void answer(Consumer<ClientMessage.Reply> done);
   }
@@ -33,7 +33,7 @@ public final class ReadQueue {
    *
    * @param index what must be applied before it is answered: everything committed by now
    */
-  public void add(Question request, long index, Consumer<ClientMessage.Reply> done) {
+  public void add(Read request, long index, Consumer<ClientMessage.Reply> done) {
     if (waiting.size() >= MAX_WAITING) {
       done.accept(new ClientMessage.Busy());
       return;

@@ -77,7 +77,7 @@ public final class Replica implements Journal.Writer {
     this.splits = new PastSplits(meta.splits());
     this.clock = new ArcClock(node.world, meta.time());
     this.lease = new LeaseGrant(node.world);
-    this.machine = new RecordMachine(node.storage, node.codec, meta.floor());
+    this.machine = new RecordMachine(node.storage, node.codec, meta.watermark());
     this.term = RecoveryFence.termWithin(meta.configuration().generation(), meta.term());
     this.vote = meta.vote();
     this.commit = meta.applied();
@@ -93,7 +93,7 @@ public final class Replica implements Journal.Writer {
       configurations.appended(index, log.entry(index));
     }
     if (configuration().voters().size() > 1) {
-      lease.forgotten();
+      lease.restarted();
     }
   }
 
@@ -108,8 +108,8 @@ public final class Replica implements Journal.Writer {
         installing,
         cursor,
         splits.all(),
-        machine.floor(),
-        clock.note());
+        machine.watermark(),
+        clock.checkpoint());
   }
 
   /**
@@ -256,8 +256,8 @@ public final class Replica implements Journal.Writer {
     machine.forgetReadAhead();
   }
 
-  public TombstoneWatermark floor() {
-    return machine.floor();
+  public TombstoneWatermark watermark() {
+    return machine.watermark();
   }
 
   /** Whether the records are yet to come from another member. */
@@ -279,16 +279,16 @@ public final class Replica implements Journal.Writer {
     configurations.reset(offer.index(), offer.configuration());
     applied = offer.index();
     commit = offer.index();
-    machine.reset(offer.floor());
+    machine.reset(offer.watermark());
   }
 
   /** The records of the snapshot are there up to this key. */
-  public void filledTo(String key) {
+  public void installedTo(String key) {
     cursor = Optional.of(key);
   }
 
   /** All records of the snapshot are there. */
-  public void filled() {
+  public void installed() {
     installing = false;
     cursor = Optional.empty();
   }
@@ -366,7 +366,7 @@ public final class Replica implements Journal.Writer {
       metaChanged = false;
     }
     log.save(batch);
-    Log.Mark mark = log.mark();
+    Log.SavePoint mark = log.savePoint();
     List<Runnable> actions = List.copyOf(whenSaved);
     whenSaved.clear();
     return result -> saved(mark, actions, result);
@@ -378,7 +378,7 @@ public final class Replica implements Journal.Writer {
     node.storage.commit(batch, save(batch));
   }
 
-  private void saved(Log.Mark mark, List<Runnable> actions, Result<Void> result) {
+  private void saved(Log.SavePoint mark, List<Runnable> actions, Result<Void> result) {
     checked(result);
     if (isAlive()) {
       log.durable(mark);

@@ -22,7 +22,7 @@ final class Replicator {
 
   private final Replica replica;
   private final ReplicationContext node;
-  private final LogApplier application;
+  private final LogApplier applier;
   private final ReadQueue reads;
   private final LeaderLease lease;
   private final Function<MemberProgress, SnapshotTransfer> transfers;
@@ -34,13 +34,13 @@ final class Replicator {
    */
   Replicator(
       Replica replica,
-      LogApplier application,
+      LogApplier applier,
       ReadQueue reads,
       LeaderLease lease,
       Function<MemberProgress, SnapshotTransfer> transfers) {
     this.replica = replica;
     this.node = replica.node;
-    this.application = application;
+    this.applier = applier;
     this.reads = reads;
     this.lease = lease;
     this.transfers = transfers;
@@ -55,7 +55,7 @@ final class Replicator {
     return !progress.prompt
         && !progress.probing
         && progress.snapshot.isEmpty()
-        && progress.askedRound == reads.round()
+        && progress.sentRound == reads.round()
         && replica.log.last() - progress.next < MAX_HELD
         && replica.log.written() - progress.sentBytes < MAX_HELD_BYTES
         && replica.configurations.latestIndex() <= replica.commit()
@@ -63,14 +63,14 @@ final class Replicator {
   }
 
   /** Sends what there is room for. */
-  void pump(MemberProgress progress) {
+  void sendEntries(MemberProgress progress) {
     if (progress.snapshot.filter(SnapshotTransfer::isOutdated).isPresent()) {
       progress.endSnapshot();
       progress.probeFrom(replica.log.last());
     }
     if (progress.snapshot.isPresent()) {
-      if (progress.askedRound < reads.round() && replica.configuration().votes(progress.peer)) {
-        sendSign(progress);
+      if (progress.sentRound < reads.round() && replica.configuration().votes(progress.peer)) {
+        sendKeepAlive(progress);
       }
       return;
     }
@@ -80,7 +80,7 @@ final class Replicator {
     }
     boolean sent = false;
     long last = lastFor(progress);
-    while (progress.hasWindow() && progress.next <= last && isTaken(progress)) {
+    while (progress.hasWindow() && progress.next <= last && acceptsNext(progress)) {
       List<Bytes> slice = replica.log.slice(progress.next, BATCH_BYTES);
       List<Bytes> entries =
           slice.subList(0, (int) Math.min(slice.size(), last + 1 - progress.next));
@@ -91,8 +91,8 @@ final class Replicator {
     if (progress.next > last) {
       progress.sentBytes = replica.log.written();
     }
-    if (!sent && progress.askedRound < reads.round()) {
-      sendBare(progress);
+    if (!sent && progress.sentRound < reads.round()) {
+      sendEmpty(progress);
     }
   }
 
@@ -101,14 +101,14 @@ final class Replicator {
   }
 
   /** Whether its disk has room for the next entry, as far as that is in the log. */
-  private boolean isTaken(MemberProgress progress) {
+  private boolean acceptsNext(MemberProgress progress) {
     return !progress.exhausted
         || progress.next <= replica.log.base()
         || !replica.log.entry(progress.next).hasValue();
   }
 
   /** Sends no entries, but what is committed and the present round. */
-  void sendBare(MemberProgress progress) {
+  void sendEmpty(MemberProgress progress) {
     if (progress.next > replica.log.base()) {
       send(progress, List.of());
     }
@@ -118,7 +118,7 @@ final class Replicator {
    * Shows a member that receives a snapshot that its leader lives. The answer shows that the member
    * does.
    */
-  private void sendSign(MemberProgress progress) {
+  private void sendKeepAlive(MemberProgress progress) {
     send(progress, replica.log.last(), List.of());
   }
 
@@ -127,9 +127,9 @@ final class Replicator {
   }
 
   private void send(MemberProgress progress, long previous, List<Bytes> entries) {
-    long needed = application.needed();
-    progress.askedRound = reads.round();
-    progress.toldCommit = replica.commit();
+    long needed = applier.needed();
+    progress.sentRound = reads.round();
+    progress.sentCommit = replica.commit();
     progress.sentAt = node.world.now();
     node.send(
         progress.peer,
@@ -144,17 +144,17 @@ final class Replicator {
             reads.round(),
             replica.clock.now(),
             needed == Long.MAX_VALUE ? 0 : needed,
-            lease.asked()));
+            lease.requestedMillis()));
   }
 
-  void answered(MemberProgress progress, LogMessage.AppendReply reply) {
+  void onAppendReply(MemberProgress progress, LogMessage.AppendReply reply) {
     progress.heard(node.world.now());
-    progress.answeredRound = Math.max(progress.answeredRound, reply.round());
+    progress.ackedRound = Math.max(progress.ackedRound, reply.round());
     if (reply.leased()) {
       progress.leasedRound = Math.max(progress.leasedRound, reply.round());
     }
     progress.knownCommit = Math.max(progress.knownCommit, reply.commit());
-    progress.hasRoom = reply.hasRoom();
+    progress.hasSpace = reply.hasSpace();
     progress.exhausted = reply.exhausted();
     progress.mergeable = reply.mergeable();
     progress.knowsCollections = reply.knowsCollections();
@@ -166,7 +166,7 @@ final class Replicator {
     } else if (progress.snapshot.isEmpty() && reply.index() >= progress.match) {
       progress.probeFrom(reply.index() + 1);
       if (progress.next > lastFor(progress)) {
-        sendBare(progress);
+        sendEmpty(progress);
       }
     }
   }
@@ -187,7 +187,7 @@ final class Replicator {
 
   void received(MemberProgress progress, SnapshotMessage.SnapshotStatus reply) {
     progress.heard(node.world.now());
-    if (progress.snapshot.filter(snapshot -> snapshot.answered(reply)).isPresent()) {
+    if (progress.snapshot.filter(snapshot -> snapshot.onStatus(reply)).isPresent()) {
       progress.endSnapshot();
       progress.catchingUp = true;
       progress.accepted(reply.index());
@@ -198,7 +198,7 @@ final class Replicator {
     return progress.snapshot.isPresent()
         || progress.match < lastFor(progress)
         || progress.knownCommit < replica.commit()
-        || (reads.isWaiting() && progress.answeredRound < reads.round());
+        || (reads.isWaiting() && progress.ackedRound < reads.round());
   }
 
   private boolean isOverdue(MemberProgress progress) {
@@ -213,10 +213,10 @@ final class Replicator {
       return;
     }
     if (progress.snapshot.filter(snapshot -> !snapshot.isAwaiting()).isPresent()) {
-      sendSign(progress);
+      sendKeepAlive(progress);
       return;
     }
-    if (progress.lostPatience()) {
+    if (progress.backOff()) {
       node.ring.suspect(progress.peer);
     }
     progress.sentAt = node.world.now();
@@ -235,8 +235,8 @@ final class Replicator {
       progress.absent();
     }
     progress.probeAgain(replica.log.last());
-    if (progress.next > lastFor(progress) || !isTaken(progress)) {
-      sendBare(progress);
+    if (progress.next > lastFor(progress) || !acceptsNext(progress)) {
+      sendEmpty(progress);
     }
   }
 }

@@ -16,11 +16,11 @@ public interface RoleTransitions {
   /**
    * Leads, once it is elected.
    *
-   * @param takesBack whether only the voters of before a change have elected it: see {@link
+   * @param rollsBack whether only the voters of before a change have elected it: see {@link
    *     ChangeRollback}
    */
-  void lead(boolean takesBack);
+  void lead(boolean rollsBack);
 
   /** Shows a member that its leader lives, if that is this node. */
-  void reassure(Peer member);
+  void sendHeartbeat(Peer member);
 }

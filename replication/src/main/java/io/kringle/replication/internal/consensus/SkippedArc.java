@@ -46,7 +46,7 @@ public record SkippedArc(long arc, ArcMeta meta) {
             split ->
                 new SkippedArc(
                     PastSplit.numberOfHalf(replica.arc, split.index()),
-                    ArcMeta.toBeFilled(split.half(), split.term())))
+                    ArcMeta.awaitingSnapshot(split.half(), split.term())))
         .toList();
   }
 
@@ -78,7 +78,7 @@ public record SkippedArc(long arc, ArcMeta meta) {
   }
 
   /** The same; this node may stand for election at once. */
-  public void begin(ReplicationContext node, boolean stands) {
-    node.replicas.begin(arc, meta, stands);
+  public void begin(ReplicationContext node, boolean campaigns) {
+    node.replicas.begin(arc, meta, campaigns);
   }
 }

@@ -40,5 +40,5 @@ public interface SnapshotTransfer {
    *
    * @return whether it has all that the transfer is to bring
    */
-  boolean answered(SnapshotMessage.SnapshotStatus reply);
+  boolean onStatus(SnapshotMessage.SnapshotStatus reply);
 }

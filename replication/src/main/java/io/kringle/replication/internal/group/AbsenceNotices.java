@@ -20,28 +20,28 @@ public final class AbsenceNotices {
 
   /** Takes what members say of that. */
   void listen(MessageDispatcher inbox) {
-    inbox.on(MemberMessage.Away.class, this::heard);
+    inbox.on(MemberMessage.Away.class, this::onAway);
   }
 
   /**
    * A member says that it goes, or is back; or passes on what it knows of another one, which counts
    * only where nothing is known.
    */
-  private void heard(Peer from, MemberMessage.Away away) {
+  private void onAway(Peer from, MemberMessage.Away away) {
     Peer member = away.member();
     Configuration now = group.replica.configuration();
     if (!now.includes(from) || !now.includes(member)) {
       return;
     }
-    Duration lasts = Duration.ofMillis(away.millis());
+    Duration duration = Duration.ofMillis(away.millis());
     if (node.isSelf(member)) {
       denyTo(from);
     } else if (Configuration.same(from, member)) {
-      heardOwn(from, lasts);
-    } else if (!lasts.isZero()
-        && !node.absences.hasWordOf(member)
+      onOwnNotice(from, duration);
+    } else if (!duration.isZero()
+        && !node.absences.hasNotice(member)
         && !node.ring.leafSet().contains(member.id())) {
-      node.absences.add(member, lasts, node.world.now());
+      node.absences.add(member, duration, node.world.now());
     }
   }
 
@@ -52,13 +52,13 @@ public final class AbsenceNotices {
     }
   }
 
-  private void heardOwn(Peer member, Duration lasts) {
-    if (lasts.isZero()) {
-      node.absences.heardOf(member, node.ring.leafSet());
+  private void onOwnNotice(Peer member, Duration duration) {
+    if (duration.isZero()) {
+      node.absences.markSeen(member, node.ring.leafSet());
       group.leadership().ifPresent(lead -> lead.returned(member));
       return;
     }
-    node.absences.add(member, lasts, node.world.now());
+    node.absences.add(member, duration, node.world.now());
     group
         .leadership()
         .filter(lead -> !node.absences.contains(node.self()))
@@ -70,40 +70,40 @@ public final class AbsenceNotices {
                         group.replica.arc,
                         group.replica.generation(),
                         group.replica.term(),
-                        lead.spares(member))));
+                        lead.canSpare(member))));
   }
 
   /** Any other message: a member that gave its word long ago is back. */
   void heardFrom(Peer member) {
     long since = node.world.now() - node.config.stop().within().toNanos();
-    if (!node.absences.isEmpty() && node.absences.isOlder(member, since)) {
-      node.absences.heardOf(member, node.ring.leafSet());
+    if (!node.absences.isEmpty() && node.absences.isAnnouncedBefore(member, since)) {
+      node.absences.markSeen(member, node.ring.leafSet());
     }
   }
 
   /** Tells every member that this node goes away for so long; zero: that it is back. */
-  public void tellOthers(Duration lasts) {
+  public void announce(Duration duration) {
     for (Peer member : group.replica.configuration().members()) {
       if (!node.isSelf(member)) {
-        send(member, node.self(), lasts);
+        send(member, node.self(), duration);
       }
     }
   }
 
   /** A new leader may not have heard of the members that are away. */
-  void tellLeader(Peer leader) {
+  void informLeader(Peer leader) {
     if (node.absences.isEmpty()) {
       return;
     }
     for (Peer member : group.replica.configuration().members()) {
-      Optional<Duration> left = node.absences.left(member, node.world.now());
+      Optional<Duration> left = node.absences.remaining(member, node.world.now());
       if (!node.isSelf(member) && !Configuration.same(member, leader)) {
-        left.ifPresent(lasts -> send(leader, member, lasts));
+        left.ifPresent(duration -> send(leader, member, duration));
       }
     }
   }
 
-  private void send(Peer to, Peer member, Duration lasts) {
+  private void send(Peer to, Peer member, Duration duration) {
     node.send(
         to,
         new MemberMessage.Away(
@@ -111,6 +111,6 @@ public final class AbsenceNotices {
             group.replica.generation(),
             group.replica.term(),
             member,
-            lasts.toMillis()));
+            duration.toMillis()));
   }
 }

@@ -34,9 +34,9 @@ public final class ArcHealthCheck {
   /** Returns the health of a group. */
   public static ArcHealth of(RaftGroup group) {
     ArcHealthCheck check = new ArcHealthCheck(group);
-    check.lookAtThisReplica();
-    check.lookAtMembers();
-    group.leadership().ifPresent(check::lookAtProgress);
+    check.checkLocalReplica();
+    check.checkMembers();
+    group.leadership().ifPresent(check::checkProgress);
     return check.verdict();
   }
 
@@ -80,7 +80,7 @@ public final class ArcHealthCheck {
     return problems.isEmpty() ? ArcHealth.OK : new ArcHealth(ArcHealth.State.DEGRADED, problems);
   }
 
-  private void lookAtThisReplica() {
+  private void checkLocalReplica() {
     Id self = node.self().id();
     if (group.replica.isBroken()) {
       problems.add("the disk of " + self.brief() + " has failed");
@@ -89,25 +89,25 @@ public final class ArcHealthCheck {
     } else if (group.replica.isRepairing()) {
       problems.add("damaged records are being mended at " + self.brief());
     }
-    if (node.room() != SpaceLevel.OK) {
+    if (node.spaceLevel() != SpaceLevel.OK) {
       problems.add(self.brief() + " is out of space");
     }
   }
 
-  private void lookAtMembers() {
+  private void checkMembers() {
     Availability availability = group.availability;
     for (Peer voter : now.voters()) {
       if (node.hasLostDisk(voter)) {
         problems.add(voter.id().brief() + " has lost its disk");
       } else if (node.isAwaited(voter)) {
         problems.add(voter.id().brief() + " is away, and expected back");
-      } else if (!availability.isThere(voter)) {
+      } else if (!availability.isReachable(voter)) {
         problems.add(voter.id().brief() + " is dead");
       } else if (availability.isBarred(voter)) {
         problems.add(voter.id().brief() + " " + UnavailableArc.BARRED);
       }
     }
-    long live = availability.countThere();
+    long live = availability.countReachable();
     if (live < now.majority()) {
       isServed = false;
       problems.add("no majority: %d of %d members live".formatted(live, now.voters().size()));
@@ -120,24 +120,24 @@ public final class ArcHealthCheck {
     }
   }
 
-  private void lookAtProgress(Leadership lead) {
+  private void checkProgress(Leadership lead) {
     int wanted = Math.min(node.config.replicas(), node.ring.leafSet().peers().size() + 1);
     if (now.voters().size() < wanted) {
       problems.add("%d members, not %d".formatted(now.voters().size(), wanted));
     }
     for (Peer peer : now.members()) {
-      lead.progress(peer).ifPresent(progress -> lookAt(peer, progress));
+      lead.progress(peer).ifPresent(progress -> checkMember(peer, progress));
     }
   }
 
-  private void lookAt(Peer peer, MemberProgress progress) {
+  private void checkMember(Peer peer, MemberProgress progress) {
     long lag = group.replica.log.last() - progress.match();
-    if (progress.isBeingFilled() || now.learns(peer)) {
+    if (progress.isInstallingSnapshot() || now.learns(peer)) {
       problems.add(peer.id().brief() + " is being filled");
     } else if (lag >= NOTABLE_LAG && !node.isGone(peer)) {
       problems.add("%s is %d entries behind".formatted(peer.id().brief(), lag));
     }
-    if (!progress.hasRoom()) {
+    if (!progress.hasSpace()) {
       problems.add(peer.id().brief() + " is out of space");
     }
   }

@@ -20,13 +20,13 @@ public final class Availability {
   /** How long a member that is no leaf may be silent; it is asked a few times meanwhile. */
   private static final Duration SILENCE = Duration.ofSeconds(15);
 
-  private static final Duration ASK_INTERVAL = Duration.ofSeconds(5);
+  private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
 
   private final RaftGroup group;
   private final ReplicationContext node;
-  private boolean out = true;
+  private boolean unavailable = true;
   private long since;
-  private long askedAt;
+  private long probedAt;
 
   /** Whether an operator was told that the arc is not served. */
   private boolean reported;
@@ -35,27 +35,27 @@ public final class Availability {
     this.group = group;
     this.node = group.replica.node;
     this.since = node.world.now();
-    this.askedAt = since;
+    this.probedAt = since;
   }
 
   /** Looks again. */
-  public void look() {
+  public void check() {
     boolean served = isServed();
-    if (!served && !out) {
+    if (!served && !unavailable) {
       since = node.world.now();
     }
     if (served && reported) {
       reported = false;
       node.world.report(group.replica.event("arc-served").with("after", seconds()));
     }
-    out = !served;
-    if (out
+    unavailable = !served;
+    if (unavailable
         && !reported
         && !group.replica.isBroken()
-        && lasts().compareTo(UnavailableArc.MAX_ELECTION_TIME) > 0) {
+        && duration().compareTo(UnavailableArc.MAX_ELECTION_TIME) > 0) {
       reported = true;
       List<Peer> there =
-          group.replica.configuration().voters().stream().filter(this::isThere).toList();
+          group.replica.configuration().voters().stream().filter(this::isReachable).toList();
       node.world.report(
           group
               .replica
@@ -66,53 +66,53 @@ public final class Availability {
     }
   }
 
-  private Duration lasts() {
+  private Duration duration() {
     return Duration.ofNanos(node.world.now() - since);
   }
 
   private String seconds() {
-    return lasts().toSeconds() + "s";
+    return duration().toSeconds() + "s";
   }
 
   /** Asks those that nothing else would show to be dead. */
-  public void ask() {
-    if (node.world.now() - askedAt < ASK_INTERVAL.toNanos()) {
+  public void probe() {
+    if (node.world.now() - probedAt < PROBE_INTERVAL.toNanos()) {
       return;
     }
-    askedAt = node.world.now();
+    probedAt = node.world.now();
     Optional<Leadership> lead = group.leadership();
     if (lead.isPresent()) {
       for (Peer voter : group.replica.configuration().voters()) {
-        if (!node.presence.isWatched(voter) && node.presence.isThere(voter)) {
-          lead.get().askForSign(voter);
+        if (!node.liveness.isWatched(voter) && node.liveness.isReachable(voter)) {
+          lead.get().probe(voter);
         }
       }
     } else if (group
         .replica
         .leader()
-        .filter(leader -> !node.presence.isWatched(leader))
+        .filter(leader -> !node.liveness.isWatched(leader))
         .isPresent()) {
-      group.election.doubtLeader();
+      group.election.pingLeader();
     }
   }
 
   /** What there is to report; nothing of a replica that is broken, for it knows nothing. */
   public Optional<UnavailableArc> report() {
-    look();
-    if (!out || group.replica.isBroken()) {
+    check();
+    if (!unavailable || group.replica.isBroken()) {
       return Optional.empty();
     }
     List<UnavailableArc.Member> members =
         group.replica.configuration().voters().stream()
-            .map(voter -> new UnavailableArc.Member(voter, isThere(voter), isBarred(voter)))
+            .map(voter -> new UnavailableArc.Member(voter, isReachable(voter), isBarred(voter)))
             .toList();
     return Optional.of(
-        new UnavailableArc(group.replica.arc, group.replica.range(), lasts(), members));
+        new UnavailableArc(group.replica.arc, group.replica.range(), duration(), members));
   }
 
   /** Whether a leader with a majority serves the arc. */
   boolean isServed() {
-    return isLed() && countThere() >= group.replica.configuration().majority();
+    return isLed() && countReachable() >= group.replica.configuration().majority();
   }
 
   /**
@@ -124,15 +124,15 @@ public final class Availability {
     if (lead.isPresent()) {
       return lead.get().isSettled();
     }
-    return group.replica.leader().filter(this::isThere).isPresent()
+    return group.replica.leader().filter(this::isReachable).isPresent()
         && (group.replica.isInstalling()
             || group.replica.log.termAt(group.replica.commit()) == group.replica.term());
   }
 
   /** How many voters are there, and may vote. */
-  long countThere() {
+  long countReachable() {
     return group.replica.configuration().voters().stream()
-        .filter(voter -> isThere(voter) && !isBarred(voter))
+        .filter(voter -> isReachable(voter) && !isBarred(voter))
         .count();
   }
 
@@ -142,12 +142,12 @@ public final class Availability {
   }
 
   /** Whether a member is there; of one that the ring does not watch its leader knows best. */
-  boolean isThere(Peer member) {
-    if (node.presence.isWatched(member)) {
+  boolean isReachable(Peer member) {
+    if (node.liveness.isWatched(member)) {
       return true;
     }
     long now = node.world.now();
-    return node.presence.isThere(member)
+    return node.liveness.isReachable(member)
         && group
             .leadership()
             .flatMap(lead -> lead.progress(member))

@@ -35,18 +35,18 @@ import java.util.function.Consumer;
  * Every node is asked by a message that is routed to its id. So only nodes of the ring answer, and
  * no address is dialled because a message has named it.
  *
- * <p>Invariant: at most {@value #MAX_ASKED} nodes are asked, each once; it ends once, when a useful
- * answer is confirmed, or no answer is outstanding.
+ * <p>Invariant: at most {@value #MAX_QUERIED} nodes are asked, each once; it ends once, when a
+ * useful answer is confirmed, or no answer is outstanding.
  */
 final class ConfigurationLookup {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
   private static final AskOptions ONCE = new AskOptions(TIMEOUT, TIMEOUT);
-  private static final int MAX_ASKED = 24;
+  private static final int MAX_QUERIED = 24;
 
   private final ReplicationContext node;
-  private final Terms terms;
+  private final Checks checks;
   private final Consumer<Optional<ConfigurationReport>> done;
-  private final Set<Id> asked = new LinkedHashSet<>();
+  private final Set<Id> queried = new LinkedHashSet<>();
   private final Set<Id> outstanding = new LinkedHashSet<>();
   private final Map<Id, ConfigurationReport> reports = new LinkedHashMap<>();
   private final Set<Id> silent = new LinkedHashSet<>();
@@ -66,7 +66,7 @@ final class ConfigurationLookup {
   private boolean over;
 
   /** What is asked, and what for. */
-  interface Terms {
+  interface Checks {
     long arc();
 
     /** Where it begins. */
@@ -84,7 +84,7 @@ final class ConfigurationLookup {
     /**
      * Whether a node cannot know any better than this one, so that it does not speak for others.
      */
-    boolean isAsLate(ConfigurationReport report);
+    boolean isEquallyStale(ConfigurationReport report);
 
     /** Whether a report, once confirmed, is what the lookup is made for. */
     boolean isUseful(ConfigurationReport report);
@@ -96,15 +96,15 @@ final class ConfigurationLookup {
    * @param done called once: the useful account that was confirmed, if there is one
    */
   ConfigurationLookup(
-      ReplicationContext node, Terms terms, Consumer<Optional<ConfigurationReport>> done) {
+      ReplicationContext node, Checks checks, Consumer<Optional<ConfigurationReport>> done) {
     this.node = node;
-    this.terms = terms;
+    this.checks = checks;
     this.done = done;
   }
 
   /** Asks the arc's owner and these nodes, and then the nodes that they name. */
   void begin(List<Peer> members) {
-    Id from = terms.from();
+    Id from = checks.from();
     boolean inSight = node.ring.leafSet().isWholeRing() || node.ring.leafSet().covers(from);
     authorities =
         inSight
@@ -115,26 +115,26 @@ final class ConfigurationLookup {
             : List.of(from);
     known =
         members.stream()
-            .filter(member -> !node.isSelf(member) && terms.knows(member))
+            .filter(member -> !node.isSelf(member) && checks.knows(member))
             .map(Peer::id)
             .toList();
-    authorities.forEach(this::ask);
-    members.forEach(member -> ask(member.id()));
+    authorities.forEach(this::query);
+    members.forEach(member -> query(member.id()));
     conclude();
   }
 
-  private void ask(Id target) {
-    if (!target.equals(node.self().id()) && asked.size() < MAX_ASKED && asked.add(target)) {
+  private void query(Id target) {
+    if (!target.equals(node.self().id()) && queried.size() < MAX_QUERIED && queried.add(target)) {
       outstanding.add(target);
       node.routing.ask(
           target,
-          new ClientMessage.ConfigurationRequest(terms.arc(), terms.from()),
+          new ClientMessage.ConfigurationRequest(checks.arc(), checks.from()),
           ONCE,
-          result -> answered(target, result));
+          result -> onReply(target, result));
     }
   }
 
-  private void answered(Id target, Result<Message> result) {
+  private void onReply(Id target, Result<Message> result) {
     outstanding.remove(target);
     if (over) {
       return;
@@ -150,18 +150,18 @@ final class ConfigurationLookup {
     answer
         .flatMap(ConfigurationReport::of)
         .filter(each -> each.by().id().equals(target) || authorities.contains(target))
-        .filter(terms::isAbout)
+        .filter(checks::isAbout)
         .ifPresent(
             each -> {
               reports.put(target, each);
-              each.members().forEach(member -> ask(member.id()));
+              each.members().forEach(member -> query(member.id()));
             });
     conclude();
   }
 
   private void conclude() {
     Optional<ConfigurationReport> useful =
-        byMajority().filter(terms::isUseful).or(() -> byOwner().filter(terms::isUseful));
+        byMajority().filter(checks::isUseful).or(() -> byOwner().filter(checks::isUseful));
     if (!over && (useful.isPresent() || outstanding.isEmpty())) {
       over = true;
       done.accept(useful);
@@ -174,7 +174,7 @@ final class ConfigurationLookup {
         return Optional.empty();
       }
       Optional<ConfigurationReport> report = Optional.ofNullable(reports.get(authority));
-      if (report.isPresent() && !terms.isAsLate(report.get())) {
+      if (report.isPresent() && !checks.isEquallyStale(report.get())) {
         return report;
       }
     }
@@ -195,10 +195,10 @@ final class ConfigurationLookup {
   private boolean isBacked(ConfigurationReport report, List<Peer> voters) {
     int majority = voters.size() / 2 + 1;
     List<Peer> backers = voters.stream().filter(voter -> backs(voter, report)).distinct().toList();
-    if (backers.stream().anyMatch(terms::knows)) {
+    if (backers.stream().anyMatch(checks::knows)) {
       return backers.size() >= majority;
     }
-    boolean own = terms.isKeptHere() && voters.stream().anyMatch(node::isSelf);
+    boolean own = checks.isKeptHere() && voters.stream().anyMatch(node::isSelf);
     return !backers.isEmpty() && backers.size() + (own ? 1 : 0) >= majority && knowOthersNoBetter();
   }
 
@@ -221,6 +221,6 @@ final class ConfigurationLookup {
         && known.stream().noneMatch(silent::contains)
         && authorities.stream().noneMatch(silent::contains)
         && reports.values().stream()
-            .noneMatch(each -> terms.knows(each.by()) && !terms.isAsLate(each));
+            .noneMatch(each -> checks.knows(each.by()) && !checks.isEquallyStale(each));
   }
 }

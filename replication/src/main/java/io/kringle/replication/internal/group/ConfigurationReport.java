@@ -16,8 +16,8 @@ record ConfigurationReport(ClientMessage.ConfigurationReply reply) {
   /** Returns empty if the node has no replica, or reports an invalid configuration. */
   static Optional<ConfigurationReport> of(Message answer) {
     return answer instanceof ClientMessage.ConfigurationReply reply
-            && reply.committed().isSound()
-            && reply.newest().isSound()
+            && reply.committed().isValid()
+            && reply.newest().isValid()
         ? Optional.of(new ConfigurationReport(reply))
         : Optional.empty();
   }
@@ -59,12 +59,12 @@ record ConfigurationReport(ClientMessage.ConfigurationReply reply) {
   }
 
   /** Returns the fence of a recovery that supersedes the replica, if the reply has one. */
-  Optional<RecoveryFence> claimOver(Replica replica) {
+  Optional<RecoveryFence> fenceOver(Replica replica) {
     return reply
         .committed()
-        .claim()
-        .filter(claim -> claim.isAbove(replica.generation()))
-        .filter(claim -> arc() == replica.arc || claim.range().covers(replica.range()));
+        .fence()
+        .filter(fence -> fence.isAbove(replica.generation()))
+        .filter(fence -> arc() == replica.arc || fence.range().covers(replica.range()));
   }
 
   /**
@@ -84,7 +84,7 @@ record ConfigurationReport(ClientMessage.ConfigurationReply reply) {
   }
 
   /** Returns whether a committed change has removed the replica from its group. */
-  boolean isWithout(Replica replica) {
+  boolean excludes(Replica replica) {
     return arc() == replica.arc
         && generation() >= replica.generation()
         && RecoveryFence.lineage(term()) == RecoveryFence.lineage(replica.term())

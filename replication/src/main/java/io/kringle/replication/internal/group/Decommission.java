@@ -60,7 +60,7 @@ public final class Decommission {
     done = Optional.of(whenDone);
     forced = force;
     deadline = node.world.now() + within.toNanos();
-    look();
+    poll();
   }
 
   /** The node stays, or stops in another way. */
@@ -78,7 +78,7 @@ public final class Decommission {
     callback.ifPresent(each -> each.accept(result));
   }
 
-  private void look() {
+  private void poll() {
     if (!isInFlight()) {
       return;
     }
@@ -98,15 +98,15 @@ public final class Decommission {
     } else {
       node.leavingPeers.add(node.self(), node.world.now());
       for (RaftGroup group : List.copyOf(groups.values())) {
-        sayGoodbye(group);
-        group.leadership().ifPresent(Leadership::govern);
+        announce(group);
+        group.leadership().ifPresent(Leadership::reconcile);
       }
-      node.world.after(POLL_INTERVAL, this::look);
+      node.world.after(POLL_INTERVAL, this::poll);
     }
   }
 
   /** Tells every member: whichever leads next must know it too. */
-  private void sayGoodbye(RaftGroup group) {
+  private void announce(RaftGroup group) {
     for (Peer member : group.replica.configuration().members()) {
       if (!node.isSelf(member)) {
         node.send(
@@ -121,7 +121,7 @@ public final class Decommission {
   public List<String> obstacles() {
     List<String> obstacles = new ArrayList<>();
     tooFew(this::stays).ifPresent(obstacles::add);
-    long torn = groups.values().stream().filter(this::isTorn).count();
+    long torn = groups.values().stream().filter(this::lacksQuorum).count();
     if (torn > 0) {
       obstacles.add("%d of the arcs kept here have no majority of their members".formatted(torn));
     }
@@ -141,7 +141,7 @@ public final class Decommission {
   }
 
   private boolean stays(Peer leaf) {
-    return !node.isGone(leaf) && !node.isGoing(leaf);
+    return !node.isGone(leaf) && !node.isDeparting(leaf);
   }
 
   /**
@@ -155,7 +155,7 @@ public final class Decommission {
             && leaf.id().compareTo(node.self().id()) > 0);
   }
 
-  private boolean isTorn(RaftGroup group) {
+  private boolean lacksQuorum(RaftGroup group) {
     Configuration now = group.replica.configuration();
     return now.voters().stream().filter(voter -> !node.isGone(voter)).count() < now.majority();
   }

@@ -42,17 +42,17 @@ import org.slf4j.LoggerFactory;
  * two voters, where nothing is decided without the other one, which has everything. A node gives
  * its records up only if in each of its groups a majority of voters with sound disks is left.
  */
-public final class DiskCheck implements ReplicationContext.Promises {
+public final class DiskCheck implements ReplicationContext.PromiseGate {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCheck.class);
 
   /** How long more than a majority is waited for: an election takes as long to begin. */
-  private static final Duration FOR_THE_REST = Duration.ofMillis(200);
+  private static final Duration GRACE_PERIOD = Duration.ofMillis(200);
 
   /** Voters that have not answered by then may have been replaced. */
-  private static final Duration IN_VAIN = Duration.ofSeconds(2);
+  private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
-  private static final long FIRST_TIMEOUT = 300;
-  private static final long LAST_TIMEOUT = 2_000;
+  private static final long MIN_RETRY_MILLIS = 300;
+  private static final long MAX_RETRY_MILLIS = 2_000;
 
   /** After that a node in doubt goes on, though some may yet come back that have what it lacks. */
   private static final Duration MAX_DOUBT = Duration.ofMinutes(5);
@@ -72,7 +72,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
         throw new IllegalStateException(reason);
       };
 
-  private long life;
+  private long bootId;
   private long start;
   private long startedAt;
 
@@ -80,7 +80,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
    * The voters of this node's groups, and while it is in doubt their leaders. A voter that has
    * begun anew is another: some groups may have the one, and others the other yet.
    */
-  private final Map<Name, Fellow> fellows = new LinkedHashMap<>();
+  private final Map<Incarnation, Witness> witnesses = new LinkedHashMap<>();
 
   /** Arcs of before the start for which too few have answered. */
   private final Set<Long> closed = new TreeSet<>();
@@ -97,15 +97,15 @@ public final class DiskCheck implements ReplicationContext.Promises {
   private long known;
 
   private Optional<Long> doubtedAt = Optional.empty();
-  private boolean goesOn;
+  private boolean lossAccepted;
   private boolean over;
   private Timer timer = NONE;
-  private long timeout = FIRST_TIMEOUT;
+  private long timeout = MIN_RETRY_MILLIS;
 
   /** One life of a node. */
-  record Name(Id id, long incarnation) {
-    static Name of(Peer peer) {
-      return new Name(peer.id(), peer.incarnation());
+  record Incarnation(Id id, long incarnation) {
+    static Incarnation of(Peer peer) {
+      return new Incarnation(peer.id(), peer.incarnation());
     }
   }
 
@@ -115,14 +115,14 @@ public final class DiskCheck implements ReplicationContext.Promises {
    * A voter or leader that is asked, since when, what it has last said of its own disk, and which
    * arcs it leads that do without this node's records.
    */
-  private record Fellow(
-      Peer peer, long askedAt, Optional<DiskIntegrity> answer, List<Long> sparing) {
+  private record Witness(
+      Peer peer, long sentAt, Optional<DiskIntegrity> answer, List<Long> sparing) {
     boolean hasAnswered() {
       return answer.isPresent();
     }
 
-    boolean is(DiskIntegrity soundness) {
-      return answer.filter(soundness::equals).isPresent();
+    boolean is(DiskIntegrity integrity) {
+      return answer.filter(integrity::equals).isPresent();
     }
   }
 
@@ -148,7 +148,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   /** The storage was read, and nothing said yet. */
   public void begin() {
-    life = node.world.random().nextLong();
+    bootId = node.world.random().nextLong();
     Optional<DiskState> doubt = node.memberDisks.ownDoubt();
     start = doubt.map(DiskState::start).orElseGet(node.storage::sequence);
     known = doubt.map(DiskState::sequence).orElse(0L);
@@ -159,54 +159,55 @@ public final class DiskCheck implements ReplicationContext.Promises {
       }
     }
     if (!closed.isEmpty() || isInDoubt()) {
-      node.world.after(FOR_THE_REST, this::look);
-      look();
+      node.world.after(GRACE_PERIOD, this::evaluate);
+      evaluate();
     }
   }
 
   /** A leader has offered an arc. Its voters may know more of this node than those of others. */
   public void offered(RaftGroup group) {
-    offered.put(group.replica.arc, node.world.now() + FOR_THE_REST.toNanos());
-    node.world.after(FOR_THE_REST, this::look);
-    look();
+    offered.put(group.replica.arc, node.world.now() + GRACE_PERIOD.toNanos());
+    node.world.after(GRACE_PERIOD, this::evaluate);
+    evaluate();
   }
 
   // ---- asking
 
-  private void askAll() {
+  private void queryAll() {
     timer.cancel();
     timer = NONE;
-    fellows.values().removeIf(each -> !isFellow(each.peer()));
+    witnesses.values().removeIf(each -> !isGroupMember(each.peer()));
     if (isInDoubt()) {
-      voting().map(this::leaderOf).filter(peer -> !node.isSelf(peer)).forEach(this::fellow);
+      voting().map(this::leaderOf).filter(peer -> !node.isSelf(peer)).forEach(this::witness);
     }
-    for (Fellow each : List.copyOf(fellows.values())) {
+    for (Witness each : List.copyOf(witnesses.values())) {
       if (!each.hasAnswered() || isInDoubt()) {
-        ask(each);
+        query(each);
       }
     }
-    look();
+    evaluate();
   }
 
-  private void ask(Fellow fellow) {
-    node.transmit(fellow.peer(), new DiskMessage.RestartNotice(life, start, goesOn, isInDoubt()));
+  private void query(Witness witness) {
+    node.transmit(
+        witness.peer(), new DiskMessage.RestartNotice(bootId, start, lossAccepted, isInDoubt()));
     if (timer == NONE) {
-      timer = node.world.after(Duration.ofMillis(timeout), this::askAll);
-      timeout = Math.min(LAST_TIMEOUT, 2 * timeout);
+      timer = node.world.after(Duration.ofMillis(timeout), this::queryAll);
+      timeout = Math.min(MAX_RETRY_MILLIS, 2 * timeout);
     }
   }
 
   /** The voters beside this node. Those that were not asked yet are asked now, all at once. */
-  private List<Fellow> others(Configuration group) {
-    return group.voters().stream().filter(voter -> !node.isSelf(voter)).map(this::fellow).toList();
+  private List<Witness> others(Configuration group) {
+    return group.voters().stream().filter(voter -> !node.isSelf(voter)).map(this::witness).toList();
   }
 
-  private Fellow fellow(Peer peer) {
-    Fellow found = fellows.get(Name.of(peer));
+  private Witness witness(Peer peer) {
+    Witness found = witnesses.get(Incarnation.of(peer));
     if (found == null) {
-      found = new Fellow(peer, node.world.now(), Optional.empty(), List.of());
-      fellows.put(Name.of(peer), found);
-      ask(found);
+      found = new Witness(peer, node.world.now(), Optional.empty(), List.of());
+      witnesses.put(Incarnation.of(peer), found);
+      query(found);
     }
     return found;
   }
@@ -215,7 +216,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   /** Tells it to a member: now, or once that may be, as if the network had held it back. */
   @Override
-  public void tell(Peer member, ReplicationMessage.Promise promise) {
+  public void send(Peer member, ReplicationMessage.Promise promise) {
     if (over || (isInDoubt() && !isOfPair(promise.arc()))) {
       return;
     }
@@ -230,9 +231,9 @@ public final class DiskCheck implements ReplicationContext.Promises {
   }
 
   /** Whether the voters that this node knows of an arc have left it waiting for long. */
-  public boolean waitsInVain(long arc) {
+  public boolean isStalled(long arc) {
     return (isInDoubt() || closed.contains(arc))
-        && node.world.now() - startedAt >= IN_VAIN.toNanos();
+        && node.world.now() - startedAt >= STALL_TIMEOUT.toNanos();
   }
 
   private boolean isClosed(long arc) {
@@ -256,15 +257,15 @@ public final class DiskCheck implements ReplicationContext.Promises {
   }
 
   DiskState state() {
-    return new DiskState(life, start, node.storage.sequence());
+    return new DiskState(bootId, start, node.storage.sequence());
   }
 
   /** Whether something is missing, and it is not decided yet what follows. */
   private boolean isInDoubt() {
-    return known > start && !goesOn;
+    return known > start && !lossAccepted;
   }
 
-  DiskIntegrity soundness() {
+  DiskIntegrity integrity() {
     if (known > start) {
       return DiskIntegrity.DOUBTED;
     }
@@ -284,10 +285,10 @@ public final class DiskCheck implements ReplicationContext.Promises {
   // ---- what is heard
 
   /** Asks a peer that has just restarted again, unless it has replied. */
-  void askAgain(Peer peer) {
-    Fellow fellow = fellows.get(Name.of(peer));
-    if (fellow != null && !fellow.hasAnswered()) {
-      ask(fellow);
+  void queryAgain(Peer peer) {
+    Witness witness = witnesses.get(Incarnation.of(peer));
+    if (witness != null && !witness.hasAnswered()) {
+      query(witness);
     }
   }
 
@@ -296,26 +297,26 @@ public final class DiskCheck implements ReplicationContext.Promises {
    * doubt on a disk that holds any, and those that were asked: an answer counts whole or not at
    * all.
    */
-  public void recalled(Peer from, DiskMessage.RestartReply message) {
-    if (message.life() != life) {
+  public void onRestartReply(Peer from, DiskMessage.RestartReply message) {
+    if (message.bootId() != bootId) {
       return;
     }
-    fellows.computeIfPresent(
-        Name.of(from),
+    witnesses.computeIfPresent(
+        Incarnation.of(from),
         (name, old) ->
-            new Fellow(old.peer(), old.askedAt(), Optional.of(message.disk()), message.sparing()));
-    if (fellows.containsKey(Name.of(from)) || isFellow(from) || groups.isEmpty()) {
-      if (message.sequence() > start && goesOn) {
-        node.transmit(from, new DiskMessage.RestartNotice(life, start, true, false));
+            new Witness(old.peer(), old.sentAt(), Optional.of(message.disk()), message.sparing()));
+    if (witnesses.containsKey(Incarnation.of(from)) || isGroupMember(from) || groups.isEmpty()) {
+      if (message.sequence() > start && lossAccepted) {
+        node.transmit(from, new DiskMessage.RestartNotice(bootId, start, true, false));
       } else if (message.sequence() > known) {
         known = message.sequence();
       }
     }
-    look();
+    evaluate();
   }
 
-  private boolean isFellow(Peer peer) {
-    return node.replicas.isFellow(peer.id(), peer.incarnation())
+  private boolean isGroupMember(Peer peer) {
+    return node.replicas.isGroupMember(peer.id(), peer.incarnation())
         || groups.stream()
             .flatMap(group -> later.apply(group).stream())
             .anyMatch(configuration -> configuration.votes(peer));
@@ -323,7 +324,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   // ---- what follows
 
-  private void look() {
+  private void evaluate() {
     if (over) {
       return;
     }
@@ -336,7 +337,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   /** Arcs of which enough have answered are taken part in. */
   private void open() {
-    boolean isLate = node.world.now() - startedAt >= FOR_THE_REST.toNanos();
+    boolean isLate = node.world.now() - startedAt >= GRACE_PERIOD.toNanos();
     Set<Long> still = new TreeSet<>();
     for (RaftGroup group : groups) {
       if (closed.contains(group.replica.arc) && !isOpen(group, isLate)) {
@@ -348,7 +349,7 @@ public final class DiskCheck implements ReplicationContext.Promises {
     if (isOpened) {
       List<Held> waiting = List.copyOf(held);
       held.clear();
-      waiting.forEach(each -> tell(each.member(), each.promise()));
+      waiting.forEach(each -> send(each.member(), each.promise()));
     }
   }
 
@@ -373,33 +374,33 @@ public final class DiskCheck implements ReplicationContext.Promises {
 
   /** Whether most of the voters have answered, and the rest have had the time. */
   private boolean isHeard(Configuration group) {
-    long askedBy = node.world.now() - FOR_THE_REST.toNanos();
+    long askedBy = node.world.now() - GRACE_PERIOD.toNanos();
     return hasMajority(group)
-        && others(group).stream().allMatch(each -> each.hasAnswered() || each.askedAt() <= askedBy);
+        && others(group).stream().allMatch(each -> each.hasAnswered() || each.sentAt() <= askedBy);
   }
 
   private boolean haveAllAnswered(Configuration group) {
-    return others(group).stream().allMatch(Fellow::hasAnswered);
+    return others(group).stream().allMatch(Witness::hasAnswered);
   }
 
   private boolean hasMajority(Configuration group) {
     int own = group.votes(node.self()) ? 1 : 0;
-    return others(group).stream().filter(Fellow::hasAnswered).count() + own >= group.majority();
+    return others(group).stream().filter(Witness::hasAnswered).count() + own >= group.majority();
   }
 
   private void decide() {
     if (doubtedAt.isEmpty()) {
       doubtedAt = Optional.of(node.world.now());
       held.clear();
-      node.memberDisks.doubtOwn(Optional.of(new DiskState(life, start, known)), node.storage);
+      node.memberDisks.setOwnDoubt(Optional.of(new DiskState(bootId, start, known)), node.storage);
       LOG.warn("{}: {}", node.self(), reason());
-      askAll();
+      queryAll();
     } else if (isMajorityLeft()) {
       over = true;
       timer.cancel();
       outdated.accept(reason());
     } else if (node.world.now() - doubtedAt.get() >= MAX_DOUBT.toNanos() || isIrreplaceable()) {
-      goOn();
+      acceptLoss();
     }
   }
 
@@ -412,18 +413,18 @@ public final class DiskCheck implements ReplicationContext.Promises {
         .allMatch(
             group ->
                 isSparedByLeader(group)
-                    || isSound(List.of(group.replica.configuration()))
-                    || isSound(later.apply(group)));
+                    || isValid(List.of(group.replica.configuration()))
+                    || isValid(later.apply(group)));
   }
 
-  private boolean isSound(List<Configuration> configurations) {
+  private boolean isValid(List<Configuration> configurations) {
     return !configurations.isEmpty()
         && configurations.stream()
-            .allMatch(group -> isMajority(group, fellow -> fellow.is(DiskIntegrity.SOUND)));
+            .allMatch(group -> isMajority(group, witness -> witness.is(DiskIntegrity.SOUND)));
   }
 
   private boolean isSparedByLeader(RaftGroup group) {
-    return fellows.values().stream()
+    return witnesses.values().stream()
         .anyMatch(
             each -> each.is(DiskIntegrity.SOUND) && each.sparing().contains(group.replica.arc));
   }
@@ -448,33 +449,33 @@ public final class DiskCheck implements ReplicationContext.Promises {
             .toList();
     return larger.isEmpty()
         || !larger.stream()
-            .allMatch(group -> isMajority(group, fellow -> !fellow.is(DiskIntegrity.DOUBTED)));
+            .allMatch(group -> isMajority(group, witness -> !witness.is(DiskIntegrity.DOUBTED)));
   }
 
   private Stream<RaftGroup> voting() {
     return groups.stream().filter(group -> group.replica.configuration().votes(node.self()));
   }
 
-  private boolean isMajority(Configuration group, Predicate<Fellow> kind) {
+  private boolean isMajority(Configuration group, Predicate<Witness> kind) {
     return others(group).stream().filter(kind).count() >= group.majority();
   }
 
   /** An operator has recovered an arc from this disk, and so accepts the disk as it is. */
   public void accept() {
     if (isInDoubt() && !over) {
-      goOn();
+      acceptLoss();
     }
   }
 
   /** As after a power cut of all at once: too few have more to replace this node's disk by. */
-  private void goOn() {
+  private void acceptLoss() {
     LOG.warn(
         "{}: {}; the node goes on with what it has, as too few others have everything",
         node.self(),
         reason());
-    goesOn = true;
-    node.memberDisks.doubtOwn(Optional.empty(), node.storage);
-    fellows.values().forEach(this::ask);
-    look();
+    lossAccepted = true;
+    node.memberDisks.setOwnDoubt(Optional.empty(), node.storage);
+    witnesses.values().forEach(this::query);
+    evaluate();
   }
 }

@@ -25,47 +25,47 @@ public final class DiskGossip {
   private final ReplicationContext node;
 
   /** What the voters of each arc that this node leads were told last. */
-  private final Map<Long, List<DiskReport>> told = new TreeMap<>();
+  private final Map<Long, List<DiskReport>> sent = new TreeMap<>();
 
-  private long toldAt;
+  private long sentAt;
 
   public DiskGossip(ReplicationContext node) {
     this.node = node;
   }
 
   /** Tells what is new to the voters of the groups that this node leads, if it is time for that. */
-  public void tell(Collection<RaftGroup> groups) {
-    if (node.world.now() - toldAt < PERIOD.toNanos()) {
+  public void send(Collection<RaftGroup> groups) {
+    if (node.world.now() - sentAt < PERIOD.toNanos()) {
       return;
     }
-    toldAt = node.world.now();
+    sentAt = node.world.now();
     Set<Long> led = new TreeSet<>();
     for (RaftGroup group : groups) {
       if (group.replica.isLeader()) {
         led.add(group.replica.arc);
-        tell(group);
+        send(group);
       }
     }
-    told.keySet().retainAll(led);
+    sent.keySet().retainAll(led);
   }
 
-  private void tell(RaftGroup group) {
+  private void send(RaftGroup group) {
     List<Peer> others =
         group.replica.configuration().voters().stream()
             .filter(voter -> !node.isSelf(voter))
             .toList();
     List<DiskReport> heard = node.memberDisks.of(others);
-    if (others.size() > 1 && !heard.equals(told.put(group.replica.arc, heard))) {
+    if (others.size() > 1 && !heard.equals(sent.put(group.replica.arc, heard))) {
       others.forEach(voter -> node.transmit(voter, new DiskMessage.DiskReports(heard)));
     }
   }
 
   /** A fellow member tells it of others. */
   public void received(Peer from, DiskMessage.DiskReports message) {
-    if (node.replicas.isFellow(from.id(), from.incarnation())) {
+    if (node.replicas.isGroupMember(from.id(), from.incarnation())) {
       message.members().stream()
           .filter(each -> !each.id().equals(node.self().id()))
-          .forEach(node.memberDisks::told);
+          .forEach(node.memberDisks::merge);
     }
   }
 }

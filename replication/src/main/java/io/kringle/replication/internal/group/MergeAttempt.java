@@ -29,7 +29,7 @@ final class MergeAttempt {
   private final long rightTerm;
   private final long since;
   private long prepared;
-  private boolean isToldCommit;
+  private boolean isCommitSent;
   private boolean isInFlight = true;
 
   /** An attempt that has not begun, of a node that leads both. */
@@ -50,7 +50,7 @@ final class MergeAttempt {
   void begin() {
     leading(right).change(new Entry.PrepareMerge(rightTerm, left.replica.arc, leftTerm));
     prepared = right.replica.log.last();
-    node.world.after(STEP, this::goOn);
+    node.world.after(STEP, this::step);
   }
 
   private static Leadership leading(RaftGroup group) {
@@ -61,14 +61,14 @@ final class MergeAttempt {
     return group.replica.isAlive() && group.replica.isLeader() && group.replica.term() == term;
   }
 
-  private void goOn() {
+  private void step() {
     boolean isPrepared = isLed(right, rightTerm) && right.replica.applied() >= prepared;
     if (!isLed(left, leftTerm)) {
       isInFlight = false;
     } else if (!isLed(right, rightTerm)) {
       isInFlight = false;
       left.election.leaderLost();
-    } else if (isPrepared && haveAllEverything() && isUnchanged()) {
+    } else if (isPrepared && allVotersCaughtUp() && isUnchanged()) {
       isInFlight = false;
       decide();
     } else if (isPrepared && node.world.now() - since > TIMEOUT_NANOS) {
@@ -76,11 +76,11 @@ final class MergeAttempt {
       leading(right).change(new Entry.RollbackMerge(rightTerm));
       awaitRollback(right.replica.log.last());
     } else {
-      if (isPrepared && !isToldCommit) {
-        isToldCommit = true;
-        leading(right).tellCommit();
+      if (isPrepared && !isCommitSent) {
+        isCommitSent = true;
+        leading(right).broadcastCommit();
       }
-      node.world.after(STEP, this::goOn);
+      node.world.after(STEP, this::step);
     }
   }
 
@@ -96,7 +96,7 @@ final class MergeAttempt {
     }
   }
 
-  private boolean haveAllEverything() {
+  private boolean allVotersCaughtUp() {
     for (Peer voter : right.replica.configuration().voters()) {
       boolean hasAll =
           node.isSelf(voter)

@@ -33,13 +33,13 @@ public final class Merger {
   }
 
   /** Begins to merge two arcs, if there are any. */
-  public void look() {
+  public void check() {
     inFlight = inFlight.filter(MergeAttempt::isInFlight);
     boolean isReady =
         inFlight.isEmpty()
             && !node.config.mergeAfter().isZero()
-            && node.room() == SpaceLevel.OK
-            && !node.isGoing(node.self());
+            && node.spaceLevel() == SpaceLevel.OK
+            && !node.isDeparting(node.self());
     if (!isReady) {
       return;
     }
@@ -64,14 +64,14 @@ public final class Merger {
   }
 
   private boolean mayMerge(RaftGroup left, RaftGroup right) {
-    return isCalm(left)
-        && isCalm(right)
+    return isStable(left)
+        && isStable(right)
         && haveSameMembers(left.replica.configuration(), right.replica.configuration())
         && belongTogether(left.replica, right.replica);
   }
 
   /** Whether an arc is led as it should be, by members that have everything, for long enough. */
-  private boolean isCalm(RaftGroup group) {
+  private boolean isStable(RaftGroup group) {
     Optional<Leadership> leadership = group.leadership();
     Replica replica = group.replica;
     return leadership.isPresent()
@@ -85,18 +85,18 @@ public final class Merger {
 
   private boolean isReady(Leadership leadership, Peer voter) {
     return !node.isGone(voter)
-        && !node.isGoing(voter)
+        && !node.isDeparting(voter)
         && leadership
             .progress(voter)
             .filter(MemberProgress::isMergeable)
-            .filter(MemberProgress::hasRoom)
+            .filter(MemberProgress::hasSpace)
             .isPresent();
   }
 
   private static boolean haveSameMembers(Configuration left, Configuration right) {
     return left.voters().size() == right.voters().size()
         && left.voters().stream().allMatch(right::votes)
-        && left.claim().equals(right.claim())
+        && left.fence().equals(right.fence())
         && RecoveryFence.lineage(left.generation()) == RecoveryFence.lineage(right.generation())
         && RecoveryFence.lineage(Math.max(left.generation(), right.generation()) + MAX_CHANGES)
             == RecoveryFence.lineage(left.generation());
@@ -109,9 +109,9 @@ public final class Merger {
     if (!around.hasOneOwner(new Arc(left.range().from(), right.range().to()))) {
       return false;
     }
-    List<Peer> keepers = around.keepers(left.range().from(), node.config.replicas());
-    return keepers.size() == members.voters().size()
-        && node.isSelf(keepers.get(0))
-        && keepers.stream().allMatch(members::votes);
+    List<Peer> desired = around.desiredReplicas(left.range().from(), node.config.replicas());
+    return desired.size() == members.voters().size()
+        && node.isSelf(desired.get(0))
+        && desired.stream().allMatch(members::votes);
   }
 }

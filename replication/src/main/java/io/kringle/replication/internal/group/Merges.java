@@ -44,7 +44,7 @@ public final class Merges {
   }
 
   /** The replica of the left arc has applied the merge. */
-  public void carryOut(PastMerge merge, Entry.CommitMerge entry) {
+  public void apply(PastMerge merge, Entry.CommitMerge entry) {
     Replica left = Objects.requireNonNull(groups.get(merge.left())).replica;
     boolean leads = left.isLeader();
     if (leads) {
@@ -54,7 +54,7 @@ public final class Merges {
               .with("whole", "%016x".formatted(merge.number())));
     }
     Optional<ArcMeta> whole = right(entry).map(right -> whole(merge, entry, left, right));
-    ArcMeta meta = whole.orElseGet(() -> toBeFilled(merge));
+    ArcMeta meta = whole.orElseGet(() -> emptyMeta(merge));
     replace(merge, ended(merge), List.of(new SkippedArc(merge.number(), meta)), leads);
   }
 
@@ -71,8 +71,8 @@ public final class Merges {
         .filter(replica -> !replica.isInstalling() && replica.applied() >= entry.prepared());
   }
 
-  private static ArcMeta toBeFilled(PastMerge merge) {
-    return ArcMeta.toBeFilled(merge.whole(), merge.term());
+  private static ArcMeta emptyMeta(PastMerge merge) {
+    return ArcMeta.awaitingSnapshot(merge.whole(), merge.term());
   }
 
   private static ArcMeta whole(
@@ -84,8 +84,8 @@ public final class Merges {
         term,
         index,
         new TombstoneWatermark(
-            Math.max(left.floor().index(), right.floor().index()),
-            Math.max(left.floor().version(), right.floor().version())),
+            Math.max(left.watermark().index(), right.watermark().index()),
+            Math.max(left.watermark().version(), right.watermark().version())),
         // Records must not expire too soon; by the later time of both they might.
         Math.min(left.clock.now(), right.clock.now()));
   }
@@ -102,14 +102,14 @@ public final class Merges {
    * @param arc one of the two
    * @param splits which that had been through: this node may have missed these as well
    */
-  public void heard(PastMerge merge, long arc, List<PastSplit> splits) {
+  public void learn(PastMerge merge, long arc, List<PastSplit> splits) {
     @Nullable RaftGroup left = groups.get(merge.left());
     if (left != null && left.replica.isAlive()) {
       left.applyKnown(merge.index(), merge.term());
     }
     known.keySet().retainAll(groups.keySet());
     @Nullable RaftGroup late = groups.get(arc);
-    if (late == null || !merge.whole().isSound()) {
+    if (late == null || !merge.whole().isValid()) {
       return;
     }
     List<SkippedArc> successors = successors(late.replica, merge, splits);
@@ -117,7 +117,7 @@ public final class Merges {
         late.replica.range().firstOutside(successors.stream().map(SkippedArc::range).toList());
     if (gap.isPresent()) {
       known.put(arc, successors);
-      staleReplicas.askWhichArcHas(gap.get(), late);
+      staleReplicas.findArcOf(gap.get(), late);
     } else {
       List<RaftGroup> over =
           ended(merge).stream()
@@ -134,7 +134,7 @@ public final class Merges {
    */
   private List<SkippedArc> successors(Replica late, PastMerge merge, List<PastSplit> splits) {
     List<SkippedArc> all = new ArrayList<>(known.getOrDefault(late.arc, List.of()));
-    all.add(new SkippedArc(merge.number(), toBeFilled(merge)));
+    all.add(new SkippedArc(merge.number(), emptyMeta(merge)));
     all.addAll(SkippedArc.halves(late, splits));
     all.sort(
         Comparator.comparing((SkippedArc each) -> each.meta().configuration().generation())

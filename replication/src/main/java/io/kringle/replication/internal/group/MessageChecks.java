@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param isInQuestion whether the replica has asked its members in vain for a while
  */
 record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, boolean isInQuestion)
-    implements ConfigurationLookup.Terms {
+    implements ConfigurationLookup.Checks {
 
   @Override
   public long arc() {
@@ -43,7 +43,7 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
   public boolean isAbout(ConfigurationReport report) {
     return report.arc() == group.replica.arc
         || successor(report).isPresent()
-        || report.claimOver(group.replica).isPresent();
+        || report.fenceOver(group.replica).isPresent();
   }
 
   /** The arc that has taken over in truth, if the sender says that one has. */
@@ -53,7 +53,7 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
 
   @Override
   public boolean knows(Peer voter) {
-    return group.replica.configurations.know(voter);
+    return group.replica.configurations.contains(voter);
   }
 
   @Override
@@ -66,7 +66,7 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
    * now, or which arc has its place. Each would only keep the others from finding out.
    */
   @Override
-  public boolean isAsLate(ConfigurationReport report) {
+  public boolean isEquallyStale(ConfigurationReport report) {
     return isInQuestion
         && (allegedSuccessor().isPresent() || message.generation() > report.generation())
         && group.replica.leader().isEmpty()
@@ -80,8 +80,8 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
         report.names(sender)
             && SenderVerification.isInReach(group, message, report.term(), report.generation());
     return isNews
-        || report.isWithout(group.replica)
+        || report.excludes(group.replica)
         || successor(report).isPresent()
-        || report.claimOver(group.replica).isPresent();
+        || report.fenceOver(group.replica).isPresent();
   }
 }

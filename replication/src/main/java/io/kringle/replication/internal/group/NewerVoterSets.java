@@ -29,34 +29,34 @@ public final class NewerVoterSets {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
   private final ReplicationContext node;
-  private final Set<Question> askedLately = new HashSet<>();
+  private final Set<Query> recentQueries = new HashSet<>();
   private final Map<Long, ClientMessage.ConfigurationReply> latest = new TreeMap<>();
 
-  private record Question(long arc, Id member) {}
+  private record Query(long arc, Id member) {}
 
   public NewerVoterSets(ReplicationContext node) {
     this.node = node;
   }
 
   /** Asks a node that is known or confirmed to be a member. */
-  public void ask(RaftGroup group, Peer member) {
-    Question request = new Question(group.replica.arc, member.id());
-    if (askedLately.add(request)) {
-      node.world.after(TIMEOUT, () -> askedLately.remove(request));
+  public void query(RaftGroup group, Peer member) {
+    Query request = new Query(group.replica.arc, member.id());
+    if (recentQueries.add(request)) {
+      node.world.after(TIMEOUT, () -> recentQueries.remove(request));
       node.routing.ask(
           member,
           new ClientMessage.ConfigurationRequest(request.arc(), group.replica.range().from()),
           new AskOptions(TIMEOUT, TIMEOUT),
-          result -> answered(request.arc(), result));
+          result -> onReply(request.arc(), result));
     }
   }
 
-  private void answered(long arc, Result<Message> result) {
+  private void onReply(long arc, Result<Message> result) {
     if (result instanceof Result.Ok<Message> ok) {
       ConfigurationReport.of(ok.value())
           .map(ConfigurationReport::reply)
-          .filter(told -> told.arc() == arc)
-          .ifPresent(told -> latest.merge(arc, told, NewerVoterSets::later));
+          .filter(reply -> reply.arc() == arc)
+          .ifPresent(reply -> latest.merge(arc, reply, NewerVoterSets::later));
     }
   }
 
@@ -69,13 +69,13 @@ public final class NewerVoterSets {
   public List<Configuration> of(RaftGroup group) {
     long applied = group.replica.configurations.applied().generation();
     return Stream.ofNullable(latest.get(group.replica.arc))
-        .flatMap(told -> Stream.of(told.committed(), told.newest()))
+        .flatMap(reply -> Stream.of(reply.committed(), reply.newest()))
         .filter(each -> each.generation() >= applied)
         .toList();
   }
 
   /** Forgets the answers about all other arcs. */
-  public void keep(Predicate<Long> arcs) {
+  public void retain(Predicate<Long> arcs) {
     latest.keySet().removeIf(arcs.negate());
   }
 }

@@ -9,7 +9,7 @@ import io.kringle.ring.Peer;
  * node that is reached by routing is of this ring.
  */
 record OfferChecks(Peer self, Peer sender, SnapshotMessage.InstallSnapshot offer)
-    implements ConfigurationLookup.Terms {
+    implements ConfigurationLookup.Checks {
 
   @Override
   public long arc() {
@@ -37,7 +37,7 @@ record OfferChecks(Peer self, Peer sender, SnapshotMessage.InstallSnapshot offer
   }
 
   @Override
-  public boolean isAsLate(ConfigurationReport report) {
+  public boolean isEquallyStale(ConfigurationReport report) {
     return false;
   }
 
@@ -46,6 +46,6 @@ record OfferChecks(Peer self, Peer sender, SnapshotMessage.InstallSnapshot offer
     return report.reply().newest().generation() >= offer.configuration().generation()
         && report.names(sender)
         && report.names(self)
-        && offer.term() - report.term() <= SenderVerification.REACH;
+        && offer.term() - report.term() <= SenderVerification.MAX_TERM_JUMP;
   }
 }

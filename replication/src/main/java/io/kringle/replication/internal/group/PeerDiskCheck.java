@@ -23,7 +23,7 @@ public final class PeerDiskCheck {
   /** The two-voter arcs in which a member is trusted although its disk has lost writes. */
   private final Set<Relied> relied = new LinkedHashSet<>();
 
-  private record Relied(DiskCheck.Name member, long life, long arc) {}
+  private record Relied(DiskCheck.Incarnation member, long bootId, long arc) {}
 
   public PeerDiskCheck(ReplicationContext node, Collection<RaftGroup> groups, DiskCheck own) {
     this.node = node;
@@ -36,57 +36,57 @@ public final class PeerDiskCheck {
     if (promise.disk().isEmpty()) {
       return true;
     }
-    long itsLife = promise.disk().get().life();
-    Optional<Long> lost = node.memberDisks.lost(from, promise.disk().get());
+    long peerBootId = promise.disk().get().bootId();
+    Optional<Long> lost = node.memberDisks.checkForLoss(from, promise.disk().get());
     if (lost.isEmpty()) {
       return true;
     }
     Optional<RaftGroup> pair = own.pair(promise.arc(), from);
     if (pair.isPresent()) {
-      rely(pair.get(), from, itsLife);
+      rely(pair.get(), from, peerBootId);
     } else {
-      recall(from, itsLife, lost.get());
+      reply(from, peerBootId, lost.get());
     }
     return pair.isPresent();
   }
 
   /** From here on; of what its log had before, nothing is known. */
-  private void rely(RaftGroup pair, Peer member, long itsLife) {
-    Relied now = new Relied(DiskCheck.Name.of(member), itsLife, pair.replica.arc);
+  private void rely(RaftGroup pair, Peer member, long peerBootId) {
+    Relied now = new Relied(DiskCheck.Incarnation.of(member), peerBootId, pair.replica.arc);
     if (!relied.contains(now)) {
-      relied.removeIf(each -> each.life() != itsLife && each.member().equals(now.member()));
+      relied.removeIf(each -> each.bootId() != peerBootId && each.member().equals(now.member()));
       relied.removeIf(
-          each -> !node.replicas.isFellow(each.member().id(), each.member().incarnation()));
+          each -> !node.replicas.isGroupMember(each.member().id(), each.member().incarnation()));
       relied.add(now);
       pair.leadership().ifPresent(lead -> lead.forget(member));
     }
   }
 
-  private void recall(Peer to, long itsLife, long sequence) {
+  private void reply(Peer to, long peerBootId, long sequence) {
     List<Long> sparing = sequence > 0 ? sparing(to) : List.of();
-    node.transmit(to, new DiskMessage.RestartReply(itsLife, sequence, own.soundness(), sparing));
+    node.transmit(to, new DiskMessage.RestartReply(peerBootId, sequence, own.integrity(), sparing));
   }
 
   /** The arcs that this node leads, and that do without that voter's records. */
   private List<Long> sparing(Peer voter) {
     return groups.stream()
         .filter(group -> group.replica.configuration().votes(voter))
-        .filter(group -> group.leadership().filter(lead -> lead.spares(voter)).isPresent())
+        .filter(group -> group.leadership().filter(lead -> lead.canSpare(voter)).isPresent())
         .map(group -> group.replica.arc)
         .limit(DiskMessage.RestartReply.MAX_SPARING)
         .toList();
   }
 
   /** Another node has started anew. */
-  public void returned(Peer from, DiskMessage.RestartNotice message) {
-    DiskState state = new DiskState(message.life(), message.start(), message.start());
-    long lost = node.memberDisks.lost(from, state).orElse(0L);
-    if (lost > 0 && message.goesOn()) {
-      node.memberDisks.goesOn(from, state);
+  public void onRestartNotice(Peer from, DiskMessage.RestartNotice message) {
+    DiskState state = new DiskState(message.bootId(), message.start(), message.start());
+    long lost = node.memberDisks.checkForLoss(from, state).orElse(0L);
+    if (lost > 0 && message.lossAccepted()) {
+      node.memberDisks.acceptLoss(from, state);
       groups.forEach(group -> group.leadership().ifPresent(lead -> lead.forget(from)));
     }
-    node.doubtedMembers.heard(from, message.doubted());
-    recall(from, message.life(), lost);
-    own.askAgain(from);
+    node.doubtedMembers.onReport(from, message.doubted());
+    reply(from, message.bootId(), lost);
+    own.queryAgain(from);
   }
 }

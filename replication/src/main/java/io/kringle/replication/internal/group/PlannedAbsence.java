@@ -52,11 +52,11 @@ public final class PlannedAbsence {
     begun = node.world.now();
     inFlight = true;
     node.absences.add(node.self(), node.config.stop().keepPlace(), node.world.now());
-    look();
+    poll();
   }
 
   /** What the leader of an arc says to it. */
-  public void noted(Peer from, MemberMessage.AwayReply noted) {
+  public void onReply(Peer from, MemberMessage.AwayReply noted) {
     RaftGroup group = groups.get(noted.arc());
     if (!inFlight || group == null || group.replica.leader().filter(from::equals).isEmpty()) {
       return;
@@ -68,7 +68,7 @@ public final class PlannedAbsence {
     }
   }
 
-  private void look() {
+  private void poll() {
     List<RaftGroup> left = groups.values().stream().filter(this::isHeld).toList();
     boolean late = passed(begun) >= node.config.stop().within().toNanos();
     if (left.isEmpty() || late) {
@@ -76,21 +76,20 @@ public final class PlannedAbsence {
       return;
     }
     for (RaftGroup group : left) {
-      group.absenceNotices.tellOthers(node.config.stop().keepPlace());
-      group.leadership().ifPresent(Leadership::govern);
+      group.absenceNotices.announce(node.config.stop().keepPlace());
+      group.leadership().ifPresent(Leadership::reconcile);
     }
-    node.world.after(POLL_INTERVAL, this::look);
+    node.world.after(POLL_INTERVAL, this::poll);
   }
 
   private void end(List<RaftGroup> left) {
     inFlight = false;
     // Also to the groups that were ready at once: after a slow stop they take that word for void.
-    groups
-        .values()
-        .forEach(group -> group.absenceNotices.tellOthers(node.config.stop().keepPlace()));
+    groups.values().forEach(group -> group.absenceNotices.announce(node.config.stop().keepPlace()));
     List<RaftGroup> shared =
         groups.values().stream()
-            .filter(group -> isTorn(group) && group.replica.configuration().voters().size() > 1)
+            .filter(
+                group -> lacksQuorum(group) && group.replica.configuration().voters().size() > 1)
             .toList();
     if (!shared.isEmpty()) {
       LOG.warn(
@@ -113,7 +112,7 @@ public final class PlannedAbsence {
         group.replica.isAlive()
             && !group.replica.isInstalling()
             && group.replica.configuration().votes(node.self());
-    if (!concerns || isTorn(group)) {
+    if (!concerns || lacksQuorum(group)) {
       return false;
     }
     if (group.replica.isLeader()) {
@@ -129,14 +128,14 @@ public final class PlannedAbsence {
   }
 
   /** Whether the others that are there are no majority, and no learner comes to their help. */
-  private boolean isTorn(RaftGroup group) {
+  private boolean lacksQuorum(RaftGroup group) {
     Configuration now = group.replica.configuration();
-    return now.learners().isEmpty() && othersThere(group) < now.majority();
+    return now.learners().isEmpty() && countOtherVoters(group) < now.majority();
   }
 
-  private long othersThere(RaftGroup group) {
+  private long countOtherVoters(RaftGroup group) {
     return group.replica.configuration().voters().stream()
-        .filter(voter -> !node.isSelf(voter) && !node.isGone(voter) && !node.isGoing(voter))
+        .filter(voter -> !node.isSelf(voter) && !node.isGone(voter) && !node.isDeparting(voter))
         .count();
   }
 
@@ -148,10 +147,10 @@ public final class PlannedAbsence {
     return !node.ring.leafSet().peers().isEmpty()
         && groups.values().stream()
             .filter(group -> group.replica.configuration().votes(node.self()))
-            .anyMatch(group -> isTorn(group) && isComplete(group));
+            .anyMatch(group -> lacksQuorum(group) && isComplete(group));
   }
 
   private boolean isComplete(RaftGroup group) {
-    return othersThere(group) == group.replica.configuration().voters().size() - 1;
+    return countOtherVoters(group) == group.replica.configuration().voters().size() - 1;
   }
 }

@@ -60,7 +60,7 @@ public final class RaftGroup implements RoleTransitions {
   public final AbsenceNotices absenceNotices;
   private final ReplicationContext node;
   private final Transfers transfers;
-  private final LogApplier application;
+  private final LogApplier applier;
   private final Repair repair;
   private final Audit audit;
   private final Follower follower;
@@ -74,13 +74,13 @@ public final class RaftGroup implements RoleTransitions {
     this.node = node;
     this.transfers = transfers;
     this.replica = new Replica(node, arc, meta, new StorageEvents());
-    this.application = new LogApplier(replica, new AppliedEvents());
+    this.applier = new LogApplier(replica, new AppliedEvents());
     this.consistency = new RecordConsistency(replica);
     this.election = new Election(replica, this);
-    this.repair = new Repair(replica, application, consistency, election);
+    this.repair = new Repair(replica, applier, consistency, election);
     this.audit = new Audit(replica, consistency, this::audited);
-    this.follower = new Follower(replica, this, application, consistency);
-    this.receiver = new SnapshotReceiver(replica, follower, application, consistency, repair);
+    this.follower = new Follower(replica, this, applier, consistency);
+    this.receiver = new SnapshotReceiver(replica, follower, applier, consistency, repair);
     this.availability = new Availability(this);
     this.tally = new RecordTally(node.world, node.storage::count);
     this.absenceNotices = new AbsenceNotices(this);
@@ -93,14 +93,14 @@ public final class RaftGroup implements RoleTransitions {
     receiver.listen(inbox);
     repair.listen(inbox);
     absenceNotices.listen(inbox);
-    inbox.on(LogMessage.AppendReply.class, this::answered);
-    inbox.on(SnapshotMessage.SnapshotStatus.class, this::answered);
+    inbox.on(LogMessage.AppendReply.class, this::onReply);
+    inbox.on(SnapshotMessage.SnapshotStatus.class, this::onReply);
     inbox.on(
         RepairMessage.AuditReport.class,
         (from, audited) -> audited(from, audited.round(), audited.digests()));
     inbox.on(
         MemberMessage.StaleCheck.class,
-        (from, check) -> FormerMembers.tell(replica, from, check.generation()));
+        (from, check) -> FormerMembers.notifyRemoved(replica, from, check.generation()));
     inbox.on(MemberMessage.Removed.class, (from, removed) -> removed(removed));
     inbox.on(
         MemberMessage.Leave.class, (from, leave) -> node.leavingPeers.add(from, node.world.now()));
@@ -124,24 +124,24 @@ public final class RaftGroup implements RoleTransitions {
 
   // What others say.
 
-  private void answered(Peer from, LogMessage.AppendReply reply) {
-    hear(reply);
+  private void onReply(Peer from, LogMessage.AppendReply reply) {
+    observeTerm(reply);
     leadership().ifPresent(lead -> lead.appended(from, reply));
   }
 
-  private void answered(Peer from, SnapshotMessage.SnapshotStatus reply) {
-    hear(reply);
+  private void onReply(Peer from, SnapshotMessage.SnapshotStatus reply) {
+    observeTerm(reply);
     leadership().ifPresent(lead -> lead.received(from, reply));
   }
 
-  private void hear(ReplicationMessage reply) {
+  private void observeTerm(ReplicationMessage reply) {
     if (reply.term() > replica.term()) {
       follow(reply.term(), Optional.empty());
     }
   }
 
   private void audited(Peer from, long round, List<Long> digests) {
-    service().ifPresent(service -> service.auditor().told(from, round, digests));
+    service().ifPresent(service -> service.auditor().onDigests(from, round, digests));
   }
 
   private void removed(MemberMessage.Removed removed) {
@@ -150,16 +150,16 @@ public final class RaftGroup implements RoleTransitions {
           .merge()
           .ifPresentOrElse(
               merge -> node.replicas.merged(merge, replica.arc, removed.splits()),
-              () -> giveUp(removed.splits(), removed.generation()));
+              () -> discard(removed.splits(), removed.generation()));
     }
   }
 
   // Roles.
 
   @Override
-  public void follow(long epoch, Optional<Peer> leader) {
-    if (epoch > replica.term()) {
-      replica.enterTerm(epoch);
+  public void follow(long raftTerm, Optional<Peer> leader) {
+    if (raftTerm > replica.term()) {
+      replica.enterTerm(raftTerm);
       follower.forgetTerm();
     }
     boolean another = !replica.leader().equals(leader);
@@ -167,7 +167,7 @@ public final class RaftGroup implements RoleTransitions {
     endTerm();
     election.followed();
     if (another) {
-      leader.ifPresent(absenceNotices::tellLeader);
+      leader.ifPresent(absenceNotices::informLeader);
     }
   }
 
@@ -180,32 +180,32 @@ public final class RaftGroup implements RoleTransitions {
   }
 
   @Override
-  public void lead(boolean takesBack) {
+  public void lead(boolean rollsBack) {
     replica.follow(Optional.of(node.self()));
     for (long index = replica.commit() + 1; index <= replica.log.last(); index++) {
-      replica.clock.hear(replica.log.entry(index).time());
+      replica.clock.advanceTo(replica.log.entry(index).time());
     }
     node.counters.elections++;
     Leadership leadership =
         new Leadership(
             replica,
             this,
-            application,
+            applier,
             consistency,
-            member -> new SnapshotSender(replica, application, transfers, member),
+            member -> new SnapshotSender(replica, applier, transfers, member),
             lead -> new MembershipChanger(replica, lead));
     RecordService service = new RecordService(replica, leadership);
     term = Optional.of(new Term(leadership, service));
     leadership.begin();
     service.begin();
-    if (takesBack) {
-      leadership.takeBack();
+    if (rollsBack) {
+      leadership.rollBack();
     }
   }
 
   @Override
-  public void reassure(Peer member) {
-    leadership().ifPresent(lead -> lead.reassure(member));
+  public void sendHeartbeat(Peer member) {
+    leadership().ifPresent(lead -> lead.sendHeartbeat(member));
   }
 
   private void endTerm() {
@@ -220,13 +220,13 @@ public final class RaftGroup implements RoleTransitions {
 
   // Events.
 
-  public void roomChanged() {
-    follower.roomChanged();
+  public void spaceChanged() {
+    follower.spaceChanged();
   }
 
   /** Releases log entries, tombstones and expired data early if space is low. */
   void reclaimSpace() {
-    application.trimLog(leadership().map(Leadership::members));
+    applier.trimLog(leadership().map(Leadership::members));
     service().ifPresent(RecordService::reclaimSpace);
   }
 
@@ -248,7 +248,7 @@ public final class RaftGroup implements RoleTransitions {
       boolean led = replica.isLeader();
       quit();
       if (led) {
-        election.tellNotLeading();
+        election.announceNotLeading();
       }
     }
 
@@ -287,7 +287,7 @@ public final class RaftGroup implements RoleTransitions {
                 .event("arc-split")
                 .with("at", half.configuration().arc().from())
                 .with("other", "%016x".formatted(number)));
-        leadership().ifPresent(Leadership::tellCommit);
+        leadership().ifPresent(Leadership::broadcastCommit);
         // The other half has its own election, which another member may win.
         node.world.after(Duration.ZERO, node::leadershipChanged);
       }
@@ -296,7 +296,7 @@ public final class RaftGroup implements RoleTransitions {
 
     @Override
     public void merged(long index, Entry.CommitMerge entry, Configuration before) {
-      leadership().ifPresent(Leadership::tellCommit);
+      leadership().ifPresent(Leadership::broadcastCommit);
       node.replicas.merge(PastMerge.by(replica.arc, index, entry, before), entry);
     }
 
@@ -314,12 +314,12 @@ public final class RaftGroup implements RoleTransitions {
    */
   void applyAll() {
     follow(replica.term(), Optional.empty());
-    application.commitTo(replica.log.last());
+    applier.commitTo(replica.log.last());
   }
 
   /** Applies everything up to an entry that is known to be committed, if it is in the log. */
-  void applyKnown(long index, long epoch) {
-    application.applyKnown(index, epoch);
+  void applyKnown(long index, long raftTerm) {
+    applier.applyKnown(index, raftTerm);
   }
 
   /** Takes no part any more; its records stay, for another replica of the arc. */
@@ -341,8 +341,8 @@ public final class RaftGroup implements RoleTransitions {
    *
    * @param generation of a committed configuration that this node is no member of
    */
-  void giveUp(List<PastSplit> passed, long generation) {
-    application.applyKnown(passed);
+  void discard(List<PastSplit> passed, long generation) {
+    applier.applyKnown(passed);
     if (!replica.isRetired()) {
       destroy(passed, generation);
     }

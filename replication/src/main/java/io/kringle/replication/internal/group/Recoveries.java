@@ -30,16 +30,16 @@ import org.slf4j.LoggerFactory;
  */
 public final class Recoveries {
   private static final Logger LOG = LoggerFactory.getLogger(Recoveries.class);
-  private static final Duration ASK_AGAIN = Duration.ofMillis(700);
-  private static final int TIMES = 3;
+  private static final Duration RETRY_INTERVAL = Duration.ofMillis(700);
+  private static final int MAX_ATTEMPTS = 3;
 
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
   private final RaftGroup.Adoption adoption;
-  private Optional<Under> inFlight = Optional.empty();
+  private Optional<Survey> inFlight = Optional.empty();
 
   /** A survey, and what has come in. */
-  private record Under(
+  private record Survey(
       long number,
       RaftGroup group,
       RecoveryConsent consent,
@@ -62,19 +62,19 @@ public final class Recoveries {
     } else if (inFlight.isPresent()) {
       done.accept(Result.failed(Failure.Kind.OVERLOADED, "another arc is being looked at"));
     } else {
-      Under survey =
-          new Under(node.world.random().nextLong(), group, consent, done, new TreeMap<>());
+      Survey survey =
+          new Survey(node.world.random().nextLong(), group, consent, done, new TreeMap<>());
       inFlight = Optional.of(survey);
-      ask(survey, 1);
+      send(survey, 1);
     }
   }
 
   /** The members, and all neighbours: the group may have moved on without this replica. */
-  private void ask(Under survey, int time) {
+  private void send(Survey survey, int time) {
     RaftGroup group = survey.group();
-    List<Peer> all = RecoverySurvey.asked(group);
+    List<Peer> all = RecoverySurvey.recipients(group);
     boolean isComplete = all.stream().allMatch(peer -> survey.answers().containsKey(peer.id()));
-    if (isComplete || time > TIMES) {
+    if (isComplete || time > MAX_ATTEMPTS) {
       inFlight = Optional.empty();
       decide(survey);
       return;
@@ -92,15 +92,15 @@ public final class Recoveries {
                 group.replica.range().to()));
       }
     }
-    node.world.after(ASK_AGAIN, () -> ask(survey, time + 1));
+    node.world.after(RETRY_INTERVAL, () -> send(survey, time + 1));
   }
 
-  public void asked(Peer from, RecoveryMessage.Survey survey) {
+  public void onSurvey(Peer from, RecoveryMessage.Survey survey) {
     Arc range = new Arc(survey.from(), survey.to());
     List<RecoveryMessage.ReplicaInfo> holdings =
         groups.values().stream()
             .filter(group -> group.replica.range().overlaps(range))
-            .map(RecoverySurvey::holding)
+            .map(RecoverySurvey::replicaInfo)
             .toList();
     node.send(
         from,
@@ -108,7 +108,7 @@ public final class Recoveries {
             survey.arc(), survey.generation(), survey.term(), survey.number(), holdings));
   }
 
-  public void answered(Peer from, RecoveryMessage.SurveyReply surveyed) {
+  public void onSurveyReply(Peer from, RecoveryMessage.SurveyReply surveyed) {
     inFlight
         .filter(survey -> survey.number() == surveyed.number())
         .ifPresent(
@@ -118,7 +118,7 @@ public final class Recoveries {
                     .put(from.id(), new RecoverySurvey.Answer(from, surveyed.replicas())));
   }
 
-  private void decide(Under survey) {
+  private void decide(Survey survey) {
     RaftGroup group = survey.group();
     if (groups.get(group.replica.arc) != group) {
       survey
@@ -126,19 +126,19 @@ public final class Recoveries {
           .accept(Result.failed(Failure.Kind.UNAVAILABLE, "the replica was removed meanwhile"));
       return;
     }
-    Recovery found = new RecoverySurvey(group, List.copyOf(survey.answers().values())).found();
+    Recovery found = new RecoverySurvey(group, List.copyOf(survey.answers().values())).result();
     boolean isEnough =
         survey.consent() == RecoveryConsent.LOSE_RECORDS
             || (survey.consent() == RecoveryConsent.LOSE_WRITES && found.complete());
     if (isEnough && found.obstacles().isEmpty()) {
-      carryOut(group, found, survey.done());
+      forceRecovery(group, found, survey.done());
     } else {
       survey.done().accept(Result.ok(found));
     }
   }
 
   /** Takes all that is in the log as committed: no majority is left that could decide otherwise. */
-  private void carryOut(RaftGroup group, Recovery found, Consumer<Result<Recovery>> done) {
+  private void forceRecovery(RaftGroup group, Recovery found, Consumer<Result<Recovery>> done) {
     LOG.warn(
         "{} is recovered without a majority, as of entry {} of term {}: what others have decided"
             + " beyond that is lost; it was {}",
@@ -186,7 +186,7 @@ public final class Recoveries {
         result -> {
           other.replica.checked(result);
           if (other.replica.isAlive()) {
-            other.election.standNow();
+            other.election.campaignNow();
           }
           done.accept(result);
         });

@@ -18,12 +18,12 @@ import java.util.TreeMap;
  * the claim are exchanged, and the older lineage yields.
  */
 public final class RecoveryFencing {
-  private static final long TELL_INTERVAL = Duration.ofSeconds(10).toNanos();
+  private static final long ANNOUNCE_INTERVAL = Duration.ofSeconds(10).toNanos();
 
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
   private final SenderVerification verification;
-  private final Map<Long, Long> toldAt = new TreeMap<>();
+  private final Map<Long, Long> announcedAt = new TreeMap<>();
 
   public RecoveryFencing(
       ReplicationContext node, Map<Long, RaftGroup> groups, SenderVerification verification) {
@@ -36,14 +36,14 @@ public final class RecoveryFencing {
    * Whether a message is of the lineage of the replica that it is for. If not, the older of both
    * hears of the newer. A sender without a replica is of no lineage.
    */
-  public boolean isOfOurs(RaftGroup group, Peer from, ReplicationMessage message) {
+  public boolean isSameLineage(RaftGroup group, Peer from, ReplicationMessage message) {
     long theirs = RecoveryFence.lineage(message.generation());
     long ours = RecoveryFence.lineage(group.replica.generation());
     if (message.generation() == 0 || theirs == ours) {
       return true;
     }
     if (theirs < ours) {
-      tell(group, from);
+      announce(group, from);
     } else {
       node.send(
           from,
@@ -56,20 +56,20 @@ public final class RecoveryFencing {
     return false;
   }
 
-  private void tell(RaftGroup group, Peer other) {
+  private void announce(RaftGroup group, Peer other) {
     group
         .replica
         .configuration()
-        .claim()
+        .fence()
         .ifPresent(
-            claim ->
+            fence ->
                 node.send(
                     other,
                     new RecoveryMessage.Recovered(
                         group.replica.arc,
-                        claim.generation(),
+                        fence.generation(),
                         group.replica.term(),
-                        claim,
+                        fence,
                         group.replica.splits.all())));
   }
 
@@ -77,23 +77,23 @@ public final class RecoveryFencing {
    * Tells the former members of recovered arcs of the claim, again and again, as they may come back
    * at any time.
    */
-  public void look() {
-    toldAt.keySet().retainAll(groups.keySet());
+  public void check() {
+    announcedAt.keySet().retainAll(groups.keySet());
     long now = node.world.now();
     for (RaftGroup group : groups.values()) {
-      Optional<RecoveryFence> claim =
-          group.replica.configuration().claim().filter(each -> group.replica.isLeader());
-      Long last = toldAt.get(group.replica.arc);
-      if (claim.isPresent() && (last == null || now - last >= TELL_INTERVAL)) {
-        toldAt.put(group.replica.arc, now);
-        claim.get().former().forEach(each -> tellFormer(group, each));
+      Optional<RecoveryFence> fence =
+          group.replica.configuration().fence().filter(each -> group.replica.isLeader());
+      Long last = announcedAt.get(group.replica.arc);
+      if (fence.isPresent() && (last == null || now - last >= ANNOUNCE_INTERVAL)) {
+        announcedAt.put(group.replica.arc, now);
+        fence.get().former().forEach(each -> announceToFormer(group, each));
       }
     }
   }
 
-  private void tellFormer(RaftGroup group, Peer former) {
+  private void announceToFormer(RaftGroup group, Peer former) {
     if (!node.isSelf(former) && !node.isGone(former)) {
-      tell(group, former);
+      announce(group, former);
     }
   }
 
@@ -103,9 +103,9 @@ public final class RecoveryFencing {
       group
           .replica
           .configuration()
-          .claim()
-          .filter(claim -> group.replica.isLeader() && Configuration.holds(claim.former(), peer))
-          .ifPresent(claim -> tell(group, peer));
+          .fence()
+          .filter(fence -> group.replica.isLeader() && Configuration.contains(fence.former(), peer))
+          .ifPresent(fence -> announce(group, peer));
     }
   }
 
@@ -115,14 +115,14 @@ public final class RecoveryFencing {
    * confirmed before, also where a member tells it: a claim leaps over all that the replica knows.
    */
   public void received(Peer from, RecoveryMessage.Recovered recovered) {
-    RecoveryFence claim = recovered.claim();
+    RecoveryFence fence = recovered.fence();
     for (RaftGroup group : List.copyOf(groups.values())) {
       boolean isSame = group.replica.arc == recovered.arc();
       boolean isPart =
-          group.replica.arc != claim.arc() && claim.range().covers(group.replica.range());
+          group.replica.arc != fence.arc() && fence.range().covers(group.replica.range());
       if ((isSame || isPart)
           && group.replica.isAlive()
-          && claim.isAbove(group.replica.generation())) {
+          && fence.isAbove(group.replica.generation())) {
         verification.recovered(group, from, recovered);
       }
     }

@@ -35,23 +35,23 @@ public final class RecoverySurvey {
     this.answers = answers;
   }
 
-  static RecoveryMessage.ReplicaInfo holding(RaftGroup group) {
+  static RecoveryMessage.ReplicaInfo replicaInfo(RaftGroup group) {
     return new RecoveryMessage.ReplicaInfo(
         group.replica.arc,
         group.replica.generation(),
         group.replica.term(),
         group.replica.log.last(),
         group.replica.log.lastTerm(),
-        isFilled(group),
+        isComplete(group),
         group.replica.isBroken());
   }
 
-  private static boolean isFilled(RaftGroup group) {
+  private static boolean isComplete(RaftGroup group) {
     return !group.replica.isInstalling() && !group.replica.isRepairing();
   }
 
   /** The nodes to ask: the members, and every neighbour. */
-  static List<Peer> asked(RaftGroup group) {
+  static List<Peer> recipients(RaftGroup group) {
     Map<Id, Peer> all = new TreeMap<>();
     group.replica.configuration().members().forEach(member -> all.put(member.id(), member));
     group.replica.node.ring.leafSet().peers().forEach(peer -> all.put(peer.id(), peer));
@@ -59,13 +59,13 @@ public final class RecoverySurvey {
     return List.copyOf(all.values());
   }
 
-  public Recovery found() {
-    RecoveryMessage.ReplicaInfo own = holding(group);
+  public Recovery result() {
+    RecoveryMessage.ReplicaInfo own = replicaInfo(group);
     return new Recovery(
         ArcHealthCheck.status(group),
         own.lastIndex(),
         own.lastTerm(),
-        own.filled(),
+        own.complete(),
         now.members().stream().map(peer -> new Recovery.Member(peer, state(peer))).toList(),
         obstacles(own),
         false);
@@ -74,7 +74,7 @@ public final class RecoverySurvey {
   /** What is known of a member's replica; this node's own included. */
   private Optional<RecoveryMessage.ReplicaInfo> held(Peer member) {
     return node.isSelf(member)
-        ? Optional.of(holding(group))
+        ? Optional.of(replicaInfo(group))
         : answer(member).flatMap(answer -> answer.of(group.replica.arc));
   }
 
@@ -86,7 +86,7 @@ public final class RecoverySurvey {
     Optional<RecoveryMessage.ReplicaInfo> held = held(member);
     if (held.isPresent()) {
       return (group.availability.isBarred(member) ? UnavailableArc.BARRED + "; " : "")
-          + words(held.get());
+          + describe(held.get());
     }
     if (answer(member).isPresent()) {
       return "lives, and has no replica of this arc";
@@ -95,13 +95,13 @@ public final class RecoverySurvey {
     return returned || node.hasLostDisk(member) ? "has lost its disk" : "does not answer";
   }
 
-  private static String words(RecoveryMessage.ReplicaInfo held) {
+  private static String describe(RecoveryMessage.ReplicaInfo held) {
     String log =
         "its log ends with entry %d of term %d".formatted(held.lastIndex(), held.lastTerm());
     if (held.broken()) {
       return "its disk has failed; " + log;
     }
-    return held.filled() ? log : "its records are not complete; " + log;
+    return held.complete() ? log : "its records are not complete; " + log;
   }
 
   // What is in the way.
@@ -151,7 +151,7 @@ public final class RecoverySurvey {
       Optional<RecoveryMessage.ReplicaInfo> held =
           held(voter).filter(each -> !each.broken() && !group.availability.isBarred(voter));
       held.ifPresent(each -> there.add(voter));
-      anyFilled |= held.filter(RecoveryMessage.ReplicaInfo::filled).isPresent();
+      anyFilled |= held.filter(RecoveryMessage.ReplicaInfo::complete).isPresent();
     }
     return there.size() >= now.majority()
             && anyFilled
@@ -162,12 +162,12 @@ public final class RecoverySurvey {
 
   private static boolean isFarther(
       RecoveryMessage.ReplicaInfo held, RecoveryMessage.ReplicaInfo own) {
-    if (held.broken() || !held.filled()) {
+    if (held.broken() || !held.complete()) {
       return false;
     }
     boolean isLonger =
         held.lastTerm() > own.lastTerm()
             || (held.lastTerm() == own.lastTerm() && held.lastIndex() > own.lastIndex());
-    return !own.filled() || isLonger;
+    return !own.complete() || isLonger;
   }
 }

@@ -32,7 +32,7 @@ public final class ReplicaCreation {
   private final SenderVerification verification;
   private final RaftGroup.Adoption adoption;
   private final StaleReplicaCheck staleReplicas;
-  private final Decommission departure;
+  private final Decommission decommission;
 
   public ReplicaCreation(
       ReplicationContext node,
@@ -40,13 +40,13 @@ public final class ReplicaCreation {
       SenderVerification verification,
       RaftGroup.Adoption adoption,
       StaleReplicaCheck staleReplicas,
-      Decommission departure) {
+      Decommission decommission) {
     this.node = node;
     this.groups = groups;
     this.verification = verification;
     this.adoption = adoption;
     this.staleReplicas = staleReplicas;
-    this.departure = departure;
+    this.decommission = decommission;
   }
 
   /** Takes a message for an arc that has no replica here. */
@@ -54,11 +54,11 @@ public final class ReplicaCreation {
     Optional<RemovedReplica> removed =
         node.removedReplicas.unknownTo(message.arc(), message.generation());
     Optional<PastMerge> merge = removed.flatMap(RemovedReplica::merge);
-    if (message instanceof MemberMessage.StaleCheck check && tellSuccessor(from, check, merge)) {
+    if (message instanceof MemberMessage.StaleCheck check && replySuccessor(from, check, merge)) {
       return;
     }
     if (merge.isPresent()) {
-      tellMerge(from, message, removed.orElseThrow());
+      replyMerged(from, message, removed.orElseThrow());
     } else {
       answer(from, message, removed);
     }
@@ -95,7 +95,7 @@ public final class ReplicaCreation {
   }
 
   /** A member that asks or leads hears that the arc is over. */
-  private void tellMerge(Peer from, ReplicationMessage message, RemovedReplica removed) {
+  private void replyMerged(Peer from, ReplicationMessage message, RemovedReplica removed) {
     boolean isAnswer =
         message instanceof MemberMessage.Removed
             || message instanceof LogMessage.AppendReply
@@ -122,7 +122,7 @@ public final class ReplicaCreation {
    *     made the arc that is here, it tells more, as the asker may have the decision in its log
    * @return whether it is told
    */
-  private boolean tellSuccessor(
+  private boolean replySuccessor(
       Peer from, MemberMessage.StaleCheck check, Optional<PastMerge> merge) {
     for (RaftGroup group : groups.values()) {
       Configuration committed = group.replica.configurations.applied();
@@ -153,7 +153,7 @@ public final class ReplicaCreation {
   }
 
   private void replyNoReplica(Peer to, long arc, long term) {
-    boolean hasSpace = node.room() == SpaceLevel.OK;
+    boolean hasSpace = node.spaceLevel() == SpaceLevel.OK;
     node.send(
         to,
         new LogMessage.AppendReply(
@@ -167,8 +167,8 @@ public final class ReplicaCreation {
             .toList();
     inTheWay.forEach(staleReplicas::checkSoon);
     return inTheWay.isEmpty()
-        && !departure.hasLeft()
-        && offer.configuration().isSound()
+        && !decommission.hasLeft()
+        && offer.configuration().isValid()
         && offer.configuration().includes(node.self());
   }
 
@@ -176,7 +176,7 @@ public final class ReplicaCreation {
   private void begin(Peer from, SnapshotMessage.InstallSnapshot offer) {
     boolean isClosed = node.removedReplicas.unknownTo(offer.arc(), offer.generation()).isPresent();
     if (!groups.containsKey(offer.arc()) && !isClosed && isFree(offer)) {
-      ArcMeta nothing = ArcMeta.toBeFilled(offer.configuration(), offer.term());
+      ArcMeta nothing = ArcMeta.awaitingSnapshot(offer.configuration(), offer.term());
       verification.received(adoption.adopt(offer.arc(), nothing), from, offer);
     }
   }

@@ -12,23 +12,23 @@ import java.util.List;
 public final class RingObserver implements RingListener {
   private final ReplicationContext node;
   private final RaftGroups groups;
-  private final RecoveryFencing claims;
+  private final RecoveryFencing fencing;
 
-  public RingObserver(ReplicationContext node, RaftGroups groups, RecoveryFencing claims) {
+  public RingObserver(ReplicationContext node, RaftGroups groups, RecoveryFencing fencing) {
     this.node = node;
     this.groups = groups;
-    this.claims = claims;
+    this.fencing = fencing;
   }
 
   @Override
   public void joined() {
-    groups.all().forEach(group -> group.absenceNotices.tellOthers(Duration.ZERO));
+    groups.all().forEach(group -> group.absenceNotices.announce(Duration.ZERO));
   }
 
   @Override
   public void leafSetChanged(LeafSet before, LeafSet after) {
     for (RaftGroup group : List.copyOf(groups.all())) {
-      group.leadership().ifPresent(Leadership::govern);
+      group.leadership().ifPresent(Leadership::reconcile);
     }
   }
 
@@ -36,21 +36,21 @@ public final class RingObserver implements RingListener {
   public void arrived(Peer peer) {
     node.leavingPeers.remove(peer);
     node.deadSince.remove(peer.id());
-    if (node.absences.hasWordOf(peer)) {
+    if (node.absences.hasNotice(peer)) {
       node.absences.remove(peer);
       groups.all().forEach(group -> group.leadership().ifPresent(lead -> lead.returned(peer)));
     }
-    claims.arrived(peer);
+    fencing.arrived(peer);
   }
 
   @Override
   public void met(Peer peer) {
-    node.presence.met(peer);
+    node.liveness.markAlive(peer);
   }
 
   @Override
   public void lost(Peer peer) {
-    node.presence.lost(peer);
+    node.liveness.markLost(peer);
   }
 
   @Override
@@ -59,7 +59,7 @@ public final class RingObserver implements RingListener {
       node.leavingPeers.add(peer, node.world.now());
     }
     for (RaftGroup group : List.copyOf(groups.all())) {
-      group.election.look();
+      group.election.checkLeader();
     }
   }
 }

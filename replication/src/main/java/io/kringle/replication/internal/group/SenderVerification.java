@@ -33,25 +33,26 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Invariants: nothing is erased, led or persisted on the word of a node that is neither in a
  * configuration that the replica knows nor in one that was confirmed. A term rises by {@value
- * #REACH} at most, and a generation by {@value #CHANGES}, beyond what the replica or a confirmation
- * knows, whichever node says it. One lookup for an arc at a time, {@value #MAX_SIZE} in all.
+ * #MAX_TERM_JUMP} at most, and a generation by {@value #MAX_GENERATION_JUMP}, beyond what the
+ * replica or a confirmation knows, whichever node says it. One lookup for an arc at a time, {@value
+ * #MAX_LOOKUPS} in all.
  */
 public final class SenderVerification {
   private static final Logger LOG = LoggerFactory.getLogger(SenderVerification.class);
 
   /** So many elections without a replica that lives and can be reached are not to be expected. */
-  static final long REACH = 1L << 20;
+  static final long MAX_TERM_JUMP = 1L << 20;
 
   /** Nor so many changes of its members. */
-  private static final long CHANGES = 1L << 10;
+  private static final long MAX_GENERATION_JUMP = 1L << 10;
 
-  private static final int MAX_SIZE = 256;
+  private static final int MAX_LOOKUPS = 256;
 
   /** For so long nothing more is asked because of a sender whose word was not confirmed. */
-  private static final long REST = Duration.ofMillis(500).toNanos();
+  private static final long BACK_OFF = Duration.ofMillis(500).toNanos();
 
   /** For so long a confirmation holds; the replica has entries by then that say the same. */
-  private static final long GOOD_FOR = Duration.ofMinutes(1).toNanos();
+  private static final long CONFIRMATION_TTL = Duration.ofMinutes(1).toNanos();
 
   private final ReplicationContext node;
   private final StaleReplicaCheck staleReplicas;
@@ -60,12 +61,12 @@ public final class SenderVerification {
   private final Map<Long, ConfigurationLookup> inFlight = new TreeMap<>();
 
   /** When it may be asked again. One sender's useless word does not keep another's from use. */
-  private final Map<Word, Long> restsUntil = new BoundedMap<>(MAX_SIZE);
+  private final Map<Sender, Long> backOffUntil = new BoundedMap<>(MAX_LOOKUPS);
 
   private final Map<Long, Confirmed> confirmed = new TreeMap<>();
 
   /** What a node says of an arc. */
-  private record Word(long arc, Id by) {}
+  private record Sender(long arc, Id by) {}
 
   /** What is confirmed of the arc of a replica. */
   private record Confirmed(
@@ -77,17 +78,17 @@ public final class SenderVerification {
   }
 
   /** Forgets what is over. */
-  public void look() {
+  public void expire() {
     long now = node.world.now();
-    restsUntil.values().removeIf(until -> until - now <= 0);
+    backOffUntil.values().removeIf(until -> until - now <= 0);
     confirmed.values().removeIf(each -> each.until() - now <= 0 || !each.group().replica.isAlive());
   }
 
   /** Whether a node is a member by the log of the replica, or by a confirmation. */
   public boolean isKnown(RaftGroup group, Peer peer) {
-    return group.replica.configurations.know(peer)
+    return group.replica.configurations.contains(peer)
         || confirmation(group)
-            .filter(each -> Configuration.holds(each.members(), peer))
+            .filter(each -> Configuration.contains(each.members(), peer))
             .isPresent();
   }
 
@@ -110,12 +111,12 @@ public final class SenderVerification {
     if (!(message instanceof MemberMessage.Away)) {
       group.absenceNotices.heardFrom(from);
     }
-    if (heeds(group, from, message)) {
+    if (accepts(group, from, message)) {
       group.inbox.received(from, message);
     }
   }
 
-  private boolean heeds(RaftGroup group, Peer from, ReplicationMessage message) {
+  private boolean accepts(RaftGroup group, Peer from, ReplicationMessage message) {
     if (isHarmless(group, message)) {
       return true;
     }
@@ -124,7 +125,7 @@ public final class SenderVerification {
     }
     if (message instanceof ElectionMessage.RequestVote request
         && !group.replica.configuration().includes(from)) {
-      FormerMembers.tell(group.replica, from, request.generation());
+      FormerMembers.notifyRemoved(group.replica, from, request.generation());
     }
     if (isHint(group, message)) {
       verify(group, from, message, () -> received(group, from, message));
@@ -159,19 +160,20 @@ public final class SenderVerification {
   }
 
   private boolean isInReach(RaftGroup group, ReplicationMessage message) {
-    Optional<Confirmed> told = confirmation(group);
+    Optional<Confirmed> reply = confirmation(group);
     return isInReach(
         group,
         message,
-        told.map(Confirmed::term).orElse(0L),
-        told.map(Confirmed::generation).orElse(0L));
+        reply.map(Confirmed::term).orElse(0L),
+        reply.map(Confirmed::generation).orElse(0L));
   }
 
   /** Whether a message's numbers are near those of the replica, or those that were confirmed. */
   static boolean isInReach(
       RaftGroup group, ReplicationMessage message, long term, long generation) {
-    return message.term() - Math.max(group.replica.term(), term) <= REACH
-        && message.generation() - Math.max(group.replica.generation(), generation) <= CHANGES;
+    return message.term() - Math.max(group.replica.term(), term) <= MAX_TERM_JUMP
+        && message.generation() - Math.max(group.replica.generation(), generation)
+            <= MAX_GENERATION_JUMP;
   }
 
   /** A recovery is told, by whatever node: no replica has heard of its lineage. */
@@ -184,7 +186,11 @@ public final class SenderVerification {
     members.add(from);
     MessageChecks about =
         new MessageChecks(group, from, message, staleReplicas.isInQuestion(group));
-    ask(new Word(about.arc(), from.id()), about, members, report -> confirm(about, report, again));
+    lookUp(
+        new Sender(about.arc(), from.id()),
+        about,
+        members,
+        report -> confirm(about, report, again));
   }
 
   /**
@@ -193,22 +199,22 @@ public final class SenderVerification {
    * @param accept called if the members of the arc confirm that this node is one of them
    */
   void invited(Peer from, SnapshotMessage.InstallSnapshot offer, Runnable accept) {
-    ask(
-        new Word(offer.arc(), from.id()),
+    lookUp(
+        new Sender(offer.arc(), from.id()),
         new OfferChecks(node.self(), from, offer),
         offer.configuration().voters(),
         report -> accept.run());
   }
 
-  private void ask(
-      Word word,
-      ConfigurationLookup.Terms terms,
+  private void lookUp(
+      Sender sender,
+      ConfigurationLookup.Checks terms,
       List<Peer> members,
       Consumer<ConfigurationReport> useful) {
-    long arc = word.arc();
-    Long until = restsUntil.get(word);
+    long arc = sender.arc();
+    Long until = backOffUntil.get(sender);
     boolean rests = until != null && until - node.world.now() > 0;
-    if (rests || inFlight.containsKey(arc) || inFlight.size() >= MAX_SIZE) {
+    if (rests || inFlight.containsKey(arc) || inFlight.size() >= MAX_LOOKUPS) {
       return;
     }
     ConfigurationLookup lookup =
@@ -217,14 +223,14 @@ public final class SenderVerification {
             terms,
             report -> {
               inFlight.remove(arc);
-              report.ifPresentOrElse(useful, () -> rest(word));
+              report.ifPresentOrElse(useful, () -> backOff(sender));
             });
     inFlight.put(arc, lookup);
     lookup.begin(members);
   }
 
-  private void rest(Word word) {
-    restsUntil.put(word, node.world.now() + REST);
+  private void backOff(Sender sender) {
+    backOffUntil.put(sender, node.world.now() + BACK_OFF);
   }
 
   private void confirm(MessageChecks about, ConfigurationReport report, Runnable again) {
@@ -232,17 +238,17 @@ public final class SenderVerification {
     if (!group.replica.isAlive()) {
       return;
     }
-    Optional<RecoveryFence> claim = report.claimOver(group.replica);
+    Optional<RecoveryFence> fence = report.fenceOver(group.replica);
     Optional<PastMerge> successor = about.successor(report);
     List<PastSplit> splits =
         report.arc() == group.replica.arc ? report.reply().splits() : List.of();
-    if (claim.isPresent()) {
+    if (fence.isPresent()) {
       LOG.warn("{} was recovered without this replica, which is given up: {}", group, report.by());
-      group.giveUp(splits, claim.get().generation());
+      group.discard(splits, fence.get().generation());
     } else if (successor.isPresent()) {
       node.replicas.merged(successor.get(), group.replica.arc, splits);
-    } else if (report.isWithout(group.replica)) {
-      group.giveUp(splits, report.generation());
+    } else if (report.excludes(group.replica)) {
+      group.discard(splits, report.generation());
     } else {
       confirmed.put(
           group.replica.arc,
@@ -251,7 +257,7 @@ public final class SenderVerification {
               report.members(),
               report.term(),
               report.generation(),
-              node.world.now() + GOOD_FOR));
+              node.world.now() + CONFIRMATION_TTL));
       again.run();
     }
   }

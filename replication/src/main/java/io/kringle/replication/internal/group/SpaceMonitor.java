@@ -32,15 +32,15 @@ public final class SpaceMonitor {
   }
 
   private void measure() {
-    SpaceLevel before = node.room();
+    SpaceLevel before = node.spaceLevel();
     node.setSpace(node.storage.space());
-    if (node.room() == before) {
+    if (node.spaceLevel() == before) {
       return;
     }
-    if (before == SpaceLevel.OK || node.room() == SpaceLevel.OK) {
+    if (before == SpaceLevel.OK || node.spaceLevel() == SpaceLevel.OK) {
       node.world.report(event(node.space()));
     }
-    groups.all().forEach(RaftGroup::roomChanged);
+    groups.all().forEach(RaftGroup::spaceChanged);
   }
 
   private static Event event(StorageSpace space) {

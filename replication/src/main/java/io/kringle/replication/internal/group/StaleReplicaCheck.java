@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * or if the ring would place the arc elsewhere.
  */
 public final class StaleReplicaCheck {
-  private static final long EVERY = Duration.ofSeconds(5).toNanos();
-  private static final long SOON = Duration.ofMillis(500).toNanos();
+  private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
+  private static final long SHORT_INTERVAL = Duration.ofMillis(500).toNanos();
 
   /** Earlier questions do not count any more once there was no need for one for so long. */
   private static final long QUIET = Duration.ofSeconds(30).toNanos();
@@ -30,7 +30,7 @@ public final class StaleReplicaCheck {
   private final Map<Long, RaftGroup> groups;
 
   /** After so many questions without an answer, any node that has the place is asked. */
-  private static final int TIMEOUT = 5;
+  private static final int MAX_UNANSWERED = 5;
 
   private final Map<Long, Checks> checks = new TreeMap<>();
 
@@ -48,35 +48,35 @@ public final class StaleReplicaCheck {
   }
 
   /** Checks the suspect replicas, each every few seconds. */
-  public void look() {
+  public void checkAll() {
     checks.keySet().retainAll(groups.keySet());
     checks.values().removeIf(each -> node.world.now() - each.last() > QUIET);
     gaps.keySet().retainAll(groups.keySet());
     for (RaftGroup group : List.copyOf(groups.values())) {
       if (!group.replica.isLeader() && (group.replica.leader().isEmpty() || !isWanted(group))) {
-        check(group, isInQuestion(group) ? SOON : EVERY);
+        check(group, isInQuestion(group) ? SHORT_INTERVAL : INTERVAL);
       }
     }
   }
 
   /** Checks a replica now, unless that was done a moment ago. */
   void checkSoon(RaftGroup group) {
-    check(group, SOON);
+    check(group, SHORT_INTERVAL);
   }
 
   /** The arc of a replica is over: has the nodes around an id asked what arc has it now. */
-  void askWhichArcHas(Id id, RaftGroup late) {
+  void findArcOf(Id id, RaftGroup late) {
     gaps.put(late.replica.arc, id);
   }
 
   /** Whether the members of a replica were asked in vain, or its arc is known to be over. */
   boolean isInQuestion(RaftGroup group) {
     return gaps.containsKey(group.replica.arc)
-        || checks.getOrDefault(group.replica.arc, NEVER).count() >= TIMEOUT;
+        || checks.getOrDefault(group.replica.arc, NEVER).count() >= MAX_UNANSWERED;
   }
 
   private boolean isWanted(RaftGroup group) {
-    return Configuration.holds(keepers(group), node.self());
+    return Configuration.contains(desired(group), node.self());
   }
 
   /**
@@ -91,7 +91,8 @@ public final class StaleReplicaCheck {
     }
     checks.put(group.replica.arc, new Checks(before.count() + 1, now));
     @Nullable Id gap = gaps.get(group.replica.arc);
-    boolean asksMembers = gap == null && (before.count() < TIMEOUT || before.count() % 2 == 0);
+    boolean asksMembers =
+        gap == null && (before.count() < MAX_UNANSWERED || before.count() % 2 == 0);
     Id id = gap == null ? group.replica.range().from() : gap;
     MemberMessage.StaleCheck request =
         new MemberMessage.StaleCheck(
@@ -106,7 +107,7 @@ public final class StaleReplicaCheck {
   private List<Peer> members(RaftGroup group) {
     List<Peer> members = new ArrayList<>(group.replica.configuration().members());
     Peer closest = node.ring.leafSet().closest(group.replica.range().from());
-    if (!Configuration.holds(members, closest)) {
+    if (!Configuration.contains(members, closest)) {
       members.add(closest);
     }
     return members;
@@ -123,10 +124,10 @@ public final class StaleReplicaCheck {
         : List.of(nearby.get(node.world.random().nextInt(nearby.size())));
   }
 
-  private List<Peer> keepers(RaftGroup group) {
+  private List<Peer> desired(RaftGroup group) {
     Neighbourhood around = Neighbourhood.of(node, group.replica.configuration().voters());
     return around.isEmpty()
         ? List.of()
-        : around.keepers(group.replica.range().from(), node.config.replicas());
+        : around.desiredReplicas(group.replica.range().from(), node.config.replicas());
   }
 }

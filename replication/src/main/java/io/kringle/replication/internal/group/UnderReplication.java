@@ -17,7 +17,7 @@ import java.util.Optional;
  */
 public final class UnderReplication {
   /** Members come one after the other; between two of them nothing may be missing for a moment. */
-  private static final Duration LASTING = Duration.ofSeconds(3);
+  private static final Duration STABLE_TIME = Duration.ofSeconds(3);
 
   private final ReplicationContext node;
 
@@ -30,7 +30,7 @@ public final class UnderReplication {
     this.node = node;
   }
 
-  public void look(Collection<RaftGroup> groups) {
+  public void check(Collection<RaftGroup> groups) {
     long now = node.world.now();
     long led = groups.stream().filter(group -> group.replica.isLeader()).count();
     if (led == 0) {
@@ -41,7 +41,7 @@ public final class UnderReplication {
       whole = Optional.empty();
     } else if (since.isPresent()) {
       whole = Optional.of(whole.orElse(now));
-      if (now - whole.get() >= LASTING.toNanos()) {
+      if (now - whole.get() >= STABLE_TIME.toNanos()) {
         Duration lasted = Duration.ofNanos(whole.get() - since.get());
         node.world.report(
             Event.of("arcs-whole").with("led", led).with("after", lasted.toSeconds() + "s"));
@@ -62,10 +62,10 @@ public final class UnderReplication {
         || now.voters().size() < wanted
         || !now.learners().isEmpty()
         || now.voters().stream()
-            .anyMatch(voter -> node.isGone(voter) || isFilled(lead.get(), voter));
+            .anyMatch(voter -> node.isGone(voter) || isInstalling(lead.get(), voter));
   }
 
-  private static boolean isFilled(Leadership lead, Peer voter) {
-    return lead.progress(voter).filter(progress -> progress.isBeingFilled()).isPresent();
+  private static boolean isInstalling(Leadership lead, Peer voter) {
+    return lead.progress(voter).filter(progress -> progress.isInstallingSnapshot()).isPresent();
   }
 }

@@ -28,12 +28,12 @@ final class AppendReplies {
   /**
    * Takes what becomes of the item at a place of the question; once the caller is told, no more.
    */
-  void take(int place, ClientMessage.Reply reply) {
+  void take(int position, ClientMessage.Reply reply) {
     if (open == 0) {
       return;
     }
     if (reply instanceof LedgerMessage.Added || reply instanceof LedgerMessage.NotNext) {
-      replies.set(place, (ClientMessage.MutationReply) reply);
+      replies.set(position, (ClientMessage.MutationReply) reply);
       open--;
       if (open == 0) {
         done.accept(new RecordMessage.WriteAllReply(replies));

@@ -32,7 +32,7 @@ final class Auditor implements Audit.Judge {
   private final Replica replica;
   private final ReplicationContext node;
   private final Leadership leadership;
-  private final Map<Id, List<Long>> told = new TreeMap<>();
+  private final Map<Id, List<Long>> reports = new TreeMap<>();
   private Timer timer = () -> {};
   private long round;
   private boolean isOpen;
@@ -45,7 +45,7 @@ final class Auditor implements Audit.Judge {
 
   /** A term of office has begun. */
   void begin() {
-    rest();
+    scheduleNext();
   }
 
   /** It is over. */
@@ -55,7 +55,7 @@ final class Auditor implements Audit.Judge {
   }
 
   /** Not all arcs of a node at the same time. */
-  private void rest() {
+  private void scheduleNext() {
     isOpen = false;
     long mean = node.config.auditEvery().toMillis();
     long wait = mean / 2 + node.world.random().nextLong(mean);
@@ -65,13 +65,13 @@ final class Auditor implements Audit.Judge {
   private void audit() {
     boolean isDue = leadership.isSettled() && replica.configuration().voters().size() > 1;
     if (isDue) {
-      told.clear();
+      reports.clear();
       round = node.world.random().nextLong();
       isOpen = true;
       timer = node.world.after(timeout(), this::judge);
       replica.append(new Entry.Audit(replica.term(), round));
     } else {
-      rest();
+      scheduleNext();
     }
   }
 
@@ -82,12 +82,12 @@ final class Auditor implements Audit.Judge {
   }
 
   @Override
-  public void told(Peer from, long ofRound, List<Long> digests) {
+  public void onDigests(Peer from, long ofRound, List<Long> digests) {
     if (isOpen && ofRound == round && replica.configurations.applied().votes(from)) {
-      told.put(from.id(), digests);
+      reports.put(from.id(), digests);
       boolean all =
           replica.configurations.applied().voters().stream()
-              .allMatch(voter -> told.containsKey(voter.id()) || node.isGone(voter));
+              .allMatch(voter -> reports.containsKey(voter.id()) || node.isGone(voter));
       if (all) {
         timer.cancel();
         judge();
@@ -96,34 +96,34 @@ final class Auditor implements Audit.Judge {
   }
 
   private void judge() {
-    List<Long> own = told.getOrDefault(node.self().id(), List.of());
+    List<Long> own = reports.getOrDefault(node.self().id(), List.of());
     Digests parts = new Digests(replica.range());
-    Optional<Integer> wrong = Optional.empty();
+    Optional<Integer> violation = Optional.empty();
     if (own.size() == parts.sums().size()) {
-      told.values().removeIf(digests -> digests.size() != own.size());
+      reports.values().removeIf(digests -> digests.size() != own.size());
       for (int part = 0; part < own.size(); part++) {
-        if (isWrongHere(part, own.get(part))) {
-          wrong = Optional.of(part);
+        if (differsLocally(part, own.get(part))) {
+          violation = Optional.of(part);
         } else {
           compare(parts, part, own.get(part));
         }
       }
     }
-    rest();
-    wrong.ifPresent(part -> replica.damaged(parts.part(part)));
+    scheduleNext();
+    violation.ifPresent(part -> replica.damaged(parts.part(part)));
   }
 
   /** Whether a part is damaged, or most of the others agree on something else. */
-  private boolean isWrongHere(int part, long own) {
+  private boolean differsLocally(int part, long own) {
     Map<Long, Integer> count = new TreeMap<>();
-    told.values().forEach(digests -> count.merge(digests.get(part), 1, Integer::sum));
+    reports.values().forEach(digests -> count.merge(digests.get(part), 1, Integer::sum));
     count.remove(Digests.DAMAGED);
     int here = count.getOrDefault(own, 0);
     return own == Digests.DAMAGED || count.values().stream().anyMatch(there -> there > here);
   }
 
   private void compare(Digests parts, int part, long own) {
-    told.forEach(
+    reports.forEach(
         (id, digests) -> {
           if (digests.get(part) != own) {
             LOG.warn("{} has other records of {} than {}", id, parts.part(part), replica);

@@ -52,7 +52,7 @@ final class CollectionService {
    * Has the handler answer; what this node cannot read, it does not lead. A question that it has
    * not answered when the term is over is for the next leader.
    */
-  void ask(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+  void handle(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
     if (open.size() >= MAX_OPEN) {
       done.accept(new ClientMessage.Busy());
       return;
@@ -106,7 +106,8 @@ final class CollectionService {
     }
     // Without any space, even bookkeeping is rejected unless it removes something.
     boolean addsData =
-        change.addsData() || (replica.node.room() == SpaceLevel.FULL && change.removed().isEmpty());
+        change.addsData()
+            || (replica.node.spaceLevel() == SpaceLevel.FULL && change.removed().isEmpty());
     Entry entry =
         new Entry.ChangeCollection(
             replica.term(),
@@ -121,8 +122,8 @@ final class CollectionService {
           ? refused(Failure.Kind.OVERLOADED, "too many changes of the arc are under way")
           : refused(
               Failure.Kind.UNAVAILABLE,
-              refusal.get() instanceof ClientMessage.OutOfSpace noRoom
-                  ? noRoom.message()
+              refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace
+                  ? outOfSpace.message()
                   : "no majority of the arc is there");
     }
     proposals.propose(op, entry, reply -> done.accept(reply instanceof RecordMessage.WriteReply));
@@ -149,12 +150,12 @@ final class CollectionService {
 
   /** Items behind a key; none if one is damaged: then this node leads the arc no more. */
   List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
-    ArcStorage.RecordKey place =
+    ArcStorage.RecordKey position =
         new ArcStorage.RecordKey(collection, StorageKeys.ofCollectionItem(collection, after));
     List<ItemCollections.Item> items = new ArrayList<>();
     for (ArcStorage.StoredRecord stored :
         replica.node.storage.scan(
-            new Arc(collection, collection.next()), Optional.of(place), maxBytes)) {
+            new Arc(collection, collection.next()), Optional.of(position), maxBytes)) {
       Optional<Stored> opened = RecordChecksum.open(replica.node.codec, stored.record());
       if (opened.isEmpty()) {
         replica.damaged(collection);

@@ -12,14 +12,14 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * What the leader is to delete once its time is over: the nearest {@value #MAX_SIZE} such records.
+ * What the leader is to delete once its time is over: the nearest {@value #CAPACITY} such records.
  * Those behind are found again by the {@link RecordSweeper}.
  *
  * <p>Invariant: {@code order} has an element for each of {@code dueAt}.
  */
 final class ExpiryQueue {
-  private static final int MAX_SIZE = 65_536;
-  private static final int AT_A_TIME = 256;
+  private static final int CAPACITY = 65_536;
+  private static final int BATCH_SIZE = 256;
   private static final Duration MAX_WAIT = Duration.ofDays(1);
   private static final Duration RETRY = Duration.ofSeconds(1);
   private static final Timer NONE = () -> {};
@@ -40,12 +40,12 @@ final class ExpiryQueue {
   }
 
   /** A record is this now. */
-  void saw(String key, StoredState state) {
+  void update(String key, StoredState state) {
     forget(key);
     if (state.expires() != 0 && state.value().isPresent()) {
       dueAt.put(key, state.expires());
       order.add(new Due(state.expires(), key));
-      if (order.size() > MAX_SIZE) {
+      if (order.size() > CAPACITY) {
         forget(order.last().key());
       }
       schedule(Duration.ZERO);
@@ -86,7 +86,7 @@ final class ExpiryQueue {
     timerAt = Long.MAX_VALUE;
     boolean mayPropose = leadership.mayPropose();
     long now = replica.clock.now();
-    for (int i = 0; mayPropose && i < AT_A_TIME && isDue(now); i++) {
+    for (int i = 0; mayPropose && i < BATCH_SIZE && isDue(now); i++) {
       String key = order.first().key();
       forget(key);
       replica.append(new Entry.Expire(replica.term(), key, now));

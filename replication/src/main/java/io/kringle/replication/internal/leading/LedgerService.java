@@ -24,11 +24,11 @@ import java.util.function.Consumer;
 
 /**
  * The leader's side of ledgers: takes items in, each once, and has the oldest go when there are too
- * many. What it remembers of ledgers is read back from their items: at most {@value #MAX_SIZE}
+ * many. What it remembers of ledgers is read back from their items: at most {@value #MAX_OPEN}
  * ledgers.
  */
 final class LedgerService {
-  private static final int MAX_SIZE = 1_024;
+  private static final int MAX_OPEN = 1_024;
 
   /** Bytes that one more item takes in an entry besides its payload, about. */
   private static final int ENVELOPE = 32;
@@ -69,9 +69,9 @@ final class LedgerService {
     Map<OpId, Consumer<ClientMessage.Reply>> operations = new LinkedHashMap<>();
     List<Bytes> payloads = new ArrayList<>(add.ops().size());
     for (int i = 0; i < add.ops().size(); i++) {
-      int place = i;
+      int position = i;
       OpId op = add.ops().get(i);
-      Consumer<ClientMessage.Reply> told = reply -> replies.take(place, reply);
+      Consumer<ClientMessage.Reply> told = reply -> replies.take(position, reply);
       if (operations.containsKey(op)) {
         operations.merge(op, told, Consumer::andThen);
       } else if (!proposals.takeOver(op, told)
@@ -170,7 +170,7 @@ final class LedgerService {
   }
 
   /** Other bounds were decided for a ledger, or the sweep has met it: the oldest items may go. */
-  void look(Id ledger) {
+  void trim(Id ledger) {
     Optional<OpenLedger> found = find(ledger);
     Optional<LedgerHead> head = reader.head(ledger);
     if (found.isPresent() && head.isPresent()) {
@@ -197,7 +197,7 @@ final class LedgerService {
     read.ifPresent(
         ledger -> {
           open.put(id, ledger);
-          if (open.size() > MAX_SIZE) {
+          if (open.size() > MAX_OPEN) {
             OpenLedger evicted = open.remove(open.keySet().iterator().next());
             evictedExpireAt = Math.max(evictedExpireAt, requireNonNull(evicted).expiresAt());
           }

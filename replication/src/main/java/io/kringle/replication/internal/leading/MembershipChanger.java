@@ -25,14 +25,14 @@ import java.util.Optional;
  * {@code Merger}.
  */
 public final class MembershipChanger implements Leadership.Placement {
-  private static final long HEARD_LATELY = Duration.ofSeconds(1).toNanos();
-  private static final long REST_AFTER_HAND_OVER = Duration.ofSeconds(3).toNanos();
+  private static final long MAX_SILENCE = Duration.ofSeconds(1).toNanos();
+  private static final long TRANSFER_COOLDOWN = Duration.ofSeconds(3).toNanos();
 
   private final Replica replica;
   private final Leadership leadership;
   private final ReplicationContext node;
-  private final VoterLivenessCheck rollCall;
-  private final NeighbourhoodLookup horizon;
+  private final VoterLivenessCheck livenessCheck;
+  private final NeighbourhoodLookup neighbourhoods;
   private boolean rested = true;
   private long handedOverAt;
 
@@ -40,22 +40,22 @@ public final class MembershipChanger implements Leadership.Placement {
     this.replica = replica;
     this.leadership = leadership;
     this.node = replica.node;
-    this.rollCall = new VoterLivenessCheck(node, leadership);
-    this.horizon = new NeighbourhoodLookup(node, leadership);
+    this.livenessCheck = new VoterLivenessCheck(node, leadership);
+    this.neighbourhoods = new NeighbourhoodLookup(node, leadership);
   }
 
   @Override
   public boolean isWaiting() {
-    return rollCall.isInFlight();
+    return livenessCheck.isInFlight();
   }
 
   @Override
   public void end() {
-    rollCall.end();
+    livenessCheck.end();
   }
 
   @Override
-  public boolean takesBack() {
+  public boolean tryRollBack() {
     Optional<Configuration> before =
         ChangeRollback.ofLeader(replica)
             .filter(each -> RecoveryFence.hasNext(replica.generation()));
@@ -69,18 +69,18 @@ public final class MembershipChanger implements Leadership.Placement {
 
   @Override
   public void step() {
-    leadership.askForRoom();
+    leadership.pollSpace();
     if (replica.configurations.latestIndex() > replica.commit()
         || !RecoveryFence.hasNext(replica.generation())) {
       return;
     }
     Configuration now = replica.configuration();
     if (now.merging().isPresent()) {
-      goOnAlone(now.merging().get());
+      rollBackMerge(now.merging().get());
     } else if (node.absences.contains(node.self())) {
-      passOn(now);
+      transferBeforeStop(now);
     } else {
-      horizon.around(now).ifPresent(around -> step(now, around));
+      neighbourhoods.around(now).ifPresent(around -> step(now, around));
     }
   }
 
@@ -88,8 +88,8 @@ public final class MembershipChanger implements Leadership.Placement {
    * Takes the arc back from a merge that never comes: only the leader of one term of the other arc
    * could decide it, and that arc has gone on without.
    */
-  private void goOnAlone(Merging merging) {
-    if (node.replicas.isOff(merging, replica.arc, replica.range().from())) {
+  private void rollBackMerge(Merging merging) {
+    if (node.replicas.isAbandoned(merging, replica.arc, replica.range().from())) {
       leadership.change(new Entry.RollbackMerge(replica.term()));
     }
   }
@@ -101,24 +101,24 @@ public final class MembershipChanger implements Leadership.Placement {
       leadership.change(new Entry.Split(replica.term(), border.get()));
       return;
     }
-    List<Peer> keepers = around.keepers(arc.from(), node.config.replicas());
-    if (!changeMembers(now, keepers)) {
-      handOver(now, keepers);
+    List<Peer> desired = around.desiredReplicas(arc.from(), node.config.replicas());
+    if (!changeMembers(now, desired)) {
+      handOver(now, desired);
     }
   }
 
-  private boolean changeMembers(Configuration now, List<Peer> keepers) {
-    return dropLearner(now, keepers)
+  private boolean changeMembers(Configuration now, List<Peer> desired) {
+    return dropLearner(now, desired)
         || promote(now)
         || removeVoter(now, voter -> node.hasLostDisk(voter))
-        || teach(now, keepers)
+        || addLearner(now, desired)
         || (now.learners().isEmpty()
-            && removeVoter(now, voter -> isSuperfluous(voter, now, keepers)));
+            && removeVoter(now, voter -> isSuperfluous(voter, now, desired)));
   }
 
-  private boolean dropLearner(Configuration now, List<Peer> keepers) {
+  private boolean dropLearner(Configuration now, List<Peer> desired) {
     for (Peer learner : now.learners()) {
-      if (!Configuration.holds(keepers, learner) || isLost(learner)) {
+      if (!Configuration.contains(desired, learner) || isLost(learner)) {
         return propose(now.voters(), without(now.learners(), learner));
       }
     }
@@ -137,17 +137,17 @@ public final class MembershipChanger implements Leadership.Placement {
   private boolean promote(Configuration now) {
     for (Peer learner : now.learners()) {
       Optional<MemberProgress> progress = leadership.progress(learner);
-      if (progress.isEmpty() || progress.get().isBeingFilled()) {
+      if (progress.isEmpty() || progress.get().isInstallingSnapshot()) {
         continue;
       }
       boolean complete = progress.get().isCloseTo(replica.log.last());
-      if (complete && node.world.now() - progress.get().heardAt() < HEARD_LATELY) {
+      if (complete && node.world.now() - progress.get().heardAt() < MAX_SILENCE) {
         return now.voters().stream().anyMatch(this::isMissing)
             ? removeVoter(now, this::isMissing)
             : propose(with(now.voters(), learner), without(now.learners(), learner));
       }
       if (complete) {
-        leadership.askForSign(learner);
+        leadership.probe(learner);
       }
     }
     return false;
@@ -159,17 +159,17 @@ public final class MembershipChanger implements Leadership.Placement {
    */
   private boolean isMissing(Peer voter) {
     return node.isGone(voter)
-        || (!node.presence.isWatched(voter)
+        || (!node.liveness.isWatched(voter)
             && leadership.progress(voter).filter(each -> each.match() > 0).isEmpty());
   }
 
   /** Takes in one node that should be a member, under no id that is a member already. */
-  private boolean teach(Configuration now, List<Peer> keepers) {
-    for (Peer keeper : keepers) {
+  private boolean addLearner(Configuration now, List<Peer> desired) {
+    for (Peer candidate : desired) {
       if (now.learners().isEmpty()
-          && now.find(keeper.id()).isEmpty()
-          && !node.ring.isFailed(keeper.id())) {
-        return propose(now.voters(), with(now.learners(), keeper));
+          && now.find(candidate.id()).isEmpty()
+          && !node.ring.isFailed(candidate.id())) {
+        return propose(now.voters(), with(now.learners(), candidate));
       }
     }
     return false;
@@ -192,10 +192,10 @@ public final class MembershipChanger implements Leadership.Placement {
    * Whether a voter can be removed that the ring would not have here: once all nodes vote that
    * should; or when it leaves for good, even if no other takes its place.
    */
-  private boolean isSuperfluous(Peer voter, Configuration now, List<Peer> keepers) {
+  private boolean isSuperfluous(Peer voter, Configuration now, List<Peer> desired) {
     boolean full =
-        keepers.size() >= node.config.replicas() && keepers.stream().allMatch(now::votes);
-    return !Configuration.holds(keepers, voter) && (full || node.isLeaving(voter));
+        desired.size() >= node.config.replicas() && desired.stream().allMatch(now::votes);
+    return !Configuration.contains(desired, voter) && (full || node.isLeaving(voter));
   }
 
   /**
@@ -205,10 +205,10 @@ public final class MembershipChanger implements Leadership.Placement {
    * @return whether this is the step to take, now or when they have said that they are there
    */
   private boolean propose(List<Peer> voters, List<Peer> learners) {
-    if (!isCarriedBy(voters)) {
+    if (!hasLiveMajority(voters)) {
       return false;
     }
-    if (voters.equals(replica.configuration().voters()) || rollCall.isAnswered(voters)) {
+    if (voters.equals(replica.configuration().voters()) || livenessCheck.isAnswered(voters)) {
       change(voters, learners);
     }
     return true;
@@ -218,25 +218,25 @@ public final class MembershipChanger implements Leadership.Placement {
    * Whether a majority is known to be there. Voters that were not heard lately are asked for a
    * sign.
    */
-  private boolean isCarriedBy(List<Peer> voters) {
+  private boolean hasLiveMajority(List<Peer> voters) {
     int there = 0;
     for (Peer voter : voters) {
-      if (isThere(voter)) {
+      if (isReachable(voter)) {
         there++;
       } else {
-        leadership.askForSign(voter);
+        leadership.probe(voter);
       }
     }
     return there > voters.size() / 2;
   }
 
-  private boolean isThere(Peer voter) {
+  private boolean isReachable(Peer voter) {
     return node.isSelf(voter)
         || (!node.isGone(voter)
             && leadership
                 .progress(voter)
                 .filter(each -> each.match() > 0)
-                .filter(each -> node.world.now() - each.heardAt() < HEARD_LATELY)
+                .filter(each -> node.world.now() - each.heardAt() < MAX_SILENCE)
                 .isPresent());
   }
 
@@ -254,16 +254,17 @@ public final class MembershipChanger implements Leadership.Placement {
    * Hands over to the arc's owner. A leader that should be no member, or has a full disk, hands
    * over to any member that is ready.
    */
-  private void handOver(Configuration now, List<Peer> keepers) {
-    Peer owner = keepers.get(0);
-    if ((node.isSelf(owner) && node.room() == SpaceLevel.OK) || (!rested && isTired())) {
+  private void handOver(Configuration now, List<Peer> desired) {
+    Peer owner = desired.get(0);
+    if ((node.isSelf(owner) && node.spaceLevel() == SpaceLevel.OK)
+        || (!rested && isCoolingDown())) {
       return;
     }
     Optional<Peer> successor = Optional.of(owner).filter(peer -> isReady(now, peer));
-    boolean toAnyKeeper =
-        node.room() != SpaceLevel.OK || !Configuration.holds(keepers, node.self());
-    if (successor.isEmpty() && toAnyKeeper) {
-      successor = keepers.stream().filter(peer -> isReady(now, peer)).findFirst();
+    boolean toAnyMember =
+        node.spaceLevel() != SpaceLevel.OK || !Configuration.contains(desired, node.self());
+    if (successor.isEmpty() && toAnyMember) {
+      successor = desired.stream().filter(peer -> isReady(now, peer)).findFirst();
     }
     successor.ifPresent(this::handOver);
   }
@@ -271,32 +272,32 @@ public final class MembershipChanger implements Leadership.Placement {
   /**
    * Before this node goes away for a while, hands over to the nearest voter that can lead at once.
    */
-  private void passOn(Configuration now) {
+  private void transferBeforeStop(Configuration now) {
     Id from = now.arc().from();
     now.voters().stream()
         .filter(voter -> !node.isSelf(voter) && isReady(now, voter))
         .reduce((one, other) -> from.isCloserTo(one.id(), other.id()) ? one : other)
-        .ifPresent(leadership::handOver);
+        .ifPresent(leadership::transferTo);
   }
 
   private void handOver(Peer successor) {
     rested = false;
     handedOverAt = node.world.now();
-    leadership.handOver(successor);
+    leadership.transferTo(successor);
   }
 
-  private boolean isTired() {
-    return node.world.now() - handedOverAt < REST_AFTER_HAND_OVER;
+  private boolean isCoolingDown() {
+    return node.world.now() - handedOverAt < TRANSFER_COOLDOWN;
   }
 
   private boolean isReady(Configuration now, Peer peer) {
     return now.votes(peer)
         && !node.isGone(peer)
-        && !node.isGoing(peer)
+        && !node.isDeparting(peer)
         && leadership
             .progress(peer)
             .filter(each -> each.isCloseTo(replica.log.last()))
-            .filter(each -> each.hasRoom())
+            .filter(each -> each.hasSpace())
             .isPresent();
   }
 }

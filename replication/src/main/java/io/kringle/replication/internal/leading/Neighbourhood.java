@@ -35,10 +35,10 @@ public final class Neighbourhood {
 
   /** The nodes around another one, as it has told. */
   public static Neighbourhood of(
-      ReplicationContext node, ClientMessage.NeighboursReply told, List<Peer> members) {
-    Arc reach = told.reach();
+      ReplicationContext node, ClientMessage.NeighboursReply reply, List<Peer> members) {
+    Arc reach = reply.reach();
     TreeMap<Id, Peer> byPlace = new TreeMap<>();
-    told.nodes().forEach(each -> byPlace.put(each.id().minus(reach.from()), each));
+    reply.nodes().forEach(each -> byPlace.put(each.id().minus(reach.from()), each));
     for (Peer member : members) {
       if (reach.contains(member.id()) && node.isExpectedBack(member)) {
         byPlace.putIfAbsent(member.id().minus(reach.from()), member);
@@ -50,7 +50,7 @@ public final class Neighbourhood {
 
   /** Whether it holds the {@code count} nodes that are to keep what begins at {@code id}. */
   boolean shows(Id id, int count) {
-    return !isEmpty() && reach.contains(id) && !keepers(id, count).isEmpty();
+    return !isEmpty() && reach.contains(id) && !desiredReplicas(id, count).isEmpty();
   }
 
   public boolean isEmpty() {
@@ -96,17 +96,17 @@ public final class Neighbourhood {
    * fewer than {@code count} only if the ring has no more, and none at all where it does not reach
    * far enough.
    */
-  public List<Peer> keepers(Id id, int count) {
+  public List<Peer> desiredReplicas(Id id, int count) {
     int middle = nodes.indexOf(owner(id));
     int wanted = reach.isCircle() ? Math.min(count, nodes.size()) : count;
-    List<Peer> keepers = new ArrayList<>();
+    List<Peer> desired = new ArrayList<>();
     for (int i = 0; i < wanted; i++) {
       int at = middle + (i % 2 == 1 ? (i + 1) / 2 : -i / 2);
       if (!reach.isCircle() && (at < 0 || at >= nodes.size())) {
         return List.of();
       }
-      keepers.add(nodes.get(Math.floorMod(at, nodes.size())));
+      desired.add(nodes.get(Math.floorMod(at, nodes.size())));
     }
-    return keepers;
+    return desired;
   }
 }

@@ -25,8 +25,8 @@ final class NeighbourhoodLookup {
 
   private final ReplicationContext node;
   private final Leadership leadership;
-  private Optional<ClientMessage.NeighboursReply> told = Optional.empty();
-  private boolean asking;
+  private Optional<ClientMessage.NeighboursReply> reply = Optional.empty();
+  private boolean inFlight;
   private long freshUntil;
 
   NeighbourhoodLookup(ReplicationContext node, Leadership leadership) {
@@ -46,31 +46,32 @@ final class NeighbourhoodLookup {
     if (near.isEmpty() || near.shows(from, count)) {
       return Optional.of(near).filter(each -> !each.isEmpty());
     }
-    if (!asking && node.world.now() >= freshUntil) {
-      ask(now);
+    if (!inFlight && node.world.now() >= freshUntil) {
+      query(now);
       return Optional.empty();
     }
-    return told.map(around -> Neighbourhood.of(node, around, now.members()))
+    return reply
+        .map(around -> Neighbourhood.of(node, around, now.members()))
         .filter(far -> far.shows(from, count));
   }
 
-  private void ask(Configuration now) {
-    asking = true;
-    told = Optional.empty();
+  private void query(Configuration now) {
+    inFlight = true;
+    reply = Optional.empty();
     node.routing.ask(
         now.arc().from(),
         new ClientMessage.NeighboursRequest(now.arc(), node.self()),
         TIMEOUT,
-        this::answered);
+        this::onReply);
   }
 
-  private void answered(Result<Message> result) {
-    asking = false;
+  private void onReply(Result<Message> result) {
+    inFlight = false;
     freshUntil = node.world.now() + FRESH.toNanos();
     if (result instanceof Result.Ok<Message> ok
         && ok.value() instanceof ClientMessage.NeighboursReply around) {
-      told = Optional.of(around);
-      leadership.govern();
+      reply = Optional.of(around);
+      leadership.reconcile();
     }
   }
 }

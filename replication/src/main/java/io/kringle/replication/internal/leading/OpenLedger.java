@@ -13,14 +13,14 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the leader remembers of a ledger in use: by which operations its last {@value #REMEMBERED}
+ * What the leader remembers of a ledger in use: by which operations its last {@value #DEDUP_WINDOW}
  * items came, and how large its oldest ones are.
  */
 final class OpenLedger {
-  private static final int REMEMBERED = 1_024;
+  private static final int DEDUP_WINDOW = 1_024;
 
   /** Items that go by one entry, at the most, but for those that were appended with the last. */
-  private static final int AT_A_TIME = 1_024;
+  private static final int MAX_TRIM = 1_024;
 
   private final LedgerReader reader;
   private final Id id;
@@ -39,7 +39,7 @@ final class OpenLedger {
   private long forgotten;
 
   /** Items that are proposed, by their entries, the first of which may be applied. */
-  private final Deque<UnderWay> inFlight = new ArrayDeque<>();
+  private final Deque<InFlight> inFlight = new ArrayDeque<>();
 
   private int itemsInFlight;
   private long bytesInFlight;
@@ -50,7 +50,7 @@ final class OpenLedger {
   private long expiresAt;
 
   /** The items of one entry. */
-  private record UnderWay(long index, int items, int bytes) {}
+  private record InFlight(long index, int items, int bytes) {}
 
   private record Known(long sequence, long index) {}
 
@@ -71,7 +71,7 @@ final class OpenLedger {
     }
     LedgerHead head = found.get();
     OpenLedger ledger = new OpenLedger(reader, id, head.forgotten());
-    long first = Math.max(head.first(), head.last() + 1 - REMEMBERED);
+    long first = Math.max(head.first(), head.last() + 1 - DEDUP_WINDOW);
     long next = Math.max(head.first(), first - 1);
     while (next <= head.last()) {
       Optional<LedgerItems> items = reader.items(id, head, next);
@@ -91,7 +91,7 @@ final class OpenLedger {
       byOperation.put(op, new Known(sequence, items.index()));
       sequence++;
     }
-    while (byOperation.size() > REMEMBERED) {
+    while (byOperation.size() > DEDUP_WINDOW) {
       Iterator<Known> eldest = byOperation.values().iterator();
       forgotten = eldest.next().index();
       eldest.remove();
@@ -116,7 +116,7 @@ final class OpenLedger {
    */
   void proposed(long index, int items, int bytes, long first) {
     leaving = Math.max(leaving, first);
-    inFlight.add(new UnderWay(index, items, bytes));
+    inFlight.add(new InFlight(index, items, bytes));
     itemsInFlight += items;
     bytesInFlight += bytes;
   }
@@ -129,7 +129,7 @@ final class OpenLedger {
   /** What became of all items up to this entry can be read, also of those that became nothing. */
   private void applied(long index) {
     while (!inFlight.isEmpty() && inFlight.peekFirst().index() <= index) {
-      UnderWay applied = inFlight.removeFirst();
+      InFlight applied = inFlight.removeFirst();
       itemsInFlight -= applied.items();
       bytesInFlight -= applied.bytes();
     }
@@ -151,7 +151,7 @@ final class OpenLedger {
     long end = head.total() + bytesInFlight + moreBytes;
     long first = Math.max(head.first(), leaving);
     expiresAt = first > last ? 0 : expiry(moreItems + itemsInFlight > 0 ? now : newest, bounds);
-    long max = first + AT_A_TIME;
+    long max = first + MAX_TRIM;
     while (first <= head.last() && first < max) {
       Optional<Oldest> beyond =
           oldest(head, first)

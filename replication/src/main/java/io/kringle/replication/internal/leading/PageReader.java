@@ -29,7 +29,7 @@ final class PageReader {
   private static final int CHUNKS = 8;
 
   private final Replica replica;
-  private final RecordMessage.ScanRequest browse;
+  private final RecordMessage.ScanRequest request;
   private final Arc part;
   private final List<Scan.Listed> found = new ArrayList<>();
   private final List<String> expired;
@@ -45,31 +45,33 @@ final class PageReader {
    * @param expired takes the keys of records that have outlived their time: they are left out, and
    *     have to be deleted before the page is sent
    */
-  PageReader(Replica replica, RecordMessage.ScanRequest browse, List<String> expired) {
+  PageReader(Replica replica, RecordMessage.ScanRequest request, List<String> expired) {
     this.replica = replica;
-    this.browse = browse;
+    this.request = request;
     this.expired = expired;
-    this.part = part(replica.range(), browse.id());
-    this.at = Optional.of(new ArcStorage.RecordKey(browse.id(), browse.key()));
+    this.part = part(replica.range(), request.id());
+    this.at = Optional.of(new ArcStorage.RecordKey(request.id(), request.key()));
   }
 
   /** The page; empty if a record is damaged. */
   Optional<RecordMessage.ScanReply> page() {
-    boolean isSound = true;
-    for (int chunk = 0; isSound && mayGoOn() && chunk < CHUNKS; chunk++) {
+    boolean isValid = true;
+    for (int chunk = 0; isValid && mayContinue() && chunk < CHUNKS; chunk++) {
       List<ArcStorage.StoredRecord> read = replica.node.storage.scan(part, at, CHUNK_BYTES);
       at = at.filter(here -> !read.isEmpty());
-      isSound = take(read);
+      isValid = take(read);
     }
-    return isSound ? Optional.of(browsed()) : Optional.empty();
+    return isValid ? Optional.of(reply()) : Optional.empty();
   }
 
-  private boolean mayGoOn() {
-    return at.isPresent() && !isFull && found.size() < browse.limit();
+  private boolean mayContinue() {
+    return at.isPresent() && !isFull && found.size() < request.limit();
   }
 
-  private RecordMessage.ScanReply browsed() {
-    return at.map(place -> new RecordMessage.ScanReply(found, Optional.of(place.id()), place.key()))
+  private RecordMessage.ScanReply reply() {
+    return at.map(
+            position ->
+                new RecordMessage.ScanReply(found, Optional.of(position.id()), position.key()))
         .orElseGet(
             () ->
                 new RecordMessage.ScanReply(
@@ -83,7 +85,7 @@ final class PageReader {
         at = behind(item.id());
         return true;
       }
-      if (item.key().startsWith(browse.prefix())) {
+      if (item.key().startsWith(request.prefix())) {
         Optional<Stored> stored = RecordChecksum.open(replica.node.codec, item.record());
         if (stored.isEmpty()) {
           replica.damaged(item.id());
@@ -107,7 +109,7 @@ final class PageReader {
       expired.add(key);
     } else if (state.value().isPresent()) {
       bytes += key.length() + state.value().get().size();
-      isFull = found.size() == browse.limit() || (!found.isEmpty() && bytes > CHUNK_BYTES);
+      isFull = found.size() == request.limit() || (!found.isEmpty() && bytes > CHUNK_BYTES);
       if (!isFull) {
         found.add(new Scan.Listed(key, state.version(), state.value().get(), state.contentType()));
       }
@@ -117,7 +119,7 @@ final class PageReader {
   /** Before the first record of the next id; empty at the highest. */
   private static Optional<ArcStorage.RecordKey> behind(Id id) {
     return Optional.of(new ArcStorage.RecordKey(id.next(), ""))
-        .filter(place -> !place.id().equals(Id.ZERO));
+        .filter(position -> !position.id().equals(Id.ZERO));
   }
 
   /** The rest of the arc from {@code id} on, but not past the highest id. */

@@ -26,11 +26,11 @@ import java.util.function.Consumer;
 
 /**
  * Operations that the leader has appended to its log and not applied yet, in the order of the log.
- * At most {@value #MAX} of them, and about {@value #MAX_BYTES} bytes; what comes beyond that is
- * told to try again.
+ * At most {@value #MAX_PENDING} of them, and about {@value #MAX_BYTES} bytes; what comes beyond
+ * that is told to try again.
  */
 final class Proposals {
-  private static final int MAX = 4_096;
+  private static final int MAX_PENDING = 4_096;
   private static final long MAX_BYTES = 16L * 1024 * 1024;
 
   private final Replica replica;
@@ -66,35 +66,35 @@ final class Proposals {
    * Appends a write, unless it is known already: waiting here, or remembered by its record. Nothing
    * else needs a look, for before this term's first entry was applied no write is taken in.
    */
-  void write(Id id, RecordMessage.WriteRequest operate, Consumer<ClientMessage.Reply> done) {
-    if (takeOver(operate.op(), done)) {
+  void write(Id id, RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> done) {
+    if (takeOver(request.op(), done)) {
       return;
     }
-    if (isTooLarge(FieldRanges.bytes(operate.write()))) {
+    if (isTooLarge(FieldRanges.bytes(request.write()))) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
     }
-    Optional<StoredState> known = replica.readAhead(id, operate.write().key());
+    Optional<StoredState> known = replica.readAhead(id, request.write().key());
     if (known.isEmpty()) {
       replica.damaged(id);
       done.accept(ClientMessage.NotLeader.UNKNOWN);
       return;
     }
     StoredState state = known.get();
-    Optional<WriteOutcome> earlier = state.outcomeOf(operate.op());
+    Optional<WriteOutcome> earlier = state.outcomeOf(request.op());
     if (earlier.isPresent()) {
       done.accept(new RecordMessage.WriteReply(earlier.get(), replica.known()));
-    } else if (state.hasEnded(operate.op()) || state.mayForget(operate.born())) {
+    } else if (state.hasEnded(request.op()) || state.mayForget(request.born())) {
       done.accept(new RecordMessage.Forgotten(replica.known()));
     } else {
       Entry entry =
           new Entry.Put(
               replica.term(),
-              operate.op(),
-              operate.write(),
+              request.op(),
+              request.write(),
               replica.clock.now(),
-              operate.endedBefore());
-      propose(operate.op(), entry, done);
+              request.endedBefore());
+      propose(request.op(), entry, done);
     }
   }
 
@@ -147,17 +147,17 @@ final class Proposals {
     if (!members.mayReachMajority()) {
       return Optional.of(new ClientMessage.NoMajority());
     }
-    if (entry.hasValue() && !members.haveRoom()) {
-      return Optional.of(noRoom());
+    if (entry.hasValue() && !members.haveSpace()) {
+      return Optional.of(outOfSpace());
     }
-    boolean isFull = inOrder.size() >= MAX || bytes >= MAX_BYTES;
+    boolean isFull = inOrder.size() >= MAX_PENDING || bytes >= MAX_BYTES;
     return isFull ? Optional.of(new ClientMessage.Busy()) : Optional.empty();
   }
 
-  private ClientMessage.OutOfSpace noRoom() {
+  private ClientMessage.OutOfSpace outOfSpace() {
     // The limits of the other members are not known here.
     String cause =
-        replica.node.room() == SpaceLevel.OK
+        replica.node.spaceLevel() == SpaceLevel.OK
             ? "most replicas of this key are out of space (store.reserve or store.memory-share)"
             : "the replicas of this key have " + replica.node.space().describeLimit();
     return new ClientMessage.OutOfSpace("Write rejected: " + cause + ".");

@@ -49,7 +49,7 @@ public final class ReadReplies {
     }
     open--;
     if (open == 0) {
-      found.sort(Comparator.comparingInt(RecordMessage.ReadAllReply.At::place));
+      found.sort(Comparator.comparingInt(RecordMessage.ReadAllReply.At::position));
       done.accept(
           refusal
               .filter(none -> found.isEmpty())

@@ -24,10 +24,10 @@ import java.util.TreeMap;
  * answered by a walk over the records, piece by piece.
  *
  * <p>Invariants: each key that changed by an entry after {@code since} is remembered, by the last
- * such entry; at most {@value #MAX_SIZE} are.
+ * such entry; at most {@value #MAX_KEYS} are.
  */
 final class RecordChanges {
-  private static final int MAX_SIZE = 1_024;
+  private static final int MAX_KEYS = 1_024;
   private static final int LOOK_BACK = 512;
   private static final int CHUNK_BYTES = 256 * 1024;
 
@@ -54,12 +54,12 @@ final class RecordChanges {
     keys.removeIf(key -> !replica.range().contains(Id.ofKey(key)));
     for (String key : keys) {
       Optional<StoredState> state = replica.read(Id.ofKey(key), key);
-      state.ifPresentOrElse(each -> saw(key, each), () -> since = replica.applied());
+      state.ifPresentOrElse(each -> update(key, each), () -> since = replica.applied());
     }
   }
 
   /** A record is this now. */
-  void saw(String key, StoredState state) {
+  void update(String key, StoredState state) {
     long index = state.changed();
     Long before = indexOf.get(key);
     if (index <= since || (before != null && before == index)) {
@@ -70,7 +70,7 @@ final class RecordChanges {
     }
     indexOf.put(key, index);
     byIndex.put(index, new ArcStorage.RecordKey(Id.ofKey(key), key));
-    if (byIndex.size() > MAX_SIZE) {
+    if (byIndex.size() > MAX_KEYS) {
       Map.Entry<Long, ArcStorage.RecordKey> eldest = byIndex.pollFirstEntry();
       indexOf.remove(eldest.getValue().key());
       since = eldest.getKey();
@@ -78,44 +78,47 @@ final class RecordChanges {
   }
 
   /** RecordReader from what is applied; empty if a record is damaged. */
-  Optional<WatchMessage.WatchReply> tell(WatchMessage.WatchRequest request) {
+  Optional<WatchMessage.WatchReply> changesFor(WatchMessage.WatchRequest request) {
     Arc arc = request.within(replica.range());
     long after = request.after();
-    boolean mayMiss = !request.exact() && after > 0 && after < replica.floor().index();
+    boolean mayMiss = !request.exact() && after > 0 && after < replica.watermark().index();
     // An index from the future is one of a log that an operator has given up.
     if (mayMiss || after > replica.applied()) {
-      return Optional.of(told(arc, 0, false, true, List.of()));
+      return Optional.of(reply(arc, 0, false, true, List.of()));
     }
     if (after == WatchMessage.WatchRequest.FROM_NOW) {
-      return Optional.of(told(arc, replica.known(), true, false, List.of()));
+      return Optional.of(reply(arc, replica.known(), true, false, List.of()));
     }
     if (request.exact()) {
-      return tellKey(arc, request);
+      return keyChange(arc, request);
     }
-    return request.target() == 0 && after >= since ? tellLatest(arc, request) : walk(arc, request);
+    return request.target() == 0 && after >= since
+        ? recentChanges(arc, request)
+        : walk(arc, request);
   }
 
-  private static WatchMessage.WatchReply told(
+  private static WatchMessage.WatchReply reply(
       Arc arc, long upTo, boolean all, boolean reset, List<WatchMessage.Change> changes) {
     return new WatchMessage.WatchReply(arc.to(), arc.to(), upTo, all, reset, changes);
   }
 
   /** The present state of a key, if it is a change; also if its tombstone may be gone. */
-  private Optional<WatchMessage.WatchReply> tellKey(Arc arc, WatchMessage.WatchRequest request) {
+  private Optional<WatchMessage.WatchReply> keyChange(Arc arc, WatchMessage.WatchRequest request) {
     long after = request.after();
     return replica
         .read(arc.from(), request.text())
         .map(
             state -> {
-              boolean mayBeGone = state.version() == 0 && after < replica.floor().index();
+              boolean mayBeGone = state.version() == 0 && after < replica.watermark().index();
               boolean isNews = after == 0 || state.changed() > after || mayBeGone;
               List<WatchMessage.Change> changes =
                   isNews ? List.of(change(request.text(), state, request)) : List.of();
-              return told(arc, replica.known(), true, false, changes);
+              return reply(arc, replica.known(), true, false, changes);
             });
   }
 
-  private Optional<WatchMessage.WatchReply> tellLatest(Arc arc, WatchMessage.WatchRequest request) {
+  private Optional<WatchMessage.WatchReply> recentChanges(
+      Arc arc, WatchMessage.WatchRequest request) {
     List<WatchMessage.Change> changes = new ArrayList<>();
     long upTo = request.after();
     int bytes = 0;
@@ -131,7 +134,7 @@ final class RecordChanges {
         WatchMessage.Change change = change(at.key(), state.get(), request);
         bytes += size(change);
         if (bytes > CHUNK_BYTES && !changes.isEmpty()) {
-          return Optional.of(told(arc, upTo, false, false, changes));
+          return Optional.of(reply(arc, upTo, false, false, changes));
         }
         if (isNews(request, state.get())) {
           changes.add(change);
@@ -139,7 +142,7 @@ final class RecordChanges {
       }
       upTo = each.getKey();
     }
-    return Optional.of(told(arc, replica.known(), true, false, changes));
+    return Optional.of(reply(arc, replica.known(), true, false, changes));
   }
 
   /**

@@ -50,7 +50,7 @@ final class RecordReader {
    *
    * @param keys with the places that they have in the reply
    */
-  void readAll(Map<Integer, String> keys, ReadReplies room, Consumer<ClientMessage.Reply> done) {
+  void readAll(Map<Integer, String> keys, ReadReplies replies, Consumer<ClientMessage.Reply> done) {
     List<RecordMessage.ReadAllReply.At> found = new ArrayList<>();
     List<String> expired = new ArrayList<>();
     List<Id> damaged = new ArrayList<>();
@@ -63,7 +63,7 @@ final class RecordReader {
       }
       Optional<StoredState> state = replica.read(id, each.getValue());
       bytes += state.flatMap(StoredState::value).map(Bytes::size).orElse(0);
-      full = !room.isEnoughFor(bytes) && !(found.isEmpty() && room.isEmpty());
+      full = !replies.isEnoughFor(bytes) && !(found.isEmpty() && replies.isEmpty());
       if (full) {
         break;
       }
@@ -82,29 +82,29 @@ final class RecordReader {
       done.accept(new RecordMessage.ReadAllReply(found, full));
       damaged.forEach(replica::damaged);
     } else {
-      expireFirst(expired, reply -> readAll(keys, room, reply), done);
+      expireFirst(expired, reply -> readAll(keys, replies, reply), done);
     }
   }
 
   /** A page. */
-  void browse(RecordMessage.ScanRequest browse, Consumer<ClientMessage.Reply> done) {
+  void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {
     List<String> expired = new ArrayList<>();
     Optional<RecordMessage.ScanReply> page =
-        replica.range().contains(browse.id())
-            ? new PageReader(replica, browse, expired).page()
+        replica.range().contains(scan.id())
+            ? new PageReader(replica, scan, expired).page()
             : Optional.empty();
     if (page.isEmpty()) {
       done.accept(ClientMessage.NotLeader.UNKNOWN);
     } else if (expired.isEmpty()) {
       done.accept(page.get());
     } else {
-      expireFirst(expired, reply -> browse(browse, reply), done);
+      expireFirst(expired, reply -> scan(scan, reply), done);
     }
   }
 
   /** That a record is gone is told when it is decided, or another leader might tell otherwise. */
   private void expireFirst(
-      List<String> keys, ReadQueue.Question request, Consumer<ClientMessage.Reply> done) {
+      List<String> keys, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
     if (leadership.mayPropose()) {
       for (String key : keys) {
         replica.append(new Entry.Expire(replica.term(), key, replica.clock.now()));

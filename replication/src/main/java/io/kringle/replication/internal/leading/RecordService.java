@@ -124,15 +124,18 @@ public final class RecordService {
    * newer leader had taken over when it was said: an item collection that is led elsewhere may have
    * changed since.
    */
-  public void ask(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
-    admit(ask.collection(), () -> collectionService.ask(ask, reply -> vouchFor(reply, done)), done);
+  public void handle(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
+    admit(
+        ask.collection(),
+        () -> collectionService.handle(ask, reply -> confirmReply(reply, done)),
+        done);
   }
 
-  private void vouchFor(ClientMessage.Reply reply, Consumer<ClientMessage.Reply> done) {
+  private void confirmReply(ClientMessage.Reply reply, Consumer<ClientMessage.Reply> done) {
     if (isSettled()) {
       confirm(
           same -> same.accept(reply),
-          told -> done.accept(told.equals(reply) ? reply : new ClientMessage.Dropped()));
+          confirmed -> done.accept(confirmed.equals(reply) ? reply : new ClientMessage.Dropped()));
     } else {
       done.accept(new ClientMessage.Dropped());
     }
@@ -160,13 +163,13 @@ public final class RecordService {
   /** Entries were applied: tells the callers that wait for them, and the watches. */
   public void applied(LogApplier.Effects effects) {
     for (RecordMachine.Touched touched : effects.touched()) {
-      expiry.saw(touched.key(), touched.state());
+      expiry.update(touched.key(), touched.state());
     }
     Map<Long, Integer> audiences = ledgerService.added(effects.added());
     proposals.applied(effects.outcomes(), audiences);
     for (Id ledger : effects.kept()) {
       if (leadership.mayPropose()) {
-        ledgerService.look(ledger);
+        ledgerService.trim(ledger);
       }
     }
     watches.applied(effects.touched());
@@ -201,19 +204,19 @@ public final class RecordService {
     return collectionService.items(collection, after, maxBytes);
   }
 
-  public void browse(RecordMessage.ScanRequest browse, Consumer<ClientMessage.Reply> done) {
-    confirm(reply -> reader.browse(browse, reply), done);
+  public void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {
+    confirm(reply -> reader.scan(scan, reply), done);
   }
 
   public void watch(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
-    askMembers(reply -> watches.asked(request, reply), done);
+    readIndex(reply -> watches.handle(request, reply), done);
   }
 
   /** Has a question answered that no newer leader can have had a better answer to. */
-  private void confirm(ReadQueue.Question request, Consumer<ClientMessage.Reply> done) {
+  private void confirm(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
     LeaderLease lease = leadership.lease();
     if (!leadership.isCurrent() || !lease.isHeld()) {
-      askMembers(request, done);
+      readIndex(request, done);
       return;
     }
     lease.use();
@@ -222,13 +225,13 @@ public final class RecordService {
           if (lease.isHeld() || reply instanceof ClientMessage.NotLeader) {
             done.accept(reply);
           } else {
-            askMembers(request, done);
+            readIndex(request, done);
           }
         });
   }
 
   /** Has a question answered once it is sure that no newer leader had taken over when it came. */
-  private void askMembers(ReadQueue.Question request, Consumer<ClientMessage.Reply> done) {
+  private void readIndex(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
     if (leadership.members().mayReachMajority()) {
       reads.add(request, Math.max(replica.commit(), leadership.ownStart()), done);
       replica.touch();

@@ -31,8 +31,8 @@ import java.util.Set;
 final class RecordSweeper {
   private static final int CHUNK_BYTES = 64 * 1024;
   private static final Duration BETWEEN_CHUNKS = Duration.ofMillis(10);
-  private static final Duration MIN_REST = Duration.ofSeconds(1);
-  private static final Duration MAX_REST = Duration.ofMinutes(10);
+  private static final Duration MIN_PAUSE = Duration.ofSeconds(1);
+  private static final Duration MAX_PAUSE = Duration.ofMinutes(10);
   private static final int ROUNDS_PER_AGE = 4;
 
   /**
@@ -105,11 +105,11 @@ final class RecordSweeper {
     if (!leadership.mayPropose()) {
       // What is found here waits for it: what expires, and item collections that have something to
       // do.
-      timer = node.world.after(MIN_REST, this::step);
+      timer = node.world.after(MIN_PAUSE, this::step);
       return;
     }
     List<ArcStorage.StoredRecord> chunk = node.storage.scan(replica.range(), cursor, CHUNK_BYTES);
-    look(chunk);
+    sweep(chunk);
     isInFirstPass &= !chunk.isEmpty();
     cursor =
         chunk.stream()
@@ -117,19 +117,19 @@ final class RecordSweeper {
             .map(last -> new ArcStorage.RecordKey(last.id(), last.key()));
     if (replica.isLeader()) {
       idleSince = chunk.isEmpty() ? OptionalLong.of(node.world.now()) : OptionalLong.empty();
-      timer = node.world.after(chunk.isEmpty() ? rest() : BETWEEN_CHUNKS, this::step);
+      timer = node.world.after(chunk.isEmpty() ? pause() : BETWEEN_CHUNKS, this::step);
     }
   }
 
-  private Duration rest() {
-    Duration rest = node.config.tombstoneAge().dividedBy(ROUNDS_PER_AGE);
-    if (rest.compareTo(MIN_REST) < 0) {
-      return MIN_REST;
+  private Duration pause() {
+    Duration pause = node.config.tombstoneAge().dividedBy(ROUNDS_PER_AGE);
+    if (pause.compareTo(MIN_PAUSE) < 0) {
+      return MIN_PAUSE;
     }
-    return rest.compareTo(MAX_REST) < 0 ? rest : MAX_REST;
+    return pause.compareTo(MAX_PAUSE) < 0 ? pause : MAX_PAUSE;
   }
 
-  private void look(List<ArcStorage.StoredRecord> chunk) {
+  private void sweep(List<ArcStorage.StoredRecord> chunk) {
     List<Entry.Tombstone> gone = new ArrayList<>();
     Set<Id> collections = new LinkedHashSet<>();
     long maxAge = node.config.tombstoneAge().toMillis();
@@ -143,12 +143,12 @@ final class RecordSweeper {
         return;
       }
       if (stored.get() instanceof StoredState state) {
-        expiry.saw(item.key(), state);
+        expiry.update(item.key(), state);
         if (isOld(state, maxAge)) {
           gone.add(new Entry.Tombstone(item.key(), state.version(), state.index()));
         }
       } else if (stored.get() instanceof LedgerHead && leadership.mayPropose()) {
-        ledgerService.look(item.id());
+        ledgerService.trim(item.id());
       } else if (stored.get() instanceof Stored.CollectionItem) {
         collections.add(item.id());
       }
@@ -159,8 +159,8 @@ final class RecordSweeper {
                 .of(collection)
                 .ifPresent(each -> each.onItemsFound(collection)));
     if (!gone.isEmpty()) {
-      Set<String> onTheWay = onTheWay();
-      gone.removeIf(tombstone -> onTheWay.contains(tombstone.key()));
+      Set<String> pendingKeys = pendingKeys();
+      gone.removeIf(tombstone -> pendingKeys.contains(tombstone.key()));
     }
     if (!gone.isEmpty()) {
       replica.append(new Entry.Collect(replica.term(), gone));
@@ -173,7 +173,7 @@ final class RecordSweeper {
   }
 
   /** Whatever entries that are not applied yet will touch. */
-  private Set<String> onTheWay() {
+  private Set<String> pendingKeys() {
     Set<String> keys = new HashSet<>();
     for (long index = replica.applied() + 1; index <= replica.log.last(); index++) {
       Entry entry = replica.log.entry(index);

@@ -38,11 +38,11 @@ public final class VoterLivenessCheck {
       end();
       called = voters;
       round = leadership.startRound();
-      timer = node.world.after(TIMEOUT, this::giveUp);
+      timer = node.world.after(TIMEOUT, this::onTimeout);
     }
     long there =
         voters.stream()
-            .filter(voter -> node.isSelf(voter) || leadership.hasAnswered(voter, round))
+            .filter(voter -> node.isSelf(voter) || leadership.hasReplied(voter, round))
             .count();
     if (there <= voters.size() / 2) {
       return false;
@@ -55,9 +55,9 @@ public final class VoterLivenessCheck {
     return !called.isEmpty();
   }
 
-  private void giveUp() {
+  private void onTimeout() {
     end();
-    leadership.govern();
+    leadership.reconcile();
   }
 
   void end() {

@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 /**
  * The leader's side of watches. Watchers ask what has changed; where nothing has, the question is
  * held until something does, or for {@link #HOLD}. Between two questions of a watcher nothing about
- * it is here. A question that finds {@value #MAX_SIZE} of its kind held, keys or prefixes, is
+ * it is here. A question that finds {@value #MAX_PREFIXES} of its kind held, keys or prefixes, is
  * {@code Busy}.
  *
  * <p>Invariant: each question that is held is in {@code held}, and in {@code prefixes} or under its
@@ -30,8 +30,8 @@ public final class WatchHub {
   public static final Duration HOLD = Duration.ofSeconds(2);
 
   private static final int MAX_KEYS = 4_096;
-  private static final int MAX_SIZE = 256;
-  private static final Set<Held> NO_QUESTIONS = new LinkedHashSet<>();
+  private static final int MAX_PREFIXES = 256;
+  private static final Set<Held> NO_REQUESTS = new LinkedHashSet<>();
   private static final Timer NONE = () -> {};
 
   private final Replica replica;
@@ -70,21 +70,21 @@ public final class WatchHub {
    * Takes a question. That this node leads was confirmed since it came: so no earlier answer, of
    * any leader, knew more.
    */
-  void asked(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
+  void handle(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
     if (changes.isEmpty()) {
       changes = Optional.of(new RecordChanges(replica));
     }
     ClientMessage.Reply reply = answer(request);
     boolean isNews =
-        !(reply instanceof WatchMessage.WatchReply told)
-            || !told.changes().isEmpty()
-            || told.reset()
-            || !told.all();
+        !(reply instanceof WatchMessage.WatchReply changed)
+            || !changed.changes().isEmpty()
+            || changed.reset()
+            || !changed.all();
     if (isNews || !request.hold()) {
       done.accept(reply);
     } else if (request.exact()
         ? held.size() - prefixes.size() >= MAX_KEYS
-        : prefixes.size() >= MAX_SIZE) {
+        : prefixes.size() >= MAX_PREFIXES) {
       done.accept(new ClientMessage.Busy());
     } else {
       hold(request, done);
@@ -96,8 +96,8 @@ public final class WatchHub {
       return ClientMessage.NotLeader.UNKNOWN;
     }
     return changes
-        .flatMap(each -> each.tell(request))
-        .<ClientMessage.Reply>map(told -> told)
+        .flatMap(each -> each.changesFor(request))
+        .<ClientMessage.Reply>map(changed -> changed)
         .orElse(ClientMessage.NotLeader.UNKNOWN);
   }
 
@@ -110,13 +110,13 @@ public final class WatchHub {
       prefixes.add(waiting);
     }
     if (timer == NONE) {
-      timer = replica.node.world.after(HOLD, this::timeUp);
+      timer = replica.node.world.after(HOLD, this::onTimeout);
     }
   }
 
   /** Records were changed; or the range was, which all watches that wait here are told. */
   void applied(List<RecordMachine.Touched> touched) {
-    changes.ifPresent(each -> touched.forEach(record -> each.saw(record.key(), record.state())));
+    changes.ifPresent(each -> touched.forEach(record -> each.update(record.key(), record.state())));
     if (held.isEmpty()) {
       range = replica.range();
     } else if (!replica.range().equals(range)) {
@@ -125,7 +125,7 @@ public final class WatchHub {
     } else {
       Set<Held> concerned = new LinkedHashSet<>();
       for (RecordMachine.Touched record : touched) {
-        concerned.addAll(keys.getOrDefault(record.key(), NO_QUESTIONS));
+        concerned.addAll(keys.getOrDefault(record.key(), NO_REQUESTS));
         prefixes.stream()
             .filter(each -> each.request.matches(record.key()))
             .forEach(concerned::add);
@@ -134,13 +134,13 @@ public final class WatchHub {
     }
   }
 
-  private void timeUp() {
+  private void onTimeout() {
     timer = NONE;
     long now = replica.node.world.now();
     List<Held> due = new ArrayList<>();
     for (Held each : held) {
       if (each.until > now) {
-        timer = replica.node.world.after(Duration.ofNanos(each.until - now), this::timeUp);
+        timer = replica.node.world.after(Duration.ofNanos(each.until - now), this::onTimeout);
         break;
       }
       due.add(each);

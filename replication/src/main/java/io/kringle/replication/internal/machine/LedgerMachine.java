@@ -24,15 +24,15 @@ import java.util.Set;
  * are written again as they were.
  */
 public final class LedgerMachine {
-  private final WriteBuffer draft;
+  private final WriteBuffer buffer;
   private List<Added> added = new ArrayList<>();
   private Set<Id> kept = new LinkedHashSet<>();
 
   /** Items that were appended by an entry. */
   public record Added(Id ledger, LedgerItems items) {}
 
-  LedgerMachine(WriteBuffer draft) {
-    this.draft = draft;
+  LedgerMachine(WriteBuffer buffer) {
+    this.buffer = buffer;
   }
 
   /**
@@ -70,7 +70,7 @@ public final class LedgerMachine {
     if (!trim(index, ledger, head, entry.first())) {
       return Optional.empty();
     }
-    draft.put(ledger, StorageKeys.ofItem(ledger, items.first()), items);
+    buffer.put(ledger, StorageKeys.ofItem(ledger, items.first()), items);
     added.add(new Added(ledger, items));
     List<ClientMessage.MutationReply> replies = new ArrayList<>(entry.ops().size());
     for (long sequence = items.first(); sequence <= items.last(); sequence++) {
@@ -99,7 +99,7 @@ public final class LedgerMachine {
   }
 
   private Optional<LedgerHead> head(Id ledger) {
-    return draft.find(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger)).or(LedgerHead.NONE);
+    return buffer.find(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger)).or(LedgerHead.NONE);
   }
 
   /**
@@ -109,25 +109,25 @@ public final class LedgerMachine {
   private boolean trim(long index, Id ledger, LedgerHead head, long first) {
     long end = first > head.last() ? head.last() + 1 : first;
     if (end <= head.first()) {
-      draft.put(ledger, StorageKeys.ofLedger(ledger), head);
+      buffer.put(ledger, StorageKeys.ofLedger(ledger), head);
       return true;
     }
     List<String> gone = new ArrayList<>();
     long forgotten = index;
     long next = head.first();
     while (next < end) {
-      String place = StorageKeys.ofItem(ledger, next);
-      WriteBuffer.Found<LedgerItems> found = draft.find(LedgerItems.class, ledger, place);
+      String position = StorageKeys.ofItem(ledger, next);
+      WriteBuffer.Found<LedgerItems> found = buffer.find(LedgerItems.class, ledger, position);
       if (found.isDamaged()) {
         return false;
       }
       // Not there while a later entry that drops it is yet to be applied: then its own index does.
       forgotten = found.value().map(LedgerItems::index).orElse(index);
       next = found.value().map(LedgerItems::last).orElse(next) + 1;
-      gone.add(place);
+      gone.add(position);
     }
-    gone.forEach(place -> draft.remove(ledger, place));
-    draft.put(ledger, StorageKeys.ofLedger(ledger), head.trimmed(index, next, forgotten));
+    gone.forEach(position -> buffer.remove(ledger, position));
+    buffer.put(ledger, StorageKeys.ofLedger(ledger), head.trimmed(index, next, forgotten));
     return true;
   }
 

@@ -30,18 +30,18 @@ import java.util.Optional;
  * undone, and numbers that have come to their ends stay there.
  */
 public final class RecordMachine {
-  private final WriteBuffer draft;
+  private final WriteBuffer buffer;
   private final LedgerMachine ledgers;
-  private TombstoneWatermark floor;
+  private TombstoneWatermark watermark;
 
   /** What a key without a record has, above the floor. */
   private StoredState absent;
 
-  public RecordMachine(ArcStorage storage, Codec codec, TombstoneWatermark floor) {
-    this.draft = new WriteBuffer(storage, codec);
-    this.ledgers = new LedgerMachine(draft);
-    this.floor = floor;
-    this.absent = StoredState.absent(floor);
+  public RecordMachine(ArcStorage storage, Codec codec, TombstoneWatermark watermark) {
+    this.buffer = new WriteBuffer(storage, codec);
+    this.ledgers = new LedgerMachine(buffer);
+    this.watermark = watermark;
+    this.absent = StoredState.absent(watermark);
   }
 
   /** The part that applies entries to ledgers. */
@@ -50,29 +50,29 @@ public final class RecordMachine {
   }
 
   /** What is left of collected tombstones, as of the entries applied. */
-  public TombstoneWatermark floor() {
-    return floor;
+  public TombstoneWatermark watermark() {
+    return watermark;
   }
 
   /** A snapshot begins with this one. */
   public void reset(TombstoneWatermark ofSnapshot) {
-    moveFloor(ofSnapshot);
-    draft.clear();
+    moveWatermark(ofSnapshot);
+    buffer.clear();
   }
 
-  private void moveFloor(TombstoneWatermark to) {
-    floor = to;
+  private void moveWatermark(TombstoneWatermark to) {
+    watermark = to;
     absent = StoredState.absent(to);
   }
 
   /** Whether a record may be there: it is of this arc, and the key is none of a ledger's. */
-  private static boolean isPlace(Configuration configuration, Id id, String key) {
+  private static boolean isRecordKey(Configuration configuration, Id id, String key) {
     return configuration.arc().contains(id) && !StorageKeys.isReserved(key);
   }
 
   /** What is stored under a key, as far as it is applied; empty if it is damaged. */
   public Optional<StoredState> read(Id id, String key) {
-    return draft.stored(StoredState.class, id, key).or(absent);
+    return buffer.stored(StoredState.class, id, key).or(absent);
   }
 
   /**
@@ -80,16 +80,16 @@ public final class RecordMachine {
    * write is applied. Ends with {@link #forgetReadAhead}.
    */
   public Optional<StoredState> readAhead(Id id, String key) {
-    return draft.readAhead(StoredState.class, id, key).or(absent);
+    return buffer.readAhead(StoredState.class, id, key).or(absent);
   }
 
   /** This node does not lead any more, so that records may change by other ways than by the log. */
   public void forgetReadAhead() {
-    draft.forgetReadAhead();
+    buffer.forgetReadAhead();
   }
 
   private Optional<StoredState> current(Id id, String key) {
-    return draft.find(StoredState.class, id, key).or(absent);
+    return buffer.find(StoredState.class, id, key).or(absent);
   }
 
   /**
@@ -102,7 +102,7 @@ public final class RecordMachine {
       long index, Entry.Put put, Configuration configuration) {
     String key = put.write().key();
     Id id = Id.ofKey(key);
-    if (!isPlace(configuration, id, key)) {
+    if (!isRecordKey(configuration, id, key)) {
       return Optional.of(ClientMessage.NotLeader.UNKNOWN);
     }
     return current(id, key).map(state -> apply(index, id, put, state));
@@ -117,8 +117,8 @@ public final class RecordMachine {
       return new ClientMessage.Dropped();
     }
     StoredState before = state.asOf(put.time(), index);
-    WriteOutcome outcome = before.judge(put.write().condition(), floor);
-    draft.put(id, put.write().key(), before.after(index, put, outcome));
+    WriteOutcome outcome = before.evaluate(put.write().condition(), watermark);
+    buffer.put(id, put.write().key(), before.after(index, put, outcome));
     return new RecordMessage.WriteReply(outcome, index);
   }
 
@@ -129,12 +129,12 @@ public final class RecordMachine {
     if (!configuration.arc().contains(collection)) {
       return ClientMessage.NotLeader.UNKNOWN;
     }
-    String place = StorageKeys.ofCollectionItem(collection, "");
+    String position = StorageKeys.ofCollectionItem(collection, "");
     for (ItemCollections.Item item : change.puts()) {
-      draft.put(collection, place + item.key(), new Stored.CollectionItem(index, item.value()));
+      buffer.put(collection, position + item.key(), new Stored.CollectionItem(index, item.value()));
     }
     for (String key : change.removed()) {
-      draft.remove(collection, place + key);
+      buffer.remove(collection, position + key);
     }
     return new RecordMessage.WriteReply(new WriteOutcome.Written(index, false), index);
   }
@@ -142,33 +142,33 @@ public final class RecordMachine {
   /** Applies an expiry; whether the record is sound. */
   public boolean apply(long index, Entry.Expire expire, Configuration configuration) {
     Id id = Id.ofKey(expire.key());
-    if (!isPlace(configuration, id, expire.key())) {
+    if (!isRecordKey(configuration, id, expire.key())) {
       return true;
     }
     Optional<StoredState> state = current(id, expire.key());
     state
         .filter(before -> before.index() < index && before.isExpired(expire.time()))
-        .ifPresent(before -> draft.put(id, expire.key(), before.asOf(expire.time(), index)));
+        .ifPresent(before -> buffer.put(id, expire.key(), before.asOf(expire.time(), index)));
     return state.isPresent();
   }
 
   /** Applies a collection. */
   public void apply(long index, Entry.Collect collect, Configuration configuration) {
     for (Entry.Tombstone tombstone : collect.tombstones()) {
-      moveFloor(floor.raisedBy(tombstone));
+      moveWatermark(watermark.raisedBy(tombstone));
       Id id = Id.ofKey(tombstone.key());
-      if (!isPlace(configuration, id, tombstone.key())) {
+      if (!isRecordKey(configuration, id, tombstone.key())) {
         continue;
       }
       boolean isAhead = current(id, tombstone.key()).filter(s -> s.index() > index).isPresent();
       if (!isAhead) {
-        draft.remove(id, tombstone.key());
+        buffer.remove(id, tombstone.key());
       }
     }
   }
 
   public boolean hasChanges() {
-    return !draft.isEmpty();
+    return !buffer.isEmpty();
   }
 
   /**
@@ -178,7 +178,7 @@ public final class RecordMachine {
    */
   public List<Touched> drain(ArcStorage.Batch batch) {
     List<Touched> touched = new ArrayList<>();
-    draft.drain(
+    buffer.drain(
         batch,
         (at, stored) -> {
           if (stored instanceof StoredState state) {

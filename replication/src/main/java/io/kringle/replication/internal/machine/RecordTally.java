@@ -12,7 +12,7 @@ import java.util.function.ToLongFunction;
  */
 public final class RecordTally {
   private static final long CHEAP = 100;
-  private static final long GOOD_FOR = Duration.ofSeconds(5).toNanos();
+  private static final long CACHE_TTL = Duration.ofSeconds(5).toNanos();
 
   private final World world;
   private final ToLongFunction<Arc> counting;
@@ -26,7 +26,7 @@ public final class RecordTally {
   }
 
   public long of(Arc wanted) {
-    boolean isGood = wanted.equals(arc) && world.now() - countedAt < GOOD_FOR;
+    boolean isGood = wanted.equals(arc) && world.now() - countedAt < CACHE_TTL;
     if (count < CHEAP || !isGood) {
       arc = wanted;
       countedAt = world.now();

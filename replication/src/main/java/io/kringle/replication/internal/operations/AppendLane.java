@@ -27,7 +27,7 @@ final class AppendLane {
    * So many items travel together, and so many bytes of payload beyond the first. The leader
    * remembers the last 1 024 items.
    */
-  private static final int MAX_SIZE = 512;
+  private static final int MAX_ITEMS = 512;
 
   private static final int MAX_BYTES = 256 * 1024;
 
@@ -95,7 +95,7 @@ final class AppendLane {
     long bytes = 0;
     Waiting next = waiting.peek();
     while (next != null
-        && items.size() < MAX_SIZE
+        && items.size() < MAX_ITEMS
         && (items.isEmpty() || bytes + next.payload().size() <= MAX_BYTES)
         && next.deadline() - until <= 0) {
       bytes += next.payload().size();
@@ -107,8 +107,8 @@ final class AppendLane {
 
   private void send(List<Waiting> items) {
     isInFlight = true;
-    client.carryOut(
-        ledger, request(items), items.get(0).deadline(), result -> answered(items, result));
+    client.execute(
+        ledger, request(items), items.get(0).deadline(), result -> onReply(items, result));
   }
 
   private ClientMessage request(List<Waiting> items) {
@@ -121,7 +121,7 @@ final class AppendLane {
     return new LedgerMessage.Add(ledger, ops, payloads, LedgerMessage.Add.ANYWHERE, 0);
   }
 
-  private void answered(List<Waiting> items, Result<ClientMessage.Reply> result) {
+  private void onReply(List<Waiting> items, Result<ClientMessage.Reply> result) {
     isInFlight = false;
     if (result instanceof Result.Ok<ClientMessage.Reply> ok
         && ok.value() instanceof RecordMessage.WriteAllReply all

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
  * end of the turn is scheduled exactly while there is one.
  */
 final class AppendQueue {
-  private static final int MAX_SIZE = 65_536;
+  private static final int CAPACITY = 65_536;
 
   private final OperationClient client;
   private final Map<Key, AppendLane> lanes = new HashMap<>();
@@ -43,7 +43,7 @@ final class AppendQueue {
       Bytes payload,
       Duration timeout,
       Consumer<Result<ClientMessage.Reply>> done) {
-    if (size >= MAX_SIZE) {
+    if (size >= CAPACITY) {
       client.later(
           done, Result.failed(Failure.Kind.OVERLOADED, "too many items are to be appended here"));
       return;

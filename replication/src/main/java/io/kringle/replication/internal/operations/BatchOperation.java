@@ -27,9 +27,9 @@ import java.util.function.Consumer;
  */
 final class BatchOperation {
   /** How often an item is taken to a leader that turns out to be none, before it goes on alone. */
-  private static final int TRIES = 3;
+  private static final int MAX_ATTEMPTS = 3;
 
-  private static final Duration LOOK = Duration.ofSeconds(1);
+  private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(1);
 
   final OperationClient client;
   final long deadline;
@@ -41,13 +41,13 @@ final class BatchOperation {
 
   /** One key's request, and how often it was in vain. */
   static final class Item {
-    final int place;
+    final int position;
     final Id id;
     RecordMessage.ByKey request;
     private int tries;
 
-    Item(int place, RecordMessage.ByKey request) {
-      this.place = place;
+    Item(int position, RecordMessage.ByKey request) {
+      this.position = position;
       this.id = Id.ofKey(request.key());
       this.request = request;
     }
@@ -78,7 +78,7 @@ final class BatchOperation {
 
   void begin() {
     items.sort((one, other) -> one.id.compareTo(other.id));
-    sortOut(items, true);
+    dispatch(items, true);
   }
 
   /**
@@ -87,7 +87,7 @@ final class BatchOperation {
    * @param wanted in the order of the circle
    * @param all whether the arc that is found may lie at the end and at the beginning
    */
-  private void sortOut(List<Item> wanted, boolean all) {
+  private void dispatch(List<Item> wanted, boolean all) {
     Map<Peer, List<Item>> known = new LinkedHashMap<>();
     List<Item> unknown = new ArrayList<>();
     for (Item item : wanted) {
@@ -99,7 +99,7 @@ final class BatchOperation {
     }
     known.forEach(this::send);
     if (!unknown.isEmpty()) {
-      look(unknown, all);
+      locate(unknown, all);
     }
   }
 
@@ -111,20 +111,20 @@ final class BatchOperation {
    * Asks about the one in the middle. What is left on either side of its arc is then looked for at
    * the same time, so that many arcs take few round trips, and none is asked about twice.
    */
-  private void look(List<Item> unknown, boolean all) {
+  private void locate(List<Item> unknown, boolean all) {
     int middle = unknown.size() / 2;
     Id id = unknown.get(middle).id;
     long left = Math.max(1, deadline - client.node.world.now());
-    client.carryOut(
+    client.execute(
         id,
         new ClientMessage.Locate(id, Optional.empty()),
-        Duration.ofNanos(Math.min(left, LOOK.toNanos())),
+        Duration.ofNanos(Math.min(left, LOCATE_TIMEOUT.toNanos())),
         result -> {
           if (result instanceof Result.Ok<ClientMessage.Reply> ok
               && ok.value() instanceof ClientMessage.Located found) {
             found(unknown, middle, found, all);
           } else {
-            unknown.forEach(item -> goOn(item, false, Optional.empty()));
+            unknown.forEach(item -> retryAlone(item, false, Optional.empty()));
           }
         });
   }
@@ -143,33 +143,33 @@ final class BatchOperation {
     if (all) {
       // Clockwise from the end of the arc: no other goes around the end of that.
       after.addAll(before);
-      sortOut(after, false);
+      dispatch(after, false);
     } else {
-      sortOut(before, false);
-      sortOut(after, false);
+      dispatch(before, false);
+      dispatch(after, false);
     }
   }
 
   /** These were not where they were looked for, and nothing was done. */
-  void lookAgain(List<Item> missed) {
+  void redispatch(List<Item> missed) {
     List<Item> again = new ArrayList<>();
     for (Item item : missed) {
       client.leaders.forget(item.id);
       item.tries++;
-      if (item.tries < TRIES) {
+      if (item.tries < MAX_ATTEMPTS) {
         again.add(item);
       } else {
-        goOn(item, false, Optional.empty());
+        retryAlone(item, false, Optional.empty());
       }
     }
     if (!again.isEmpty()) {
-      sortOut(again, true);
+      dispatch(again, true);
     }
   }
 
   /** This one goes on alone. */
-  void goOn(Item item, boolean maybeAppended, Optional<Id> unreachable) {
-    client.goOn(
+  void retryAlone(Item item, boolean maybeAppended, Optional<Id> unreachable) {
+    client.resume(
         item.id,
         item.request,
         maybeAppended && item.request instanceof RecordMessage.WriteRequest,
@@ -184,7 +184,7 @@ final class BatchOperation {
   }
 
   /** So much was read for others that there is no room for this one. */
-  void leaveOut(Item item) {
+  void rejectTooLarge(Item item) {
     settle(
         item,
         Result.failed(
@@ -194,14 +194,14 @@ final class BatchOperation {
 
   /** This is what became of an item. */
   void settle(Item item, Result<ClientMessage.Reply> result) {
-    if (results.get(item.place).isPresent()) {
+    if (results.get(item.position).isPresent()) {
       throw new IllegalStateException(item.request.key() + " has two results");
     }
     if (result instanceof Result.Ok<ClientMessage.Reply> ok
         && ok.value() instanceof RecordMessage.ReadReply found) {
       valueBytes += found.bytes();
     }
-    results.set(item.place, Optional.of(result));
+    results.set(item.position, Optional.of(result));
     open--;
     if (open == 0) {
       done.accept(results.stream().map(Optional::orElseThrow).toList());

@@ -35,7 +35,7 @@ final class BatchPart {
   /** Sends a piece, if there is one left. */
   void next() {
     if (batch.isFull()) {
-      takeRest().forEach(batch::leaveOut);
+      takeRest().forEach(batch::rejectTooLarge);
       return;
     }
     List<BatchOperation.Item> chunk = takeChunk();
@@ -43,7 +43,7 @@ final class BatchPart {
       return;
     }
     OperationClient client = batch.client;
-    client.ask(leader, message(chunk), batch.deadline, result -> answered(chunk, result));
+    client.send(leader, message(chunk), batch.deadline, result -> onReply(chunk, result));
   }
 
   private List<BatchOperation.Item> takeChunk() {
@@ -79,7 +79,7 @@ final class BatchPart {
     return writes.isEmpty() ? new RecordMessage.ReadAll(keys) : new RecordMessage.WriteAll(writes);
   }
 
-  private void answered(List<BatchOperation.Item> chunk, Result<Message> result) {
+  private void onReply(List<BatchOperation.Item> chunk, Result<Message> result) {
     if (result instanceof Result.Ok<Message> ok) {
       if (ok.value() instanceof RecordMessage.ReadAllReply found && found.fits(chunk.size())) {
         found(chunk, found);
@@ -89,17 +89,17 @@ final class BatchPart {
       } else if (ok.value() instanceof ClientMessage.NotLeader) {
         missed(chunk);
       } else {
-        giveUp(chunk, false, Optional.empty());
+        retryIndividually(chunk, false, Optional.empty());
       }
     } else {
-      giveUp(chunk, true, Optional.of(leader.id()));
+      retryIndividually(chunk, true, Optional.of(leader.id()));
     }
   }
 
   private void found(List<BatchOperation.Item> chunk, RecordMessage.ReadAllReply reply) {
     List<BatchOperation.Item> others = new ArrayList<>(chunk);
     for (RecordMessage.ReadAllReply.At at : reply.found()) {
-      BatchOperation.Item item = chunk.get(at.place());
+      BatchOperation.Item item = chunk.get(at.position());
       others.remove(item);
       batch.settle(item, Result.ok(at.found()));
     }
@@ -125,19 +125,20 @@ final class BatchPart {
       } else if (each instanceof RecordMessage.Forgotten one) {
         batch.client.leaders.advance(item.id, one.applied());
         item.bornAt(one.applied());
-        batch.goOn(item, false, Optional.empty());
+        batch.retryAlone(item, false, Optional.empty());
       } else {
-        batch.goOn(item, each instanceof ClientMessage.Dropped, Optional.empty());
+        batch.retryAlone(item, each instanceof ClientMessage.Dropped, Optional.empty());
       }
     }
     proceed(missed);
   }
 
   /** No good answer: these go on alone, and those behind them are not sent here. */
-  private void giveUp(List<BatchOperation.Item> chunk, boolean maybeAppended, Optional<Id> silent) {
+  private void retryIndividually(
+      List<BatchOperation.Item> chunk, boolean maybeAppended, Optional<Id> silent) {
     for (BatchOperation.Item item : chunk) {
       batch.client.leaders.forget(item.id);
-      batch.goOn(item, maybeAppended, silent);
+      batch.retryAlone(item, maybeAppended, silent);
     }
     missed(List.of());
   }
@@ -154,6 +155,6 @@ final class BatchPart {
   private void missed(List<BatchOperation.Item> chunk) {
     List<BatchOperation.Item> all = new ArrayList<>(chunk);
     all.addAll(takeRest());
-    batch.lookAgain(all);
+    batch.redispatch(all);
   }
 }

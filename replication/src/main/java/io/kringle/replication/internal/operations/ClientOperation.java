@@ -50,12 +50,12 @@ final class ClientOperation extends Deadline {
 
   private final Deque<Peer> hints = new ArrayDeque<>();
   private Optional<Id> unreachable = Optional.empty();
-  private Timer rest = () -> {};
+  private Timer backOff = () -> {};
   private Failure refusal = NO_LEADER;
-  private int rests;
+  private int backOffs;
 
   /** Answers to any but the latest question are ignored. */
-  private int question;
+  private int attempt;
 
   /**
    * The request itself is at a leader now; and whether it may have been appended somewhere before.
@@ -89,10 +89,10 @@ final class ClientOperation extends Deadline {
   }
 
   /** Begins after a try that was made elsewhere, and failed. */
-  void goOn(boolean wasMaybeAppended, Optional<Id> wasUnreachable) {
+  void resume(boolean wasMaybeAppended, Optional<Id> wasUnreachable) {
     maybeAppended = wasMaybeAppended;
     unreachable = wasUnreachable;
-    rest();
+    backOff();
   }
 
   /** Asks the leader; or looks for it, if it is not known. */
@@ -101,14 +101,14 @@ final class ClientOperation extends Deadline {
       return;
     }
     if (client.server.leads(id)) {
-      int mine = ++question;
+      int mine = ++attempt;
       sending(client.server.applied(id));
-      client.server.serve(request, reply -> answered(mine, reply));
+      client.server.serve(request, reply -> onReply(mine, reply));
       return;
     }
     Optional<Peer> leader = client.known(id).map(LeaderCache.Known::leader);
     if (leader.isPresent() && isNew(leader.get())) {
-      ask(leader.get());
+      send(leader.get());
     } else {
       locate();
     }
@@ -118,21 +118,21 @@ final class ClientOperation extends Deadline {
     return !asked.contains(peer.id()) && !peer.id().equals(node.self().id());
   }
 
-  private void ask(Peer leader) {
+  private void send(Peer leader) {
     asked.add(leader.id());
-    int mine = ++question;
+    int mine = ++attempt;
     sending(client.applied(id));
     node.routing.ask(
         leader,
         request,
-        client.patience(deadline, request),
+        client.attemptOptions(deadline, request),
         result -> {
           if (result instanceof Result.Ok<Message> ok
               && ok.value() instanceof ClientMessage.Reply r) {
             if (r instanceof ClientMessage.NotLeader) {
               unreachable = Optional.of(leader.id());
             }
-            answered(mine, r);
+            onReply(mine, r);
           } else {
             lost(mine, leader);
           }
@@ -148,17 +148,17 @@ final class ClientOperation extends Deadline {
   }
 
   private void lost(int number, Peer leader) {
-    if (!finished && number == question) {
+    if (!finished && number == attempt) {
       maybeAppended = true;
       sent = false;
       unreachable = Optional.of(leader.id());
       client.leaders.forget(id);
-      rest();
+      backOff();
     }
   }
 
-  private void answered(int number, ClientMessage.Reply reply) {
-    if (finished || number != question) {
+  private void onReply(int number, ClientMessage.Reply reply) {
+    if (finished || number != attempt) {
       return;
     }
     sent = false;
@@ -168,21 +168,21 @@ final class ClientOperation extends Deadline {
       take(elsewhere);
     } else if (reply instanceof ClientMessage.Dropped) {
       maybeAppended = true;
-      rest();
+      backOff();
     } else if (reply instanceof RecordMessage.Forgotten forgotten) {
-      beginAnew(forgotten.applied());
+      restart(forgotten.applied());
     } else if (reply instanceof ClientMessage.Busy) {
       refusal = Failure.of(Failure.Kind.OVERLOADED, "the queue of the leader is full");
-      rest();
-    } else if (reply instanceof ClientMessage.OutOfSpace noRoom) {
-      refusal = Failure.of(Failure.Kind.UNAVAILABLE, noRoom.message());
+      backOff();
+    } else if (reply instanceof ClientMessage.OutOfSpace outOfSpace) {
+      refusal = Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message());
       if (!maybeAppended && deadline - node.world.now() < LAST_RETRY_NANOS) {
         finish(Result.failed(refusal.kind(), refusal.message()));
       } else {
-        rest();
+        backOff();
       }
     } else if (reply instanceof ClientMessage.NoMajority) {
-      rest();
+      backOff();
     } else {
       learn(reply);
       finish(Result.ok(reply));
@@ -203,7 +203,7 @@ final class ClientOperation extends Deadline {
   /**
    * Not known any more at the leader: then no try but an answered one must have been sent before.
    */
-  private void beginAnew(long applied) {
+  private void restart(long applied) {
     client.leaders.advance(id, applied);
     if (maybeAppended) {
       finish(
@@ -213,31 +213,31 @@ final class ClientOperation extends Deadline {
     } else {
       sending(applied);
       sent = false;
-      rest();
+      backOff();
     }
   }
 
   private void locate() {
-    int mine = ++question;
+    int mine = ++attempt;
     node.routing.ask(
         id,
         new ClientMessage.Locate(id, unreachable),
-        client.patience(deadline),
+        client.attemptOptions(deadline),
         result -> located(mine, result));
   }
 
   private void locateAt(Peer peer) {
     asked.add(peer.id());
-    int mine = ++question;
+    int mine = ++attempt;
     node.routing.ask(
         peer,
         new ClientMessage.Locate(id, unreachable),
-        client.patience(deadline),
+        client.attemptOptions(deadline),
         result -> located(mine, result));
   }
 
   private void located(int number, Result<Message> result) {
-    if (finished || number != question) {
+    if (finished || number != attempt) {
       return;
     }
     Message reply =
@@ -247,14 +247,14 @@ final class ClientOperation extends Deadline {
       if (request instanceof ClientMessage.Locate) {
         finish(Result.ok(found));
       } else if (found.leader().id().equals(node.self().id())) {
-        rest();
+        backOff();
       } else {
-        ask(found.leader());
+        send(found.leader());
       }
     } else if (reply instanceof ClientMessage.NotLeader elsewhere) {
       take(elsewhere);
     } else {
-      rest();
+      backOff();
     }
   }
 
@@ -267,20 +267,21 @@ final class ClientOperation extends Deadline {
       hint = hints.pollFirst();
     }
     if (hint == null) {
-      rest();
+      backOff();
     } else {
       locateAt(hint);
     }
   }
 
-  private void rest() {
-    question++;
+  private void backOff() {
+    attempt++;
     asked.clear();
     hints.clear();
     long mean =
-        Math.min(MAX_BACK_OFF_MILLIS, MIN_BACK_OFF_MILLIS << Math.min(rests++, MAX_DOUBLINGS + 1));
+        Math.min(
+            MAX_BACK_OFF_MILLIS, MIN_BACK_OFF_MILLIS << Math.min(backOffs++, MAX_DOUBLINGS + 1));
     long wait = mean / 2 + node.world.random().nextLong(mean);
-    rest = node.world.after(Duration.ofMillis(wait), this::next);
+    backOff = node.world.after(Duration.ofMillis(wait), this::next);
   }
 
   /** Its time is over. */
@@ -300,7 +301,7 @@ final class ClientOperation extends Deadline {
   private void finish(Result<ClientMessage.Reply> result) {
     finished = true;
     client.inFlight.cancel(this);
-    rest.cancel();
+    backOff.cancel();
     if (isBeginning) {
       client.later(done, result);
     } else {

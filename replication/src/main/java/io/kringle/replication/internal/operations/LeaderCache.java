@@ -9,7 +9,7 @@ import java.util.TreeMap;
 
 /** The last known leaders of arcs: guesses that save a search, at most 1 024 of them. */
 final class LeaderCache {
-  private static final int MAX = 1_024;
+  private static final int CAPACITY = 1_024;
 
   private final TreeMap<Id, Known> byStart = new TreeMap<>();
 
@@ -21,7 +21,7 @@ final class LeaderCache {
   record Known(Arc arc, Peer leader, long applied) {}
 
   void remember(Arc arc, Peer leader, long applied) {
-    if (byStart.size() >= MAX) {
+    if (byStart.size() >= CAPACITY) {
       byStart.pollFirstEntry();
     }
     byStart.put(arc.from(), new Known(arc, leader, applied));

@@ -30,7 +30,7 @@ import java.util.TreeMap;
  */
 final class OpenWatch implements Watch {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
-  private static final Duration REST = Duration.ofMillis(200);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
   private static final int MAX_BATCHES = 4;
 
   private final ReplicationContext node;
@@ -38,7 +38,7 @@ final class OpenWatch implements Watch {
   private final WatchTarget what;
   private final WatchListener listener;
   private final Runnable whenClosed;
-  private final TreeMap<Id, WatchRange> stretches = new TreeMap<>();
+  private final TreeMap<Id, WatchRange> ranges = new TreeMap<>();
 
   /** Answered to, and waiting for the listener. */
   private final Deque<Batch> batches = new ArrayDeque<>();
@@ -50,7 +50,7 @@ final class OpenWatch implements Watch {
   private Optional<WatchMessage.Change> last = Optional.empty();
 
   private boolean isCurrent;
-  private boolean isTelling;
+  private boolean isDelivering;
   private boolean isClosed;
 
   /** What one answer comes to. */
@@ -70,65 +70,65 @@ final class OpenWatch implements Watch {
     Id id = Id.ofKey(what.text());
     Arc all = what.isPrefix() ? Arc.CIRCLE : new Arc(id, id.next());
     long index = what.fromNow() ? WatchMessage.WatchRequest.FROM_NOW : 0;
-    stretches.put(all.from(), new WatchRange(all.from(), all.to(), index));
+    ranges.put(all.from(), new WatchRange(all.from(), all.to(), index));
   }
 
   /** Asks for the first time, in a step of its own. */
   void begin() {
-    node.world.after(Duration.ZERO, () -> List.copyOf(stretches.values()).forEach(this::ask));
+    node.world.after(Duration.ZERO, () -> List.copyOf(ranges.values()).forEach(this::poll));
   }
 
-  private void ask(WatchRange stretch) {
+  private void poll(WatchRange range) {
     if (!isClosed) {
-      long askedAt = node.world.now();
-      WatchMessage.WatchRequest request = stretch.request(what);
-      client.carryOut(request.at(), request, TIMEOUT, result -> answered(stretch, askedAt, result));
+      long sentAt = node.world.now();
+      WatchMessage.WatchRequest request = range.request(what);
+      client.execute(request.at(), request, TIMEOUT, result -> onReply(range, sentAt, result));
     }
   }
 
-  private void answered(WatchRange stretch, long askedAt, Result<ClientMessage.Reply> result) {
+  private void onReply(WatchRange range, long sentAt, Result<ClientMessage.Reply> result) {
     if (isClosed) {
       return;
     }
     if (!(result instanceof Result.Ok<ClientMessage.Reply> ok
-        && ok.value() instanceof WatchMessage.WatchReply told)) {
-      long rest = REST.toMillis() + node.world.random().nextLong(REST.toMillis());
-      node.world.after(Duration.ofMillis(rest), () -> ask(stretch));
+        && ok.value() instanceof WatchMessage.WatchReply reply)) {
+      long rest = RETRY_DELAY.toMillis() + node.world.random().nextLong(RETRY_DELAY.toMillis());
+      node.world.after(Duration.ofMillis(rest), () -> poll(range));
     } else if (batches.size() >= MAX_BATCHES) {
-      parked.add(stretch);
+      parked.add(range);
     } else {
-      take(stretch, askedAt, told);
-      ask(stretch);
+      take(range, sentAt, reply);
+      poll(range);
     }
   }
 
-  private void take(WatchRange stretch, long askedAt, WatchMessage.WatchReply told) {
-    stretch
-        .took(told)
+  private void take(WatchRange range, long sentAt, WatchMessage.WatchReply reply) {
+    range
+        .took(reply)
         .ifPresent(
             rest -> {
-              stretches.put(rest.from(), rest);
-              ask(rest);
+              ranges.put(rest.from(), rest);
+              poll(rest);
             });
     List<WatchEvent> events = new ArrayList<>();
-    if (told.reset()) {
+    if (reply.reset()) {
       isCurrent = false;
       last = Optional.empty();
-      events.add(new WatchEvent.Reset(stretch.arc()));
+      events.add(new WatchEvent.Reset(range.arc()));
     }
-    told.changes().forEach(change -> event(change).ifPresent(events::add));
-    if (!isCurrent && stretches.values().stream().allMatch(WatchRange::isConfirmed)) {
+    reply.changes().forEach(change -> event(change).ifPresent(events::add));
+    if (!isCurrent && ranges.values().stream().allMatch(WatchRange::isConfirmed)) {
       isCurrent = true;
       events.add(new WatchEvent.Current());
     }
     Optional<OptionalLong> asOf = Optional.empty();
-    if (told.reset()) {
+    if (reply.reset()) {
       asOf = Optional.of(OptionalLong.empty());
-    } else if (told.all()) {
-      asOf = Optional.of(OptionalLong.of(askedAt));
+    } else if (reply.all()) {
+      asOf = Optional.of(OptionalLong.of(sentAt));
     }
-    batches.add(new Batch(events, stretch, asOf));
-    tell();
+    batches.add(new Batch(events, range, asOf));
+    deliver();
   }
 
   private Optional<WatchEvent> event(WatchMessage.Change change) {
@@ -158,41 +158,41 @@ final class OpenWatch implements Watch {
   }
 
   /** Hands on what waits, one batch at a time. */
-  private void tell() {
-    while (!isTelling && !isClosed && !batches.isEmpty()) {
+  private void deliver() {
+    while (!isDelivering && !isClosed && !batches.isEmpty()) {
       Batch batch = batches.remove();
       if (batch.events().isEmpty()) {
         batch.asOf().ifPresent(batch.stretch()::freshAsOf);
       } else {
-        isTelling = true;
-        listener.onEvents(batch.events(), taking(batch));
+        isDelivering = true;
+        listener.onEvents(batch.events(), acknowledger(batch));
       }
     }
     if (!isClosed && batches.isEmpty()) {
       List<WatchRange> again = List.copyOf(parked);
       parked.clear();
-      again.forEach(this::ask);
+      again.forEach(this::poll);
     }
   }
 
   /** What the listener runs; a second time it does nothing. */
-  private Runnable taking(Batch batch) {
+  private Runnable acknowledger(Batch batch) {
     boolean[] taken = new boolean[1];
     return () -> {
       if (!taken[0]) {
         taken[0] = true;
-        isTelling = false;
+        isDelivering = false;
         batch.asOf().ifPresent(batch.stretch()::freshAsOf);
-        tell();
+        deliver();
       }
     };
   }
 
   @Override
   public OptionalLong asOf(String key) {
-    return Optional.ofNullable(stretches.floorEntry(Id.ofKey(key)))
+    return Optional.ofNullable(ranges.floorEntry(Id.ofKey(key)))
         .map(Map.Entry::getValue)
-        .filter(stretch -> stretch.arc().contains(Id.ofKey(key)))
+        .filter(range -> range.arc().contains(Id.ofKey(key)))
         .map(WatchRange::asOf)
         .orElse(OptionalLong.empty());
   }

@@ -27,10 +27,10 @@ import java.util.function.Function;
  */
 public final class OperationClient {
   private static final int MAX_OPERATIONS = 65_536;
-  private static final Duration TRY = Duration.ofSeconds(1);
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
 
   /** For what the leader may hold for a while before it answers. */
-  private static final Duration HELD_TRY = TRY.plus(WatchHub.HOLD);
+  private static final Duration LONG_POLL_ATTEMPT_TIMEOUT = ATTEMPT_TIMEOUT.plus(WatchHub.HOLD);
 
   final ReplicationContext node;
   final OperationServer server;
@@ -55,13 +55,13 @@ public final class OperationClient {
    * Carries out one request; {@code done} is called once, in a later step, by the end of {@code
    * timeout}.
    */
-  void carryOut(
+  void execute(
       Id id, ClientMessage request, Duration timeout, Consumer<Result<ClientMessage.Reply>> done) {
-    carryOut(id, request, node.deadline(timeout), done);
+    execute(id, request, node.deadline(timeout), done);
   }
 
   /** The same, by a {@code deadline} on the world's clock. */
-  void carryOut(
+  void execute(
       Id id, ClientMessage request, long deadline, Consumer<Result<ClientMessage.Reply>> done) {
     if (inFlight.size() >= MAX_OPERATIONS) {
       later(done, Result.failed(Failure.Kind.OVERLOADED, "too many operations under way here"));
@@ -80,7 +80,7 @@ public final class OperationClient {
    *
    * @param done called once, a moment after {@code timeout} at the latest: what became of each
    */
-  void carryOutAll(
+  void executeAll(
       List<? extends RecordMessage.ByKey> requests,
       Duration timeout,
       Consumer<Result<List<Result<ClientMessage.Reply>>>> done) {
@@ -114,14 +114,14 @@ public final class OperationClient {
    * @param maybeAppended whether it may have taken effect by that
    * @param unreachable the node that was asked and did not answer
    */
-  void goOn(
+  void resume(
       Id id,
       ClientMessage request,
       boolean maybeAppended,
       Optional<Id> unreachable,
       long deadline,
       Consumer<Result<ClientMessage.Reply>> done) {
-    begin(id, request, deadline, done).goOn(maybeAppended, unreachable);
+    begin(id, request, deadline, done).resume(maybeAppended, unreachable);
   }
 
   private ClientOperation begin(
@@ -143,28 +143,28 @@ public final class OperationClient {
   }
 
   /** Asks a node once, which may be this one. */
-  void ask(Peer peer, ClientMessage request, long deadline, Consumer<Result<Message>> done) {
+  void send(Peer peer, ClientMessage request, long deadline, Consumer<Result<Message>> done) {
     if (node.isSelf(peer)) {
       server.serve(request, reply -> done.accept(Result.ok(reply)));
     } else {
-      node.routing.ask(peer, request, patience(deadline), done);
+      node.routing.ask(peer, request, attemptOptions(deadline), done);
     }
   }
 
   /** For one try of what is to be answered by {@code deadline}. */
-  AskOptions patience(long deadline) {
-    return patience(deadline, TRY);
+  AskOptions attemptOptions(long deadline) {
+    return attemptOptions(deadline, ATTEMPT_TIMEOUT);
   }
 
-  /** As {@link #patience(long)}, of a request that the leader may hold. */
-  AskOptions patience(long deadline, ClientMessage request) {
+  /** As {@link #attemptOptions(long)}, of a request that the leader may hold. */
+  AskOptions attemptOptions(long deadline, ClientMessage request) {
     boolean isHeld =
         request instanceof WatchMessage.WatchRequest
             || (request instanceof CollectionMessage.CollectionRequest ask && ask.held());
-    return patience(deadline, isHeld ? HELD_TRY : TRY);
+    return attemptOptions(deadline, isHeld ? LONG_POLL_ATTEMPT_TIMEOUT : ATTEMPT_TIMEOUT);
   }
 
-  private AskOptions patience(long deadline, Duration perTry) {
+  private AskOptions attemptOptions(long deadline, Duration perTry) {
     long left = Math.max(1, deadline - node.world.now());
     Duration once = Duration.ofNanos(Math.min(left, perTry.toNanos()));
     return new AskOptions(once, once);

@@ -49,7 +49,7 @@ public final class OperationServer {
     this.node = node;
     this.groups = groups;
     onLeader(RecordMessage.Read.class, read -> Id.ofKey(read.key()), RecordService::read);
-    onLeader(RecordMessage.ScanRequest.class, RecordMessage.ScanRequest::id, RecordService::browse);
+    onLeader(RecordMessage.ScanRequest.class, RecordMessage.ScanRequest::id, RecordService::scan);
     onLeader(WatchMessage.WatchRequest.class, WatchMessage.WatchRequest::at, RecordService::watch);
     onLeader(LedgerMessage.Add.class, LedgerMessage.Add::ledger, RecordService::add);
     onLeader(LedgerMessage.Retain.class, LedgerMessage.Retain::ledger, RecordService::retain);
@@ -60,14 +60,16 @@ public final class OperationServer {
     onLeader(
         CollectionMessage.CollectionRequest.class,
         CollectionMessage.CollectionRequest::collection,
-        RecordService::ask);
+        RecordService::handle);
     on(RecordMessage.WriteRequest.class, this::write);
     on(RecordMessage.ReadAll.class, this::readAll);
-    on(RecordMessage.WriteAll.class, this::operateAll);
+    on(RecordMessage.WriteAll.class, this::writeAll);
     on(RecordMessage.ReadStale.class, (read, reply) -> reply.accept(staleReply(read.key())));
     on(ClientMessage.Locate.class, this::locate);
     on(ClientMessage.NeighboursRequest.class, this::neighbours);
-    on(ClientMessage.ConfigurationRequest.class, (request, reply) -> reply.accept(vouch(request)));
+    on(
+        ClientMessage.ConfigurationRequest.class,
+        (request, reply) -> reply.accept(configuration(request)));
   }
 
   /** Receives the requests of other nodes from now on. */
@@ -155,7 +157,7 @@ public final class OperationServer {
 
   private void locate(ClientMessage.Locate request, Consumer<ClientMessage.Reply> reply) {
     Optional<RaftGroup> group = groups.at(request.id());
-    group.filter(each -> isSuspect(each, request)).ifPresent(each -> each.election.doubtLeader());
+    group.filter(each -> isSuspect(each, request)).ifPresent(each -> each.election.pingLeader());
     if (leading(request.id(), reply).isPresent()) {
       reply.accept(
           new ClientMessage.Located(node.self(), ArcHealthCheck.status(group.orElseThrow())));
@@ -168,7 +170,7 @@ public final class OperationServer {
     reply.accept(ClientMessage.NeighboursReply.of(node.ring.leafSet()));
   }
 
-  private ClientMessage.Reply vouch(ClientMessage.ConfigurationRequest vouch) {
+  private ClientMessage.Reply configuration(ClientMessage.ConfigurationRequest vouch) {
     return Optional.ofNullable(groups.byArc().get(vouch.arc()))
         .filter(group -> group.replica.isAlive())
         .or(() -> groups.at(vouch.at()))
@@ -202,7 +204,7 @@ public final class OperationServer {
     here.forEach((leading, keys) -> leading.readAll(keys, together));
   }
 
-  private void operateAll(RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
+  private void writeAll(RecordMessage.WriteAll all, Consumer<ClientMessage.Reply> reply) {
     int count = all.writes().size();
     if (count == 0) {
       reply.accept(new RecordMessage.WriteAllReply(List.of()));
@@ -210,8 +212,8 @@ public final class OperationServer {
     }
     WriteReplies replies = new WriteReplies(count, reply);
     for (int i = 0; i < count; i++) {
-      int place = i;
-      serve(all.writes().get(i), each -> replies.take(place, each));
+      int position = i;
+      serve(all.writes().get(i), each -> replies.take(position, each));
     }
   }
 

@@ -52,7 +52,7 @@ final class PageCollector {
 
   /** Asks for what comes next. */
   void walk() {
-    client.carryOut(
+    client.execute(
         at.id(),
         new RecordMessage.ScanRequest(
             at.id(), at.key(), scan.prefix(), scan.limit() - found.size()),

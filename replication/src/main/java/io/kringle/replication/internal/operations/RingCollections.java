@@ -57,7 +57,7 @@ public final class RingCollections implements ItemCollections {
       Duration timeout,
       Consumer<Result<Message>> done) {
     Bytes encoded = Bytes.of(node.codec.encode(request));
-    client.carryOut(
+    client.execute(
         collection,
         new CollectionMessage.CollectionRequest(collection, encoded, isHeld),
         timeout,
@@ -68,7 +68,7 @@ public final class RingCollections implements ItemCollections {
     try {
       return OperationClient.as(
           CollectionMessage.CollectionReply.class,
-          told -> node.codec.decode(told.answer().array()),
+          response -> node.codec.decode(response.answer().array()),
           reply);
     } catch (MalformedMessageException unreadable) {
       return Result.failed(

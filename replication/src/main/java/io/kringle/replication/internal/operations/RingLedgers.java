@@ -63,7 +63,7 @@ public final class RingLedgers implements Ledgers {
   public void appendAt(
       Id ledger, long sequence, Bytes payload, Duration timeout, Consumer<Result<Appended>> done) {
     if (isItem(payload, done)) {
-      client.carryOut(
+      client.execute(
           ledger,
           new LedgerMessage.Add(ledger, List.of(nextOperation()), List.of(payload), sequence, 0),
           timeout,
@@ -130,7 +130,7 @@ public final class RingLedgers implements Ledgers {
       Class<R> type,
       Function<R, T> value,
       Consumer<Result<T>> done) {
-    client.carryOut(
+    client.execute(
         ledger,
         request,
         timeout,

@@ -59,7 +59,7 @@ public final class RingRecords implements Records {
   @Override
   public void read(String key, Duration timeout, Consumer<Result<Versioned>> done) {
     if (passes(ofKey(key), done)) {
-      client.carryOut(
+      client.execute(
           Id.ofKey(key),
           new RecordMessage.Read(key),
           timeout,
@@ -77,16 +77,16 @@ public final class RingRecords implements Records {
   @Override
   public void write(Write write, Duration timeout, Consumer<Result<WriteOutcome>> done) {
     if (passes(ofWrite(write), done)) {
-      RecordMessage.WriteRequest operate = session.begin(write);
-      client.carryOut(
+      RecordMessage.WriteRequest pending = session.begin(write);
+      client.execute(
           Id.ofKey(write.key()),
-          operate,
+          pending,
           timeout,
           expect(
               RecordMessage.WriteReply.class,
               RecordMessage.WriteReply::outcome,
               result -> {
-                session.end(operate);
+                session.end(pending);
                 done.accept(result);
               }));
     }
@@ -129,29 +129,29 @@ public final class RingRecords implements Records {
   }
 
   private static Result<RecordMessage.ByKey> request(
-      Optional<Failure> wrong, Supplier<RecordMessage.ByKey> sound) {
-    return wrong
+      Optional<Failure> violation, Supplier<RecordMessage.ByKey> sound) {
+    return violation
         .<Result<RecordMessage.ByKey>>map(Result::failed)
         .orElseGet(() -> Result.ok(sound.get()));
   }
 
   /** Has those carried out that can be; each is answered in its place. */
   private <Q, T> void all(
-      List<Q> questions,
+      List<Q> inputs,
       Function<Q, Result<RecordMessage.ByKey>> request,
       Duration timeout,
       Function<ClientMessage.Reply, Result<T>> answer,
       Consumer<Result<List<Result<T>>>> done) {
-    if (!passes(ofCount(questions.size()), done)) {
+    if (!passes(ofCount(inputs.size()), done)) {
       return;
     }
-    List<Result<RecordMessage.ByKey>> requests = questions.stream().map(request).toList();
+    List<Result<RecordMessage.ByKey>> requests = inputs.stream().map(request).toList();
     List<RecordMessage.ByKey> sound = new ArrayList<>();
     requests.forEach(each -> each.map(sound::add));
     if (!passes(ofBytes(sound), done)) {
       return;
     }
-    client.carryOutAll(
+    client.executeAll(
         sound,
         timeout,
         all ->
@@ -167,25 +167,27 @@ public final class RingRecords implements Records {
 
   @Override
   public void scan(Scan scan, Duration timeout, Consumer<Result<Scan.Page>> done) {
-    if (passes(FieldRanges.wrongPrefix(scan.prefix()).map(RingRecords::invalid), done)) {
+    if (passes(FieldRanges.validatePrefix(scan.prefix()).map(RingRecords::invalid), done)) {
       new PageCollector(node, client, scan, timeout, done).walk();
     }
   }
 
   @Override
   public Result<Watch> watch(WatchTarget what, WatchListener listener) {
-    Optional<Failure> wrong =
+    Optional<Failure> violation =
         what.isPrefix()
-            ? FieldRanges.wrongPrefix(what.text()).map(RingRecords::invalid)
+            ? FieldRanges.validatePrefix(what.text()).map(RingRecords::invalid)
             : ofKey(what.text());
-    return wrong.<Result<Watch>>map(Result::failed).orElseGet(() -> watchers.open(what, listener));
+    return violation
+        .<Result<Watch>>map(Result::failed)
+        .orElseGet(() -> watchers.open(what, listener));
   }
 
   @Override
   public void locate(String key, Duration timeout, Consumer<Result<ArcStatus>> done) {
     if (passes(ofKey(key), done)) {
       Id id = Id.ofKey(key);
-      client.carryOut(
+      client.execute(
           id,
           new ClientMessage.Locate(id, Optional.empty()),
           timeout,
@@ -206,13 +208,13 @@ public final class RingRecords implements Records {
   // What cannot be.
 
   /** Whether nothing is wrong; otherwise the caller is told. */
-  private <T> boolean passes(Optional<Failure> wrong, Consumer<Result<T>> done) {
-    wrong.ifPresent(failure -> client.later(done, Result.failed(failure)));
-    return wrong.isEmpty();
+  private <T> boolean passes(Optional<Failure> violation, Consumer<Result<T>> done) {
+    violation.ifPresent(failure -> client.later(done, Result.failed(failure)));
+    return violation.isEmpty();
   }
 
   private static Optional<Failure> ofKey(String key) {
-    return FieldRanges.wrongKey(key).map(RingRecords::invalid);
+    return FieldRanges.validateKey(key).map(RingRecords::invalid);
   }
 
   private Optional<Failure> ofWrite(Write write) {
@@ -227,7 +229,7 @@ public final class RingRecords implements Records {
                     "key and value have " + bytes + " bytes, more than " + max));
     return ofKey(write.key())
         .or(() -> tooLarge)
-        .or(() -> FieldRanges.wrongLife(write.timeToLive()).map(RingRecords::invalid));
+        .or(() -> FieldRanges.validateTtl(write.timeToLive()).map(RingRecords::invalid));
   }
 
   private static Optional<Failure> ofCount(int count) {

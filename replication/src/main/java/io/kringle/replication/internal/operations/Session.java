@@ -33,7 +33,7 @@ final class Session {
   /**
    * The caller gets its answer now; no try is made after this, though an earlier one may arrive.
    */
-  void end(RecordMessage.WriteRequest operate) {
-    inFlight.remove(operate.op().counter());
+  void end(RecordMessage.WriteRequest request) {
+    inFlight.remove(request.op().counter());
   }
 }

@@ -23,9 +23,9 @@ import java.util.function.Consumer;
  * member that a node without a replica can name.
  */
 final class StaleReads {
-  private static final int MAX_SIZE = 16_384;
-  private static final Duration TRY = Duration.ofMillis(500);
-  private static final Duration REST = Duration.ofMillis(50);
+  private static final int MAX_IN_FLIGHT = 16_384;
+  private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   private final ReplicationContext node;
   private final OperationClient client;
@@ -40,17 +40,17 @@ final class StaleReads {
 
   /** Reads; {@code done} is called once, by the end of {@code timeout}. */
   void read(String key, Duration timeout, Consumer<Result<Versioned>> done) {
-    if (inFlight >= MAX_SIZE) {
+    if (inFlight >= MAX_IN_FLIGHT) {
       client.later(
           done, Result.failed(Failure.Kind.OVERLOADED, "too many stale reads under way here"));
       return;
     }
     inFlight++;
-    new One(key, node.deadline(timeout), done).begin();
+    new Read(key, node.deadline(timeout), done).begin();
   }
 
   /** One read. At any time either one question is out, or a rest is taken. */
-  private final class One {
+  private final class Read {
     private final RecordMessage.ReadStale request;
     private final Id id;
     private final long deadline;
@@ -58,7 +58,7 @@ final class StaleReads {
     private final List<Id> asked = new ArrayList<>();
     private final Deque<Peer> hints = new ArrayDeque<>();
 
-    One(String key, long deadline, Consumer<Result<Versioned>> done) {
+    Read(String key, long deadline, Consumer<Result<Versioned>> done) {
       this.request = new RecordMessage.ReadStale(key);
       this.id = Id.ofKey(key);
       this.deadline = deadline;
@@ -68,22 +68,23 @@ final class StaleReads {
     void begin() {
       server
           .readStale(request.key())
-          .ifPresentOrElse(found -> client.later(this::finish, Result.ok(found)), this::askOwner);
+          .ifPresentOrElse(
+              found -> client.later(this::finish, Result.ok(found)), this::sendToOwner);
     }
 
-    private AskOptions patience() {
+    private AskOptions attemptOptions() {
       long left = Math.max(1, deadline - node.world.now());
-      Duration once = Duration.ofNanos(Math.min(left, TRY.toNanos()));
+      Duration once = Duration.ofNanos(Math.min(left, ATTEMPT_TIMEOUT.toNanos()));
       return new AskOptions(once, once);
     }
 
-    private void askOwner() {
+    private void sendToOwner() {
       asked.clear();
       hints.clear();
-      node.routing.ask(id, request, patience(), this::answered);
+      node.routing.ask(id, request, attemptOptions(), this::onReply);
     }
 
-    private void answered(Result<Message> result) {
+    private void onReply(Result<Message> result) {
       if (result instanceof Result.Ok<Message> ok) {
         if (ok.value() instanceof RecordMessage.ReadReply found) {
           finish(Result.ok(found.versioned()));
@@ -103,9 +104,9 @@ final class StaleReads {
         finish(Result.failed(Failure.Kind.UNAVAILABLE, "no replica answered, for " + id.brief()));
       } else if (hint.isPresent()) {
         asked.add(hint.get().id());
-        node.routing.ask(hint.get(), request, patience(), this::answered);
+        node.routing.ask(hint.get(), request, attemptOptions(), this::onReply);
       } else {
-        node.world.after(REST, this::begin);
+        node.world.after(RETRY_DELAY, this::begin);
       }
     }
 

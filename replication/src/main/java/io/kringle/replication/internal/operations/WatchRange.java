@@ -49,32 +49,32 @@ final class WatchRange {
    *
    * @return the rest of it that lies beyond the leader's arc, which is for another to ask about
    */
-  Optional<WatchRange> took(WatchMessage.WatchReply told) {
+  Optional<WatchRange> took(WatchMessage.WatchReply reply) {
     Optional<WatchRange> rest =
-        told.arcEnd().equals(to) ? Optional.empty() : Optional.of(cut(told));
-    if (told.reset()) {
+        reply.arcEnd().equals(to) ? Optional.empty() : Optional.of(cut(reply));
+    if (reply.reset()) {
       index = 0;
       target = 0;
       done = from;
       confirmed = false;
-    } else if (told.end().equals(to)) {
-      index = told.upTo();
+    } else if (reply.end().equals(to)) {
+      index = reply.upTo();
       target = 0;
       done = from;
-      confirmed |= told.all();
+      confirmed |= reply.all();
     } else {
-      target = told.upTo();
-      done = told.end();
+      target = reply.upTo();
+      done = reply.end();
     }
     return rest;
   }
 
-  private WatchRange cut(WatchMessage.WatchReply told) {
-    WatchRange rest = new WatchRange(told.arcEnd(), to, index);
+  private WatchRange cut(WatchMessage.WatchReply reply) {
+    WatchRange rest = new WatchRange(reply.arcEnd(), to, index);
     rest.target = target;
     rest.confirmed = confirmed;
     rest.asOf = asOf;
-    to = told.arcEnd();
+    to = reply.arcEnd();
     return rest;
   }
 

@@ -24,9 +24,9 @@ final class WriteReplies {
    * Takes the reply to one of them. Where this node does not lead, the reply names no other: the
    * caller has to look for several leaders anew.
    */
-  void take(int place, ClientMessage.Reply reply) {
+  void take(int position, ClientMessage.Reply reply) {
     replies.set(
-        place,
+        position,
         reply instanceof ClientMessage.NotLeader
             ? ClientMessage.NotLeader.UNKNOWN
             : (ClientMessage.MutationReply) reply);

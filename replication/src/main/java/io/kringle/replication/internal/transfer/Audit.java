@@ -30,7 +30,7 @@ public final class Audit {
   /** Compares the digests of all members, where the leader is. */
   public interface Judge {
     /** A member has come to these digests. */
-    void told(Peer from, long round, List<Long> digests);
+    void onDigests(Peer from, long round, List<Long> digests);
   }
 
   /**
@@ -64,7 +64,7 @@ public final class Audit {
   private void finished(long round, List<Long> digests) {
     end();
     if (replica.isLeader()) {
-      judge.told(replica.node.self(), round, digests);
+      judge.onDigests(replica.node.self(), round, digests);
     } else {
       replica
           .leader()

@@ -44,7 +44,7 @@ public final class Repair {
 
   private final Replica replica;
   private final ReplicationContext node;
-  private final LogApplier application;
+  private final LogApplier applier;
   private final RecordConsistency consistency;
   private final Election election;
   private Optional<Arc> damaged = Optional.empty();
@@ -59,17 +59,17 @@ public final class Repair {
   private int asked;
 
   public Repair(
-      Replica replica, LogApplier application, RecordConsistency consistency, Election election) {
+      Replica replica, LogApplier applier, RecordConsistency consistency, Election election) {
     this.replica = replica;
     this.node = replica.node;
-    this.application = application;
+    this.applier = applier;
     this.consistency = consistency;
     this.election = election;
   }
 
   /** Takes what members say of each other's records. */
   public void listen(MessageDispatcher inbox) {
-    inbox.on(RepairMessage.DigestMismatch.class, (from, differs) -> told(differs));
+    inbox.on(RepairMessage.DigestMismatch.class, (from, differs) -> onMismatch(differs));
     inbox.on(RepairMessage.RepairRequest.class, this::asked);
     inbox.on(RepairMessage.RepairReply.class, (from, reply) -> received(reply));
   }
@@ -85,13 +85,13 @@ public final class Repair {
       node.counters.damaged++;
       if (replica.isLeader()) {
         election.leaderLost();
-        election.tellNotLeading();
+        election.announceNotLeading();
       }
-      ask();
+      sendRequest();
     }
   }
 
-  private void told(RepairMessage.DigestMismatch differs) {
+  private void onMismatch(RepairMessage.DigestMismatch differs) {
     Arc part = new Arc(differs.from(), differs.to());
     if (differs.term() == replica.term() && !replica.isLeader() && replica.range().covers(part)) {
       begin(part);
@@ -106,7 +106,7 @@ public final class Repair {
     replica.repairing(false);
   }
 
-  private void ask() {
+  private void sendRequest() {
     timer.cancel();
     List<Peer> others =
         replica.configuration().members().stream().filter(each -> !node.isGone(each)).toList();
@@ -125,15 +125,15 @@ public final class Repair {
                     repaired,
                     replica.applied()));
           }
-          timer = node.world.after(TIMEOUT, this::goOn);
+          timer = node.world.after(TIMEOUT, this::onTimeout);
         });
   }
 
   /** No member has sent the records. */
-  private void goOn() {
+  private void onTimeout() {
     Optional<DamagedSplitHalf> lost = damaged.flatMap(part -> DamagedSplitHalf.of(replica, part));
     if (lost.isEmpty()) {
-      ask();
+      sendRequest();
       return;
     }
     DamagedSplitHalf half = lost.get();
@@ -141,15 +141,15 @@ public final class Repair {
         damaged
             .filter(part -> !half.arc().contains(part.from()))
             .map(part -> new Arc(part.from(), half.arc().from()))
-            .or(() -> half.damagedBeside(replica));
+            .or(() -> half.damageInRemainder(replica));
     if (first.isPresent()) {
       turnTo(first.get(), half.arc());
     } else {
       end();
       node.world.report(replica.event("replica-half-given-up").with("from", half.arc().from()));
       consistency.lost();
-      application.resumeWithout(half);
-      election.look();
+      applier.resumeWithout(half);
+      election.checkLeader();
     }
   }
 
@@ -158,7 +158,7 @@ public final class Repair {
     damaged = Optional.of(part);
     repaired = Optional.empty();
     next = Optional.of(lost);
-    ask();
+    sendRequest();
   }
 
   // The side that has the records.
@@ -196,10 +196,11 @@ public final class Repair {
   }
 
   private boolean isLast(Arc wanted, List<ArcStorage.StoredRecord> records) {
-    return records.isEmpty() || node.storage.scan(wanted, Optional.of(place(records)), 1).isEmpty();
+    return records.isEmpty()
+        || node.storage.scan(wanted, Optional.of(lastKey(records)), 1).isEmpty();
   }
 
-  private static ArcStorage.RecordKey place(List<ArcStorage.StoredRecord> records) {
+  private static ArcStorage.RecordKey lastKey(List<ArcStorage.StoredRecord> records) {
     ArcStorage.StoredRecord last = records.get(records.size() - 1);
     return new ArcStorage.RecordKey(last.id(), last.key());
   }
@@ -212,12 +213,12 @@ public final class Repair {
         damaged.filter(part::equals).isPresent()
             && reply.after().equals(repaired)
             && reply.applied() >= replica.applied();
-    boolean isSound =
+    boolean isValid =
         (reply.isLast() || !reply.records().isEmpty())
             && reply.records().stream()
                 .allMatch(
                     item -> part.contains(item.id()) && RecordChecksum.isIntact(item.record()));
-    if (!isNext || !isSound) {
+    if (!isNext || !isValid) {
       return;
     }
     ArcStorage.Batch batch = node.storage.batch();
@@ -231,17 +232,17 @@ public final class Repair {
       damaged = next;
       repaired = Optional.empty();
       next = Optional.empty();
-      goOn();
+      onTimeout();
     } else if (reply.isLast()) {
       end();
       node.world.report(replica.event("replica-mended"));
       consistency.lost();
-      application.resume();
-      election.look();
+      applier.resume();
+      election.checkLeader();
     } else {
       repaired = Optional.of(reply.records().get(reply.records().size() - 1).key());
       asked--;
-      ask();
+      sendRequest();
     }
   }
 
@@ -260,7 +261,7 @@ public final class Repair {
         }
         batch.removeRecord(each.id(), each.key());
       }
-      at = Optional.of(place(own));
+      at = Optional.of(lastKey(own));
       own = node.storage.scan(part, at, CHUNK_BYTES);
     }
   }

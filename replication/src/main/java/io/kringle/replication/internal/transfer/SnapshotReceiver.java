@@ -35,20 +35,20 @@ public final class SnapshotReceiver {
   private final Replica replica;
   private final ReplicationContext node;
   private final Follower follower;
-  private final LogApplier application;
+  private final LogApplier applier;
   private final RecordConsistency consistency;
   private final Repair repair;
 
   public SnapshotReceiver(
       Replica replica,
       Follower follower,
-      LogApplier application,
+      LogApplier applier,
       RecordConsistency consistency,
       Repair repair) {
     this.replica = replica;
     this.node = replica.node;
     this.follower = follower;
-    this.application = application;
+    this.applier = applier;
     this.consistency = consistency;
     this.repair = repair;
   }
@@ -60,41 +60,41 @@ public final class SnapshotReceiver {
   }
 
   private void offered(Peer from, SnapshotMessage.InstallSnapshot offer) {
-    if (!offer.configuration().isSound()) {
+    if (!offer.configuration().isValid()) {
       LOG.warn(
           "{} offers {} with members that cannot be: {}", from, replica, offer.configuration());
       return;
     }
-    if (!follower.heeds(from, offer)) {
+    if (!follower.acceptsLeader(from, offer)) {
       return;
     }
     replica.followTime(offer.time());
-    replica.whenSaved(() -> answer(from, offer.index(), offer.indexTerm()));
+    replica.whenSaved(() -> reply(from, offer.index(), offer.indexTerm()));
     boolean isOther =
         !replica.isInstalling()
             ? !isKnown(offer.index(), offer.indexTerm())
-            : !stands(offer.index(), offer.indexTerm());
-    if (isOther && (offer.anew() || replica.cursor().isEmpty())) {
+            : !isInstallingAt(offer.index(), offer.indexTerm());
+    if (isOther && (offer.restart() || replica.cursor().isEmpty())) {
       begin(from, offer);
     }
   }
 
   private void received(Peer from, SnapshotMessage.Chunk chunk) {
-    if (!follower.heeds(from, chunk)) {
+    if (!follower.acceptsLeader(from, chunk)) {
       return;
     }
     boolean isNext =
         replica.isInstalling()
-            && stands(chunk.index(), chunk.indexTerm())
+            && isInstallingAt(chunk.index(), chunk.indexTerm())
             && chunk.after().equals(replica.cursor())
             && (chunk.last() || !chunk.records().isEmpty());
-    replica.whenSaved(() -> answer(from, chunk.index(), chunk.indexTerm()));
-    if (isNext && node.room() != SpaceLevel.FULL && isIntact(chunk)) {
+    replica.whenSaved(() -> reply(from, chunk.index(), chunk.indexTerm()));
+    if (isNext && node.spaceLevel() != SpaceLevel.FULL && isIntact(chunk)) {
       store(chunk);
     }
   }
 
-  private boolean stands(long index, long indexTerm) {
+  private boolean isInstallingAt(long index, long indexTerm) {
     return replica.log.base() == index && replica.log.baseTerm() == indexTerm;
   }
 
@@ -119,7 +119,7 @@ public final class SnapshotReceiver {
    * that this node has the halves of, and comes late.
    */
   private void begin(Peer from, SnapshotMessage.InstallSnapshot offer) {
-    application.applyKnown(offer.splits());
+    applier.applyKnown(offer.splits());
     if (!replica.isAlive() || !node.replicas.isFree(offer.configuration().arc(), replica.arc)) {
       return;
     }
@@ -142,24 +142,24 @@ public final class SnapshotReceiver {
     ArcStorage.Batch batch = node.storage.batch();
     chunk.records().forEach(item -> batch.putRecord(item.id(), item.key(), item.record()));
     if (chunk.last()) {
-      replica.filled();
+      replica.installed();
       node.world.report(replica.event("replica-filled"));
     } else {
-      replica.filledTo(chunk.records().get(chunk.records().size() - 1).key());
+      replica.installedTo(chunk.records().get(chunk.records().size() - 1).key());
     }
     replica.write(batch);
   }
 
   /** Says that everything up to an index is here, or where this replica stands. */
-  private void answer(Peer to, long index, long indexTerm) {
+  private void reply(Peer to, long index, long indexTerm) {
     if (isKnown(index, indexTerm)) {
-      answer(to, index, indexTerm, true);
+      reply(to, index, indexTerm, true);
     } else {
-      answer(to, replica.isInstalling() ? replica.log.base() : 0, replica.log.baseTerm(), false);
+      reply(to, replica.isInstalling() ? replica.log.base() : 0, replica.log.baseTerm(), false);
     }
   }
 
-  private void answer(Peer to, long index, long indexTerm, boolean complete) {
+  private void reply(Peer to, long index, long indexTerm, boolean complete) {
     node.send(
         to,
         new SnapshotMessage.SnapshotStatus(

@@ -27,7 +27,7 @@ import java.util.Optional;
  * 9. Each piece, and each repetition, is sent when {@link Transfers} says so.
  */
 public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender {
-  private static final long MAX_ANSWER = Duration.ofSeconds(2).toNanos();
+  private static final long REPLY_TIMEOUT = Duration.ofSeconds(2).toNanos();
 
   private enum Stage {
     WAITING,
@@ -37,7 +37,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
 
   private final Replica replica;
   private final ReplicationContext node;
-  private final LogApplier application;
+  private final LogApplier applier;
   private final Transfers transfers;
   private final MemberProgress progress;
   private Stage stage = Stage.WAITING;
@@ -66,10 +66,10 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   private long bytes;
 
   public SnapshotSender(
-      Replica replica, LogApplier application, Transfers transfers, MemberProgress progress) {
+      Replica replica, LogApplier applier, Transfers transfers, MemberProgress progress) {
     this.replica = replica;
     this.node = replica.node;
-    this.application = application;
+    this.applier = applier;
     this.transfers = transfers;
     this.progress = progress;
     this.arc = replica.range();
@@ -109,7 +109,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
 
   @Override
   public boolean isOverdue() {
-    return awaiting && node.world.now() - sentAt >= MAX_ANSWER;
+    return awaiting && node.world.now() - sentAt >= REPLY_TIMEOUT;
   }
 
   @Override
@@ -145,9 +145,9 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   }
 
   /** Prepares an offer of the records as they are now. */
-  private void offer(boolean anew) {
+  private void offer(boolean restart) {
     stage = Stage.OFFERED;
-    fix(replica.applied());
+    pin(replica.applied());
     Configuration configuration = replica.configurations.applied();
     offer =
         Optional.of(
@@ -155,39 +155,39 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
                 replica.arc,
                 configuration.generation(),
                 replica.term(),
-                anew,
+                restart,
                 index,
                 indexTerm,
                 configuration,
                 replica.splits.all(),
-                replica.floor(),
+                replica.watermark(),
                 replica.clock.now()));
   }
 
-  private void fix(long at) {
+  private void pin(long at) {
     index = at;
     indexTerm = replica.log.termAt(at);
     arc = replica.range();
   }
 
   @Override
-  public boolean answered(SnapshotMessage.SnapshotStatus reply) {
+  public boolean onStatus(SnapshotMessage.SnapshotStatus reply) {
     if (over || stage == Stage.WAITING) {
       return false;
     }
     boolean same = reply.index() == index && reply.indexTerm() == indexTerm;
     if (same && reply.complete()) {
-      filled();
+      completed();
       return true;
     }
     if (reply.complete() || (same && stage == Stage.SENDING && reply.cursor().equals(after))) {
       return false;
     }
     if (same) {
-      goOn(reply.cursor());
+      resumeAt(reply.cursor());
     } else if (isWithinReach(reply)) {
-      fix(reply.index());
-      goOn(reply.cursor());
+      pin(reply.index());
+      resumeAt(reply.cursor());
     } else if (!over) {
       offer(true);
     }
@@ -196,7 +196,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     return false;
   }
 
-  private void filled() {
+  private void completed() {
     if (announced) {
       announced = false;
       Duration time = Duration.ofNanos(node.world.now() - begunAt);
@@ -212,7 +212,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     return replica.event(name).with(progress.peer());
   }
 
-  private void goOn(Optional<String> cursor) {
+  private void resumeAt(Optional<String> cursor) {
     if (cursor.isEmpty()) {
       node.counters.snapshots++;
     }
@@ -239,7 +239,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
             && reply.index() <= log.last()
             && log.termAt(reply.index()) == reply.indexTerm();
     if (isInLog) {
-      application.commitTo(reply.index());
+      applier.commitTo(reply.index());
     }
     return isInLog
         && reply.cursor().isPresent()

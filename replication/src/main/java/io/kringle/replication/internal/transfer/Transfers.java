@@ -26,9 +26,9 @@ public final class Transfers {
   private final ReplicationConfig.Transfer limits;
 
   /** The transfers under way. */
-  private final Map<Sender, Place> places = new LinkedHashMap<>();
+  private final Map<Sender, Slot> slots = new LinkedHashMap<>();
 
-  private final List<Sender> line = new ArrayList<>();
+  private final List<Sender> waiting = new ArrayList<>();
 
   /** The transfers under way that have a piece to send. */
   private final Deque<Sender> ready = new ArrayDeque<>();
@@ -37,7 +37,7 @@ public final class Transfers {
   private long freeAt;
 
   private boolean scheduled;
-  private boolean looking;
+  private boolean polling;
 
   /** One transfer. */
   interface Sender {
@@ -59,13 +59,13 @@ public final class Transfers {
   }
 
   /** The right to send. */
-  private static final class Place {
+  private static final class Slot {
     /** When it was given, or last something was sent that had not been sent before. */
     private long usedAt;
 
     private boolean repeats;
 
-    Place(long now) {
+    Slot(long now) {
       usedAt = now;
     }
   }
@@ -81,11 +81,11 @@ public final class Transfers {
   }
 
   private void enter(Sender transfer, boolean repeats) {
-    Place place = places.get(transfer);
-    if (place != null) {
-      place.repeats = repeats;
+    Slot slot = slots.get(transfer);
+    if (slot != null) {
+      slot.repeats = repeats;
       makeReady(transfer);
-    } else if (!line.contains(transfer)) {
+    } else if (!waiting.contains(transfer)) {
       queue(transfer);
       admit();
     }
@@ -93,18 +93,18 @@ public final class Transfers {
 
   /** A transfer is over, or given up. */
   void end(Sender transfer) {
-    places.remove(transfer);
-    line.remove(transfer);
+    slots.remove(transfer);
+    waiting.remove(transfer);
     ready.remove(transfer);
     admit();
   }
 
   private void queue(Sender transfer) {
-    int at = line.size();
-    while (transfer.isToVoter() && at > 0 && !line.get(at - 1).isToVoter()) {
+    int at = waiting.size();
+    while (transfer.isToVoter() && at > 0 && !waiting.get(at - 1).isToVoter()) {
       at--;
     }
-    line.add(at, transfer);
+    waiting.add(at, transfer);
   }
 
   private void makeReady(Sender transfer) {
@@ -115,28 +115,28 @@ public final class Transfers {
   }
 
   private void admit() {
-    while (!line.isEmpty() && (places.size() < limits.concurrency() || takeBack())) {
-      Sender next = line.remove(0);
-      places.put(next, new Place(world.now()));
+    while (!waiting.isEmpty() && (slots.size() < limits.concurrency() || revokeIdle())) {
+      Sender next = waiting.remove(0);
+      slots.put(next, new Slot(world.now()));
       makeReady(next);
     }
-    if (!line.isEmpty() && !looking) {
-      looking = true;
+    if (!waiting.isEmpty() && !polling) {
+      polling = true;
       world.after(
           POLL_INTERVAL,
           () -> {
-            looking = false;
+            polling = false;
             admit();
           });
     }
   }
 
   /** Takes the place of one that comes to nothing; it may queue again. */
-  private boolean takeBack() {
-    for (Map.Entry<Sender, Place> place : places.entrySet()) {
-      Sender transfer = place.getKey();
-      if (world.now() - place.getValue().usedAt >= TIMEOUT && !ready.contains(transfer)) {
-        places.remove(transfer);
+  private boolean revokeIdle() {
+    for (Map.Entry<Sender, Slot> slot : slots.entrySet()) {
+      Sender transfer = slot.getKey();
+      if (world.now() - slot.getValue().usedAt >= TIMEOUT && !ready.contains(transfer)) {
+        slots.remove(transfer);
         return true;
       }
     }
@@ -150,9 +150,9 @@ public final class Transfers {
     }
   }
 
-  private void used(@Nullable Place place) {
-    if (place != null && !place.repeats) {
-      place.usedAt = world.now();
+  private void used(@Nullable Slot slot) {
+    if (slot != null && !slot.repeats) {
+      slot.usedAt = world.now();
     }
   }
 
@@ -160,7 +160,7 @@ public final class Transfers {
     scheduled = false;
     Sender next = ready.poll();
     if (next != null) {
-      used(places.get(next));
+      used(slots.get(next));
       long pause = (long) (next.proceed() * NANOS / limits.bytesPerSecond());
       freeAt = Math.max(freeAt, world.now()) + pause;
     }

@@ -37,9 +37,9 @@ final class ArcClockTest {
   void itCountsOnFromWhatItWasTold() {
     simulation.run(Duration.ofSeconds(2));
     assertThat(clock().now()).isEqualTo(7_000);
-    clock().hear(6_000);
+    clock().advanceTo(6_000);
     assertThat(clock().now()).isEqualTo(7_000);
-    clock().hear(9_000);
+    clock().advanceTo(9_000);
     simulation.run(Duration.ofSeconds(1));
     assertThat(clock().now()).isEqualTo(10_000);
   }
@@ -58,18 +58,18 @@ final class ArcClockTest {
   @Test
   void whatIsNotedIsNeitherLaterThanTheTimeNorBeforeWhatIsCommitted() {
     simulation.run(Duration.ofSeconds(60));
-    assertThat(clock().note()).isLessThan(clock().now());
+    assertThat(clock().checkpoint()).isLessThan(clock().now());
     assertThat(clock().follow(1, 64_900)).as("by a delay").isFalse();
     assertThat(clock().follow(2, 10_000)).as("by a leader that stood still").isTrue();
-    assertThat(clock().note()).isLessThanOrEqualTo(10_000);
+    assertThat(clock().checkpoint()).isLessThanOrEqualTo(10_000);
     assertThat(clock().follow(2, 10_001)).isFalse();
     clock().applied(10_001);
-    assertThat(clock().note()).isEqualTo(10_001);
+    assertThat(clock().checkpoint()).isEqualTo(10_001);
   }
 
   @Test
   void aNoteFromBeforeARestartYieldsToALeaderThatIsBehind() {
     assertThat(clock().follow(1, 3_000)).isTrue();
-    assertThat(clock().note()).isLessThanOrEqualTo(3_000);
+    assertThat(clock().checkpoint()).isLessThanOrEqualTo(3_000);
   }
 }

@@ -137,7 +137,7 @@ final class ElectionTest {
   @Test
   void aLeaderThatAnswersNoPingIsGivenUp() {
     here.follow(1, Optional.of(A));
-    election.doubtLeader();
+    election.pingLeader();
     here.world.run(Duration.ofMillis(899));
     assertThat(here.replica.leader()).contains(A);
     here.world.run(Duration.ofMillis(1));
@@ -149,7 +149,7 @@ final class ElectionTest {
   @Test
   void aDoubtedLeaderThatShowsItselfIsKept() {
     here.follow(1, Optional.of(A));
-    election.doubtLeader();
+    election.pingLeader();
     here.world.run(Duration.ofMillis(500));
     here.follow(1, Optional.of(A));
     here.world.run(Duration.ofSeconds(5));
@@ -184,9 +184,9 @@ final class ElectionTest {
 
   @Test
   void aVoteForAnEarlierTermDoesNotCount() {
-    election.standNow();
+    election.campaignNow();
     here.save();
-    election.standNow();
+    election.campaignNow();
     here.save();
     answer(A, false, 1);
     assertThat(here.elected).isEmpty();
@@ -207,7 +207,7 @@ final class ElectionTest {
   /** The leader asks for a lease of 100 ms, in term 1. */
   private void lease(Peer leader) {
     here.follow(1, Optional.of(leader));
-    here.replica.lease.asked(leader, 1, 100);
+    here.replica.lease.grant(leader, 1, 100);
   }
 
   @Test
@@ -230,7 +230,7 @@ final class ElectionTest {
     lease(A);
     ask(B, false, 2, 0, 0);
     here.world.run(Duration.ofMillis(50));
-    here.replica.lease.asked(A, 2, 100);
+    here.replica.lease.grant(A, 2, 100);
     here.world.run(Duration.ofSeconds(1));
     assertThat(votesFor(B)).isEmpty();
     assertThat(here.replica.term()).isEqualTo(1);
@@ -240,7 +240,7 @@ final class ElectionTest {
   void aMemberDoesNotStandBeforeTheLeaseHasEnded() {
     lease(A);
     election.leaderLost();
-    election.standNow();
+    election.campaignNow();
     here.world.run(Duration.ofMillis(99));
     assertThat(requestsTo(B)).isEmpty();
     here.world.run(Duration.ofSeconds(1));
@@ -253,7 +253,7 @@ final class ElectionTest {
     inbox.received(A, new ElectionMessage.TimeoutNow(ARC, 1, 1));
     here.save();
     assertThat(requestsTo(B)).extracting(each -> each.released()).containsExactly(true);
-    here.replica.lease.asked(A, 2, 100);
+    here.replica.lease.grant(A, 2, 100);
     inbox.received(B, new ElectionMessage.RequestVote(ARC, 1, 3, false, 0, 0, true));
     assertThat(votesFor(B)).containsExactly(true);
   }
@@ -271,7 +271,7 @@ final class ElectionTest {
   @Test
   void aLeaseThatIsTooLongIsNotGranted() {
     here.follow(1, Optional.of(A));
-    here.replica.lease.asked(A, 1, ReplicationConfig.MAX_LEASE.toMillis() + 1);
+    here.replica.lease.grant(A, 1, ReplicationConfig.MAX_LEASE.toMillis() + 1);
     assertThat(here.replica.lease.covers(1)).isFalse();
     ask(B, false, 2, 0, 0);
     assertThat(votesFor(B)).containsExactly(true);
@@ -282,7 +282,7 @@ final class ElectionTest {
   private void proposeAFourthVoter(Peer proposer) {
     here.replica.append(new Entry.ChangeMembers(0, proposer, List.of(SELF, A, B, C), List.of()));
     here.save();
-    election.standNow();
+    election.campaignNow();
     here.save();
     answer(A, false, 1);
   }

@@ -30,7 +30,7 @@ final class FollowerTest {
 
   private final ReplicaFixture here = new ReplicaFixture(peer(1), LEADER, OTHER);
   private final Follower follower =
-      new Follower(here.replica, here, here.application, new RecordConsistency(here.replica));
+      new Follower(here.replica, here, here.applier, new RecordConsistency(here.replica));
   private final MessageDispatcher inbox = new MessageDispatcher();
 
   @BeforeEach
@@ -150,7 +150,7 @@ final class FollowerTest {
     LogMessage.AppendReply answer = answerTo(LEADER);
     assertThat(answer.accepted()).isTrue();
     assertThat(answer.index()).isEqualTo(1);
-    assertThat(answer.hasRoom()).isFalse();
+    assertThat(answer.hasSpace()).isFalse();
     assertThat(here.replica.commit()).isEqualTo(1);
   }
 }

@@ -14,7 +14,7 @@ final class KnownIndexTest {
   private void apply(Entry entry) {
     here.replica.append(entry);
     here.save();
-    here.application.commitTo(here.replica.log.last());
+    here.applier.commitTo(here.replica.log.last());
   }
 
   /** The whole begins behind that index, and gives what follows it to other changes. */

@@ -68,11 +68,11 @@ final class LogTest {
     }
   }
 
-  private Log.Mark save() {
+  private Log.SavePoint save() {
     ArcStorage.Batch batch = storage.batch();
     log.save(batch);
     storage.commit(batch, result -> assertThat(result).isEqualTo(Result.ok(null)));
-    return log.mark();
+    return log.savePoint();
   }
 
   private Log reread(long base, long baseTerm) {
@@ -94,7 +94,7 @@ final class LogTest {
   @Test
   void anEntryTakenBackIsNotDurableByTheBatchThatWroteIt() {
     append(1, 1, 1);
-    Log.Mark before = save();
+    Log.SavePoint before = save();
     log.truncateFrom(2);
     append(2);
     log.durable(before);

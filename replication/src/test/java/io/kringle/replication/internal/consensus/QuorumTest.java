@@ -81,20 +81,20 @@ final class QuorumTest {
   @Test
   void aMemberIsSparedOnlyIfTheOthersAreUpToDate() {
     has(A, 9);
-    assertThat(quorum.spare(C)).isFalse();
+    assertThat(quorum.canSpare(C)).isFalse();
     has(B, 9);
-    assertThat(quorum.spare(C)).isTrue();
-    assertThat(quorum.spare(B)).as("C has nothing yet").isFalse();
+    assertThat(quorum.canSpare(C)).isTrue();
+    assertThat(quorum.canSpare(B)).as("C has nothing yet").isFalse();
     here.node.leavingPeers.add(A, here.world.now());
-    assertThat(quorum.spare(C)).as("A is about to leave").isFalse();
+    assertThat(quorum.canSpare(C)).as("A is about to leave").isFalse();
   }
 
   @Test
   void valuesNeedRoomAtAMajority() {
-    quorum.progress(A).orElseThrow().hasRoom = false;
-    assertThat(quorum.haveRoom()).isTrue();
-    quorum.progress(B).orElseThrow().hasRoom = false;
-    assertThat(quorum.haveRoom()).isFalse();
+    quorum.progress(A).orElseThrow().hasSpace = false;
+    assertThat(quorum.haveSpace()).isTrue();
+    quorum.progress(B).orElseThrow().hasSpace = false;
+    assertThat(quorum.haveSpace()).isFalse();
   }
 
   @Test

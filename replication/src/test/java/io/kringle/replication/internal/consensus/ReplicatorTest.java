@@ -31,7 +31,7 @@ final class ReplicatorTest {
   private final Replicator replicator =
       new Replicator(
           here.replica,
-          here.application,
+          here.applier,
           reads,
           new LeaderLease(here.replica, new Quorum(here.replica), reads),
           progress -> transfer);
@@ -50,7 +50,7 @@ final class ReplicatorTest {
     }
 
     @Override
-    public boolean answered(SnapshotMessage.SnapshotStatus reply) {
+    public boolean onStatus(SnapshotMessage.SnapshotStatus reply) {
       return complete;
     }
 
@@ -99,15 +99,15 @@ final class ReplicatorTest {
     answer(accepted, index, true);
   }
 
-  private void answer(boolean accepted, long index, boolean hasRoom) {
-    replicator.answered(
-        member, new LogMessage.AppendReply(ARC, 1, 2, accepted, index, 0, 0, hasRoom, false));
+  private void answer(boolean accepted, long index, boolean hasSpace) {
+    replicator.onAppendReply(
+        member, new LogMessage.AppendReply(ARC, 1, 2, accepted, index, 0, 0, hasSpace, false));
   }
 
   @Test
   void theNextIndexFallsBackToWhereTheLogsMayAgree() {
     answer(false, 3);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(sent())
         .singleElement()
         .satisfies(
@@ -123,14 +123,14 @@ final class ReplicatorTest {
   @Test
   void untilTheLogsAgreeOneMessageIsInFlight() {
     answer(false, 3);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     here.haveLog(2);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(sent()).hasSize(1);
     answer(true, 6);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     here.haveLog(2);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(sent()).as("nothing is waited for any more").hasSize(2);
   }
 
@@ -138,17 +138,17 @@ final class ReplicatorTest {
   void aRefusalThatWasOvertakenTakesNothingBack() {
     answer(true, 6);
     answer(false, 3);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(sent()).isEmpty();
     assertThat(member.match()).isEqualTo(6);
   }
 
   @Test
   void aMemberThatTheLogDoesNotReachGetsTheRecords() {
-    here.application.commitTo(6);
+    here.applier.commitTo(6);
     here.replica.log.compactTo(4);
     answer(false, 2);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(transfer.begun).isTrue();
     assertThat(sent()).as("entries would not fit").isEmpty();
     transfer.complete = true;
@@ -156,17 +156,17 @@ final class ReplicatorTest {
         member,
         new SnapshotMessage.SnapshotStatus(
             ARC, 1, 2, 4, 2, here.replica.range().to(), Optional.empty(), true));
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(sent()).singleElement().matches(append -> append.previous() == 4);
   }
 
   /** Seed 275 of the services: reads without end kept a voter from being filled. */
   @Test
   void aLostChunkIsRepeatedWhateverElseTheMemberSays() {
-    here.application.commitTo(6);
+    here.applier.commitTo(6);
     here.replica.log.compactTo(4);
     answer(false, 2);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     replicator.retry(member);
     assertThat(transfer.repetitions).isZero();
     transfer.isOverdue = true;
@@ -180,10 +180,10 @@ final class ReplicatorTest {
     answer(true, 6);
     here.replica.append(new Entry.ChangeMembers(2, SELF, List.of(SELF, OTHER), List.of()));
     here.save();
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(sent()).isEmpty();
-    here.application.commitTo(7);
-    replicator.pump(member);
+    here.applier.commitTo(7);
+    replicator.sendEntries(member);
     assertThat(sent()).singleElement().matches(append -> append.entries().size() == 1);
   }
 
@@ -193,24 +193,24 @@ final class ReplicatorTest {
     Write write = new Write("key", WriteCondition.NONE, Optional.of(Bytes.utf8("value")));
     here.replica.append(new Entry.Put(2, new OpId(1, 1), write, 0, 0));
     here.save();
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(sent()).isEmpty();
     answer(true, 6, true);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(sent()).hasSize(1);
   }
 
   /** It may lack only what came while it was down, which is in the log. */
   @Test
   void aMemberOfWhichNothingIsKnownIsAskedBeforeItIsFilled() {
-    here.application.commitTo(6);
+    here.applier.commitTo(6);
     here.replica.log.compactTo(4);
     here.world.run(Duration.ofSeconds(1));
     replicator.retry(member);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(sent()).singleElement().matches(append -> append.previous() == 6);
     answer(false, 5);
-    replicator.pump(member);
+    replicator.sendEntries(member);
     assertThat(sent()).singleElement().matches(append -> append.entries().size() == 1);
     assertThat(transfer.begun).isFalse();
   }
@@ -220,7 +220,7 @@ final class ReplicatorTest {
     for (int i = 0; i < 1_000; i++) {
       here.world.run(Duration.ofMillis(10));
       replicator.retry(member);
-      replicator.pump(member);
+      replicator.sendEntries(member);
     }
     assertThat(sent()).as("in ten seconds").hasSizeBetween(5, 8);
     assertThat(here.ring.suspected).isNotEmpty().containsOnly(MEMBER);

@@ -92,7 +92,7 @@ class ConfigurationLookupTest {
   }
 
   /** Of the arc that this node votes in. */
-  private final class AboutTheArc implements ConfigurationLookup.Terms {
+  private final class AboutTheArc implements ConfigurationLookup.Checks {
     @Override
     public long arc() {
       return ARC;
@@ -110,7 +110,7 @@ class ConfigurationLookupTest {
 
     @Override
     public boolean knows(Peer voter) {
-      return fixture.replica.configurations.know(voter);
+      return fixture.replica.configurations.contains(voter);
     }
 
     @Override
@@ -119,7 +119,7 @@ class ConfigurationLookupTest {
     }
 
     @Override
-    public boolean isAsLate(ConfigurationReport report) {
+    public boolean isEquallyStale(ConfigurationReport report) {
       return false;
     }
 
@@ -143,7 +143,7 @@ class ConfigurationLookupTest {
     return lookUp(new AboutTheArc());
   }
 
-  private Optional<ConfigurationReport> lookUp(ConfigurationLookup.Terms terms) {
+  private Optional<ConfigurationReport> lookUp(ConfigurationLookup.Checks terms) {
     // Nodes that stand nearer to the arc than the one that was added.
     fixture.ring.see(List.of(SELF, REMOVED, peer(2), peer(3), peer(15), ADDED), List.of());
     List<Optional<ConfigurationReport>> found = new ArrayList<>();

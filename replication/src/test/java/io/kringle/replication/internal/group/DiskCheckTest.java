@@ -47,7 +47,7 @@ final class DiskCheckTest {
   }
 
   private void promise() {
-    check.tell(A, new ElectionMessage.VoteReply(ARC, 1, 1, false, 1, true));
+    check.send(A, new ElectionMessage.VoteReply(ARC, 1, 1, false, 1, true));
   }
 
   private List<ElectionMessage.VoteReply> promisesTo(Peer voter) {
@@ -65,11 +65,13 @@ final class DiskCheckTest {
   @Test
   void aPromiseWaitsUntilAllHaveAnswered() {
     check.offered(group);
-    long life = questionsTo(A).get(0).life();
+    long bootId = questionsTo(A).get(0).bootId();
     promise();
-    check.recalled(A, new DiskMessage.RestartReply(life, 0, DiskIntegrity.SOUND, List.of()));
+    check.onRestartReply(
+        A, new DiskMessage.RestartReply(bootId, 0, DiskIntegrity.SOUND, List.of()));
     assertThat(promisesTo(A)).isEmpty();
-    check.recalled(B, new DiskMessage.RestartReply(life, 0, DiskIntegrity.SOUND, List.of()));
+    check.onRestartReply(
+        B, new DiskMessage.RestartReply(bootId, 0, DiskIntegrity.SOUND, List.of()));
     assertThat(promisesTo(A)).hasSize(1);
   }
 
@@ -87,33 +89,34 @@ final class DiskCheckTest {
   @Test
   void afterAStartAMajorityOfLaterVotersIsEnough() {
     check.begin();
-    long life = questionsTo(A).get(0).life();
+    long bootId = questionsTo(A).get(0).bootId();
     promise();
     hearOfVoters(SELF, NEWCOMER, B);
     here.world.run(Duration.ofSeconds(1));
     assertThat(questionsTo(NEWCOMER)).isNotEmpty();
     assertThat(promisesTo(A)).isEmpty();
 
-    check.recalled(NEWCOMER, new DiskMessage.RestartReply(life, 0, DiskIntegrity.SOUND, List.of()));
+    check.onRestartReply(
+        NEWCOMER, new DiskMessage.RestartReply(bootId, 0, DiskIntegrity.SOUND, List.of()));
     assertThat(promisesTo(A)).hasSize(1);
   }
 
   @Test
   void aNodeThatVotesNoMoreNeedsAMajorityOfOthers() {
     check.begin();
-    long life = questionsTo(A).get(0).life();
+    long bootId = questionsTo(A).get(0).bootId();
     promise();
     hearOfVoters(NEWCOMER, WITNESS);
     here.world.run(Duration.ofSeconds(1));
-    answer(NEWCOMER, life, 0);
+    answer(NEWCOMER, bootId, 0);
     assertThat(promisesTo(A)).isEmpty();
-    answer(WITNESS, life, 0);
+    answer(WITNESS, bootId, 0);
     assertThat(promisesTo(A)).hasSize(1);
   }
 
-  private void answer(Peer voter, long life, long sequence) {
-    check.recalled(
-        voter, new DiskMessage.RestartReply(life, sequence, DiskIntegrity.SOUND, List.of()));
+  private void answer(Peer voter, long bootId, long sequence) {
+    check.onRestartReply(
+        voter, new DiskMessage.RestartReply(bootId, sequence, DiskIntegrity.SOUND, List.of()));
   }
 
   /** Starts, and hears much later that both others were replaced; returns its life. */
@@ -126,13 +129,13 @@ final class DiskCheckTest {
       assertThat(here.world.now()).isLessThan(Duration.ofHours(1).toNanos());
       here.world.run(Duration.ofMillis(10));
     }
-    return questionsTo(NEWCOMER).get(0).life();
+    return questionsTo(NEWCOMER).get(0).bootId();
   }
 
   @Test
   void laterVotersHaveTheirTimeToAnswerToo() {
-    long life = startAmongNewVoters();
-    answer(NEWCOMER, life, 0);
+    long bootId = startAmongNewVoters();
+    answer(NEWCOMER, bootId, 0);
     assertThat(promisesTo(A)).isEmpty();
     here.world.run(Duration.ofSeconds(2));
     assertThat(promisesTo(A)).hasSize(1);
@@ -140,11 +143,11 @@ final class DiskCheckTest {
 
   @Test
   void aVoterThatWasAskedCastsDoubtThoughItIsNamedNoMore() {
-    long life = startAmongNewVoters();
+    long bootId = startAmongNewVoters();
     later.clear();
-    answer(peer(6), life, 1_000);
+    answer(peer(6), bootId, 1_000);
     assertThat(check.problem()).as("a stranger does not").isEmpty();
-    answer(WITNESS, life, 1_000);
+    answer(WITNESS, bootId, 1_000);
     assertThat(check.problem()).isPresent();
   }
 
@@ -152,10 +155,10 @@ final class DiskCheckTest {
   void anOldCopyIsGivenUpIfTheLaterVotersAreSound() {
     List<String> outdated = new ArrayList<>();
     check.onOutdated(outdated::add);
-    long life = startAmongNewVoters();
-    answer(NEWCOMER, life, 1_000);
+    long bootId = startAmongNewVoters();
+    answer(NEWCOMER, bootId, 1_000);
     assertThat(outdated).isEmpty();
-    answer(WITNESS, life, 1_000);
+    answer(WITNESS, bootId, 1_000);
     assertThat(outdated).hasSize(1);
     assertThat(promisesTo(A)).isEmpty();
   }

@@ -54,7 +54,7 @@ final class MembershipChangerTest {
         new Leadership(
             here.replica,
             here,
-            here.application,
+            here.applier,
             new RecordConsistency(here.replica),
             progress -> {
               throw new IllegalStateException("the log reaches all members");
@@ -75,7 +75,7 @@ final class MembershipChangerTest {
       for (Peer member : members) {
         here.world.take(LogMessage.Append.class, member).forEach(a -> accept(member, a));
       }
-      leadership.govern();
+      leadership.reconcile();
       String now = describe(here.replica.configuration());
       if (changes.isEmpty() || !changes.get(changes.size() - 1).equals(now)) {
         changes.add(now);
@@ -153,11 +153,11 @@ final class MembershipChangerTest {
   void aMemberThatHasLostItsDiskGoesAtOnce() {
     leadOwnArc();
     pass(STEP, BEFORE, AFTER);
-    Peer anew = new Peer(AFTER.id(), AFTER.endpoint(), 2);
-    here.ring.see(List.of(BEFORE, SELF, anew, NEXT, FAR), List.of());
-    pass(Duration.ofSeconds(1), BEFORE, anew);
+    Peer restart = new Peer(AFTER.id(), AFTER.endpoint(), 2);
+    here.ring.see(List.of(BEFORE, SELF, restart, NEXT, FAR), List.of());
+    pass(Duration.ofSeconds(1), BEFORE, restart);
     assertThat(changes).containsExactly("4 2 6", "4 2", "4 2 + 6", "4 2 6");
-    assertThat(here.replica.configuration().votes(anew)).isTrue();
+    assertThat(here.replica.configuration().votes(restart)).isTrue();
   }
 
   @Test

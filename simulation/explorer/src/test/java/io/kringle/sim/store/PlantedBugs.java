@@ -162,7 +162,7 @@ final class PlantedBugs {
         reply.index(),
         reply.commit(),
         reply.round(),
-        reply.hasRoom(),
+        reply.hasSpace(),
         reply.leased());
   }
 
@@ -493,7 +493,10 @@ final class PlantedBugs {
               to,
               message instanceof RestartNotice back
                   ? new RestartNotice(
-                      back.life(), Math.max(before, back.start()), back.goesOn(), back.doubted())
+                      back.bootId(),
+                      Math.max(before, back.start()),
+                      back.lossAccepted(),
+                      back.doubted())
                   : message);
         }
       };
