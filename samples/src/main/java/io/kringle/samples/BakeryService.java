@@ -5,14 +5,14 @@ import io.kringle.Kringle;
 import io.kringle.KringleService;
 import java.util.concurrent.CompletionStage;
 
-/** Requests and answers of a service are objects: the orders of one table meet at one node. */
+/** Shows a service with typed requests and responses. One node handles all orders of a table. */
 public final class BakeryService {
   private static final int PRICE = 4;
 
-  /** What a table wants. */
+  /** The request: the order of a table. */
   public record Order(int loaves) {}
 
-  /** What it is to pay. */
+  /** The response: the amount to pay. */
   public record Receipt(String table, int price) {}
 
   private BakeryService() {}
@@ -23,8 +23,8 @@ public final class BakeryService {
     orders.handle((order, call) -> new Receipt(call.key(), order.loaves() * PRICE));
   }
 
-  /** Starts a ring of one node, and orders three loaves. */
-  public static void main(String... none) {
+  /** Starts a ring of one node and orders three loaves. */
+  public static void main(String... arguments) {
     try (Kringle node = Kringle.builder().beforeJoin(BakeryService::handleOrders).startAndWait()) {
       KringleService<Order, Receipt> orders =
           node.services().service("orders", Order.class, Receipt.class);

@@ -1,15 +1,15 @@
 package io.kringle.samples;
 
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import io.kringle.KringleService;
 import java.util.Locale;
 
-/** A ring of one node: a record, a topic, and a service that is asked by key. */
+/** Shows the store, a topic and a service on a ring of one node. */
 public final class HelloRing {
   private HelloRing() {}
 
-  /** Takes no arguments. */
+  /** Runs the example. */
   public static void main(String[] arguments) {
     try (Kringle node = Kringle.builder().startAndWait()) {
       node.store().put("greeting", "hello").toCompletableFuture().join();
@@ -24,25 +24,11 @@ public final class HelloRing {
           .join();
       node.topics().publish("news", "fresh kringles").toCompletableFuture().join();
 
-      node.services().registerFunction("shout", HelloRing::shout);
-      byte[] answer =
-          node.services()
-              .ask("any key", "shout", bytes("hey"), Duration.ofSeconds(1))
-              .toCompletableFuture()
-              .join();
-      System.out.println(text(answer));
+      KringleService<String, String> shout =
+          node.services().service("shout", String.class, String.class);
+      shout.handle(text -> text.toUpperCase(Locale.ROOT) + "!");
+      System.out.println(
+          shout.call("any key", "hey", CallOptions.timeout("1s")).toCompletableFuture().join());
     }
-  }
-
-  private static byte[] shout(byte[] request) {
-    return bytes(text(request).toUpperCase(Locale.ROOT) + "!");
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

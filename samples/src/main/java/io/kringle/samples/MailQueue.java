@@ -11,43 +11,40 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 
-/**
- * Sends mails: each once, though it may be written twice, and again if that fails. Every night a
- * report is sent as well.
- */
+/** Sends mail through a task queue, with deduplication, retries and a nightly report. */
 public final class MailQueue {
   private final KringleQueue<Mail> mails;
 
-  /** A task. */
+  /** The body of a task. */
   public record Mail(String to) {}
 
   /**
-   * Sends mails at a node.
+   * Starts a worker on a node.
    *
-   * @param send sends one; if it throws, the mail is sent again later
+   * @param send sends one mail; if it throws, the task is retried later
    */
   public MailQueue(Kringle node, Consumer<Mail> send) {
     mails = node.tasks().queue("mail", Mail.class);
     mails.work(send);
   }
 
-  /** Has a new customer welcomed in a second, once. */
+  /** Enqueues a welcome mail with a delay of one second, at most once per customer. */
   public CompletionStage<EnqueuedTask> welcome(String customer) {
     return mails.enqueue(new Mail(customer), TaskOptions.in("1s").unique("welcome " + customer));
   }
 
-  /** Has a report sent every night. It may be said by any node, and again. */
+  /** Schedules the nightly report. Any node may call this, any number of times. */
   public void reportEveryNight() {
     mails.schedules().put("report", Schedule.cron("0 3 * * *", "Europe/Berlin"), new Mail("boss"));
   }
 
-  /** Goes easy on the mail server, however many nodes send mails. */
-  public void goEasy() {
+  /** Limits the total load that all nodes put on the mail server. */
+  public void limitRate() {
     mails.limit(QueueLimits.NONE.withMaxRunning(4).withRate(100, Duration.ofSeconds(1)));
   }
 
-  /** Starts a ring of one node, and welcomes a customer. */
-  public static void main(String... none) throws InterruptedException {
+  /** Starts a ring of one node and welcomes a customer. */
+  public static void main(String... arguments) throws InterruptedException {
     CountDownLatch sent = new CountDownLatch(1);
     try (Kringle node = Kringle.builder().startAndWait()) {
       MailQueue queue =
@@ -58,7 +55,7 @@ public final class MailQueue {
                 sent.countDown();
               });
       queue.reportEveryNight();
-      queue.goEasy();
+      queue.limitRate();
       queue.welcome("ann");
       queue.welcome("ann");
       sent.await();

@@ -5,19 +5,19 @@ import io.kringle.Kringle;
 import io.kringle.KringleService;
 import java.time.Duration;
 
-/** Charges each order once, however often it is asked to. */
+/** Charges each order once, even if the caller repeats the request. */
 public final class PaymentService {
 
-  /** What is to be paid. */
+  /** The request: an amount to charge. */
   public record Order(int price) {}
 
-  /** That it was. */
+  /** The response: proof of payment. */
   public record Receipt(String customer, int price) {}
 
   private PaymentService() {}
 
-  /** Starts a ring of one node, and asks twice for one order. */
-  public static void main(String... none) {
+  /** Starts a ring of one node and submits the same order twice. */
+  public static void main(String... arguments) {
     try (Kringle node = Kringle.builder().startAndWait()) {
       KringleService<Order, Receipt> payments =
           node.services().service("payments", Order.class, Receipt.class);

@@ -10,36 +10,36 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
 /**
- * Makes small pictures of large ones. Each takes a processor and some memory, so a node makes no
- * more at a time than it has room for; others help.
+ * Creates thumbnails under admission control. Each request reserves a CPU and some memory, and a
+ * node without free capacity lets other nodes handle the request.
  */
 public final class ThumbnailService {
   private final KringleService<Image, Image> thumbnails;
 
-  /** A picture. */
+  /** An image. */
   public record Image(String name, int width) {}
 
   /**
-   * Offers the service at a node.
+   * Registers the service on a node.
    *
-   * @param shrinking makes one, which has its room until the stage completes
+   * @param resize creates a thumbnail; its resources stay reserved until the stage completes
    */
   public ThumbnailService(
-      Kringle node, BiFunction<Image, CallContext, CompletionStage<Image>> shrinking) {
+      Kringle node, BiFunction<Image, CallContext, CompletionStage<Image>> resize) {
     thumbnails = node.services().service("thumbnails", Image.class, Image.class);
     thumbnails
         .needs(ResourceRequest.cpu(1), ResourceRequest.memory("64MB"))
         .anywhere()
-        .handleAsync(shrinking);
+        .handleAsync(resize);
   }
 
-  /** Has one made, by whichever node has room. */
+  /** Requests a thumbnail from any node with free capacity. */
   public CompletionStage<Image> of(Image image) {
     return thumbnails.call(image.name(), image, CallOptions.timeout("5s"));
   }
 
-  /** Starts a ring of one node, and shrinks a picture. */
-  public static void main(String... none) {
+  /** Starts a ring of one node and resizes an image. */
+  public static void main(String... arguments) {
     try (Kringle node = Kringle.builder().startAndWait()) {
       ThumbnailService service =
           new ThumbnailService(

@@ -1,42 +1,40 @@
 package io.kringle.samples;
 
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import io.kringle.KringleService;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Numbers for a queue of customers: 1, 2, 3, …, each given to one customer at most. The node that
- * owns the name of a queue gives them out; the store remembers the last one, so the next owner of
- * the name goes on after it. A number may be left out when an answer gets lost.
+ * Issues unique ticket numbers (1, 2, 3, …) to a queue of customers. The node that owns the queue
+ * name issues the numbers and stores the last one, so the next owner continues the sequence. A
+ * number is skipped if its response is lost.
  */
 public final class TicketService {
-  private static final Duration TIMEOUT = Duration.ofSeconds(10);
-
   private final Kringle node;
+  private final KringleService<String, Integer> tickets;
 
-  /** Offers the service at a node. */
+  /** Registers the service on a node. */
   public TicketService(Kringle node) {
     this.node = node;
-    node.services().register("tickets", this::draw);
+    tickets = node.services().service("tickets", String.class, Integer.class);
+    tickets.handleAsync((queue, call) -> increment(queue));
   }
 
-  /** Draws the next number of a queue, from whichever node gives them out. */
+  /** Requests the next number from the node that owns the queue name. */
   public CompletionStage<Integer> next(String queue) {
-    return node.services()
-        .ask(queue, "tickets", bytes(queue), TIMEOUT)
-        .thenApply(number -> Integer.parseInt(text(number)));
+    return tickets.call(queue, queue, CallOptions.timeout("10s"));
   }
 
-  private CompletionStage<byte[]> draw(byte[] queue) {
+  private CompletionStage<Integer> increment(String queue) {
     return node.store()
         .of(Integer.class)
-        .update("queue " + text(queue), last -> Optional.of(last.orElse(0) + 1))
-        .thenApply(number -> bytes(number.orElseThrow().toString()));
+        .update("queue " + queue, last -> Optional.of(last.orElse(0) + 1))
+        .thenApply(Optional::orElseThrow);
   }
 
-  /** Takes the name of a queue; three draw from it. */
+  /** Requests three numbers for the queue named by the first argument. */
   public static void main(String[] arguments) {
     String queue = arguments.length > 0 ? arguments[0] : "bakery";
     try (Kringle first = Kringle.builder().startAndWait();
@@ -47,13 +45,5 @@ public final class TicketService {
       System.out.println(there.next(queue).toCompletableFuture().join());
       System.out.println(here.next(queue).toCompletableFuture().join());
     }
-  }
-
-  private static byte[] bytes(String text) {
-    return text.getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static String text(byte[] bytes) {
-    return new String(bytes, StandardCharsets.UTF_8);
   }
 }

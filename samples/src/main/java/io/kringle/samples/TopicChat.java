@@ -8,16 +8,15 @@ import java.nio.charset.Charset;
 import java.util.Optional;
 
 /**
- * A chat room is a topic: start this program with the address of a node in the room to be in it as
- * well. It prints what others say, and sends each line that is typed to all. The end of the input
- * leaves.
+ * Runs a chat room on a topic. The program prints every message and publishes each line of standard
+ * input. It leaves the room when the input ends.
  */
 public final class TopicChat {
   private static final String ROOM = "chat";
 
   private TopicChat() {}
 
-  /** Takes a nickname and, unless it is the first, the {@code host:port} of a node. */
+  /** Takes a nickname and, to join an existing room, the {@code host:port} of a node. */
   public static void main(String[] arguments) throws IOException {
     if (arguments.length == 0) {
       System.err.println("usage: TopicChat NICKNAME [HOST:PORT]");

@@ -1,44 +1,36 @@
 package io.kringle.samples;
 
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
-import java.nio.charset.StandardCharsets;
-import java.time.Duration;
+import io.kringle.KringleService;
 import java.util.Locale;
 
 /**
- * A service on a ring: every node offers it, and a request goes to the node that owns its key. So
- * the work is spread by key, and all that concerns one key comes to one node.
+ * Runs a service on two nodes. Each request goes to the node that owns its key, so the load is
+ * spread by key.
  */
 public final class WordService {
-  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private WordService() {}
 
-  /** Takes words; without any it takes some of its own. */
+  /** Calls the service for each argument, or for three default words. */
   public static void main(String[] arguments) {
     String[] words = arguments.length > 0 ? arguments : new String[] {"bread", "flour", "salt"};
     try (Kringle first = Kringle.builder().startAndWait();
         Kringle second = Kringle.builder().seeds(first.endpoint()).startAndWait()) {
-      offer(first);
-      offer(second);
+      KringleService<String, String> shout = register(first);
+      register(second);
       for (String word : words) {
-        byte[] reply =
-            first
-                .services()
-                .ask(word, "shout", word.getBytes(StandardCharsets.UTF_8), TIMEOUT)
-                .toCompletableFuture()
-                .join();
-        System.out.println(new String(reply, StandardCharsets.UTF_8));
+        System.out.println(
+            shout.call(word, word, CallOptions.timeout("5s")).toCompletableFuture().join());
       }
     }
   }
 
-  private static void offer(Kringle node) {
-    node.services().registerFunction("shout", request -> shout(node, request));
-  }
-
-  private static byte[] shout(Kringle node, byte[] request) {
-    String word = new String(request, StandardCharsets.UTF_8).toUpperCase(Locale.ROOT);
-    return (word + " from " + node.id().substring(0, 8)).getBytes(StandardCharsets.UTF_8);
+  private static KringleService<String, String> register(Kringle node) {
+    KringleService<String, String> shout =
+        node.services().service("shout", String.class, String.class);
+    shout.handle(word -> word.toUpperCase(Locale.ROOT) + " from " + node.id().substring(0, 8));
+    return shout;
   }
 }

@@ -1,4 +1,4 @@
-/** Small complete programs, each showing one use of Kringle, written to be copied. */
+/** Small, complete programs to copy from. Each shows one use of Kringle. */
 @NullMarked
 package io.kringle.samples;
 

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Each piece of Java in a document is a piece of a sample or of its test, which are run. */
+/** Checks that every Java snippet in the documents comes from a sample or its test. */
 class DocSnippetsTest {
   private static final Path ROOT = Path.of("").toAbsolutePath().getParent();
   private static final Pattern SNIPPET = Pattern.compile("(?s)```java\n(.*?)```");
@@ -22,13 +22,13 @@ class DocSnippetsTest {
     }
   }
 
-  /** Without blanks and line breaks, which a document has others of. */
+  /** Removes white space, because the documents format code differently. */
   private static String dense(String code) {
     return code.replaceAll("\\s+", "");
   }
 
   @Test
-  void everySnippetIsOfASample() throws IOException {
+  void everySnippetComesFromASample() throws IOException {
     StringBuilder samples = new StringBuilder();
     for (Path file : files("samples/src", ".java")) {
       samples.append(dense(Files.readString(file)));

@@ -9,15 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/**
- * Each customer is welcomed, and the boss gets a report, while nodes crash and the network is cut.
- */
+/** Checks that all mail is sent despite crashes and a network partition. */
 class MailQueueTest {
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
   private final List<String> sent = new ArrayList<>();
 
-  /** Every tenth mail fails at first. */
+  /** Fails every tenth attempt. */
   private void send(MailQueue.Mail mail) {
     if (mail.to().endsWith("0") && !sent.contains("failed " + mail.to())) {
       sent.add("failed " + mail.to());
@@ -35,7 +33,7 @@ class MailQueueTest {
             .service(node -> new MailQueue(node, this::send))
             .start()) {
       ring.service(2).reportEveryNight();
-      ring.service(1).goEasy();
+      ring.service(1).limitRate();
       ring.run(Duration.ofSeconds(2));
       List<String> welcomed = new ArrayList<>();
       for (int i = 0; i < 100; i++) {

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Each sample runs as its reader would run it. */
+/** Runs each sample as a separate process. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
 class SamplesTest {
   private final List<Process> running = new ArrayList<>();
@@ -105,6 +105,14 @@ class SamplesTest {
     Process process = run(MailQueue.class);
 
     assertThat(output(process).lines()).containsExactly("to ann");
+    assertThat(process.waitFor()).isZero();
+  }
+
+  @Test
+  void newsActor() throws IOException, InterruptedException {
+    Process process = run(NewsActor.class);
+
+    assertThat(output(process).lines()).contains("actor received: fresh kringles");
     assertThat(process.waitFor()).isZero();
   }
 

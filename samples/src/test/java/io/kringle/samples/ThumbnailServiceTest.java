@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** No node makes more pictures than it has room for, also while one crashes and one is cut off. */
+/** Checks that no node exceeds its capacity, even during a crash and a network partition. */
 class ThumbnailServiceTest {
   private static final Duration TAKES = Duration.ofMillis(50);
 
@@ -44,7 +44,7 @@ class ThumbnailServiceTest {
         });
   }
 
-  /** Each node has memory for two pictures, and so makes 40 a second. */
+  /** Each node has memory for two images, and so resizes 40 per second. */
   private SimulatedRing<ThumbnailService> ring() {
     return SimulatedRing.builder()
         .nodes(5)
@@ -55,7 +55,7 @@ class ThumbnailServiceTest {
         .start();
   }
 
-  /** Asks for so many pictures within a second, under so many names. */
+  /** Sends requests over one second, spread over the given number of keys. */
   private void ask(SimulatedRing<ThumbnailService> ring, int pictures, int names) {
     for (int i = 0; i < pictures; i++) {
       Image image = new Image("picture " + i % names, 1_000 + asked++);
@@ -79,7 +79,7 @@ class ThumbnailServiceTest {
   }
 
   @Test
-  void othersHelpTheOwnerAndTheRestIsRefused() {
+  void otherNodesHelpTheOwnerAndTheExcessIsRejected() {
     try (SimulatedRing<ThumbnailService> ring = ring()) {
       ask(ring, 400, 1);
       finish(ring);
@@ -113,7 +113,7 @@ class ThumbnailServiceTest {
       int before = made;
       ask(ring, 40, 40);
       finish(ring);
-      assertThat(made - before).as("all room is free again").isEqualTo(40);
+      assertThat(made - before).as("all capacity is free again").isEqualTo(40);
     }
   }
 }

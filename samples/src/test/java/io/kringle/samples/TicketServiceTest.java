@@ -8,16 +8,16 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** A service is tested on 24 simulated nodes: no number is given twice, whatever happens. */
+/** Tests a service on 24 simulated nodes: no number is issued twice. */
 class TicketServiceTest {
   private static final Duration BETWEEN_CUSTOMERS = Duration.ofMillis(100);
   private static final Duration MINUTE = Duration.ofMinutes(1);
 
-  /** The numbers that customers at all nodes have drawn. */
+  /** The numbers issued on all nodes. */
   private final List<Integer> drawn = new ArrayList<>();
 
   @Test
-  void noNumberIsGivenTwiceWhenTheNetworkIsCut() {
+  void noNumberIsIssuedTwiceDuringAPartition() {
     try (SimulatedRing<TicketService> ring =
         SimulatedRing.builder().nodes(24).seed(7).service(TicketService::new).start()) {
       queueUp(ring, 50);
@@ -33,11 +33,11 @@ class TicketServiceTest {
       ring.await(() -> drawn.size() == before + 50, MINUTE);
 
       assertThat(drawn).as(ring.toString()).doesNotHaveDuplicates();
-      assertThat(before).as("those who came to the half that had the queue").isGreaterThan(150);
+      assertThat(before).as("customers served until the partition healed").isGreaterThan(150);
     }
   }
 
-  /** Customers come to one node after the other, ten a second. */
+  /** Sends ten customers per second to the nodes in turn. */
   private void queueUp(SimulatedRing<TicketService> ring, int customers) {
     for (int i = 0; i < customers; i++) {
       ring.service(i * 7 % ring.size()).next("bakery").thenAccept(drawn::add);

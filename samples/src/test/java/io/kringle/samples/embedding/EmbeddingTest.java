@@ -20,17 +20,16 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.spi.SLF4JServiceProvider;
 
 /**
- * What an application gets that depends on {@code kringle-node} alone, as this module does: a node,
- * with SLF4J's interface and its own choice behind it, and nothing that only the command line,
- * tests or benchmarks need.
+ * Checks what a dependency on {@code kringle-node} brings in: a node and the SLF4J API, but nothing
+ * that only the command line, tests or benchmarks need.
  */
 final class EmbeddingTest {
-  /** The one library of this module that is its own choice. */
+  /** The logging backend that this module chooses for itself. */
   private static final String LOGGING = "slf4j-simple";
 
   @TempDir Path folder;
 
-  /** What Maven resolved for this module to run with; the pom has it written. */
+  /** Reads the runtime class path that Maven resolved for this module. */
   private static List<Path> libraries() throws IOException {
     String resolved = Files.readString(Path.of("target/runtime-classpath.txt")).strip();
     return Arrays.stream(resolved.split(File.pathSeparator))
@@ -64,7 +63,7 @@ final class EmbeddingTest {
         .doesNotContain("application.conf", "logging.properties");
   }
 
-  /** The files of a jar or of a folder of classes, by their paths in it. */
+  /** Lists the relative paths of the files in a jar or class directory. */
   private static List<String> files(Path library) throws IOException {
     if (Files.isDirectory(library)) {
       return below(library);
@@ -103,7 +102,7 @@ final class EmbeddingTest {
     assertThat(runHost()).contains("read hello");
   }
 
-  /** Runs the application on what a dependent gets, and what is in {@code folder}. */
+  /** Runs the application on the runtime class path plus {@code folder}. */
   private List<String> runHost() throws IOException, InterruptedException {
     List<String> path = new ArrayList<>(List.of(folder.toString(), "target/test-classes"));
     libraries().forEach(library -> path.add(library.toString()));

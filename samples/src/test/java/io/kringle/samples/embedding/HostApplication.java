@@ -4,11 +4,11 @@ import io.kringle.Kringle;
 import java.util.concurrent.CompletionException;
 import org.slf4j.LoggerFactory;
 
-/** An application that embeds a node, and then makes a mistake that Akka logs. */
+/** An application that embeds a node and then causes an error that Akka logs. */
 public final class HostApplication {
   private HostApplication() {}
 
-  /** Says what it logs with, what it read, and why its second node does not start. */
+  /** Prints the logging backend, the value read, and why a second node fails to start. */
   public static void main(String[] arguments) {
     System.out.println("logs with " + LoggerFactory.getILoggerFactory().getClass().getName());
     try (Kringle node =
