@@ -13,12 +13,12 @@ import java.util.function.LongSupplier;
  */
 final class AuthFailureLimiter {
   /** So many within a window, and the address has to wait for the end of it. */
-  static final int MAX_SIZE = 10;
+  static final int MAX_FAILURES = 10;
 
   static final Duration WINDOW = Duration.ofMinutes(1);
 
   /** Beyond this the address that came first is forgotten. */
-  static final int ADDRESSES = 4_096;
+  static final int MAX_ADDRESSES = 4_096;
 
   private final LongSupplier nanos;
 
@@ -29,7 +29,7 @@ final class AuthFailureLimiter {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<ClientNetwork, Window> eldest) {
-          return size() > ADDRESSES;
+          return size() > MAX_ADDRESSES;
         }
       };
 
@@ -40,9 +40,9 @@ final class AuthFailureLimiter {
   }
 
   /** How long an address has to wait until it may try again; empty if it may now. */
-  synchronized Optional<Duration> pause(InetAddress from) {
+  synchronized Optional<Duration> retryAfter(InetAddress from) {
     return Optional.ofNullable(windows.get(ClientNetwork.of(from)))
-        .filter(window -> window.count() >= MAX_SIZE)
+        .filter(window -> window.count() >= MAX_FAILURES)
         .map(window -> WINDOW.minusNanos(nanos.getAsLong() - window.begin()))
         .filter(left -> !left.isNegative() && !left.isZero());
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionStage;
 public final class Authenticator {
   private final Tokens tokens;
   private final Optional<IssuedToken> local;
-  private final AuthFailureLimiter wrong = new AuthFailureLimiter(System::nanoTime);
+  private final AuthFailureLimiter failures = new AuthFailureLimiter(System::nanoTime);
 
   /**
    * The gatekeeper of a node.
@@ -50,13 +50,13 @@ public final class Authenticator {
   /** The result of authenticating a token. */
   public sealed interface Verdict {
     /** It is good for this. */
-    record Admitted(Grant grant) implements Verdict {}
+    record Accepted(Grant grant) implements Verdict {}
 
     /** It is none, or none any more. */
-    record Refused(String reason) implements Verdict {}
+    record Rejected(String reason) implements Verdict {}
 
     /** Too many wrong ones have come from the address; the next is looked at after this time. */
-    record TooMany(Duration pause) implements Verdict {}
+    record Throttled(Duration retryAfter) implements Verdict {}
   }
 
   /**
@@ -68,12 +68,12 @@ public final class Authenticator {
    * @param text what the caller has shown
    * @return fails if the ring cannot say whether the token is valid
    */
-  public CompletionStage<Verdict> judge(String text, InetAddress from) {
+  public CompletionStage<Verdict> authenticate(String text, InetAddress from) {
     Optional<Token> token = Token.parse(text);
-    if (token.filter(this::wasGood).isEmpty()) {
-      Optional<Duration> pause = wrong.pause(from);
+    if (token.filter(this::wasValid).isEmpty()) {
+      Optional<Duration> pause = failures.retryAfter(from);
       if (pause.isPresent()) {
-        return CompletableFuture.completedFuture(new Verdict.TooMany(pause.get()));
+        return CompletableFuture.completedFuture(new Verdict.Throttled(pause.get()));
       }
     }
     if (token.isEmpty()) {
@@ -82,10 +82,10 @@ public final class Authenticator {
     return find(token.get().id()).thenApply(issued -> compare(token.get(), issued, from));
   }
 
-  private boolean wasGood(Token token) {
+  private boolean wasValid(Token token) {
     return token.id().equals(Token.LOCAL)
-        ? local.filter(known -> token.has(known.hash())).isPresent()
-        : tokens.wasGood(token);
+        ? local.filter(known -> token.matches(known.hash())).isPresent()
+        : tokens.wasValid(token);
   }
 
   private CompletableFuture<Optional<IssuedToken>> find(String id) {
@@ -94,23 +94,23 @@ public final class Authenticator {
 
   private Verdict compare(Token token, Optional<IssuedToken> issued, InetAddress from) {
     return issued
-        .filter(known -> token.has(known.hash()) && !known.isOver(Instant.now()))
-        .<Verdict>map(known -> new Verdict.Admitted(known.grant()))
+        .filter(known -> token.matches(known.hash()) && !known.isExpired(Instant.now()))
+        .<Verdict>map(known -> new Verdict.Accepted(known.grant()))
         .orElseGet(() -> refuse("the token is unknown, revoked or expired", from));
   }
 
   private Verdict refuse(String reason, InetAddress from) {
-    wrong.count(from);
-    return new Verdict.Refused(reason);
+    failures.count(from);
+    return new Verdict.Rejected(reason);
   }
 
   /** Returns whether a token that was admitted still is; fails as above. */
-  public CompletionStage<Boolean> stillHolds(Grant grant) {
+  public CompletionStage<Boolean> isStillValid(Grant grant) {
     return find(grant.id())
         .thenApply(
             issued ->
                 issued
-                    .filter(known -> known.grant().equals(grant) && !known.isOver(Instant.now()))
+                    .filter(known -> known.grant().equals(grant) && !known.isExpired(Instant.now()))
                     .isPresent());
   }
 }

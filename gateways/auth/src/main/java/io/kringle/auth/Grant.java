@@ -53,7 +53,7 @@ public record Grant(
   }
 
   /** Returns why the caller may not do what needs a role alone, in one line; empty if it may. */
-  public Optional<String> whyNot(Role role) {
+  public Optional<String> denial(Role role) {
     return has(role)
         ? Optional.empty()
         : Optional.of("the token '" + name + "' lacks the role " + role);
@@ -64,39 +64,39 @@ public record Grant(
    *
    * @param key a key, or the prefix of all keys that the caller wants to use
    */
-  public Optional<String> whyNotKey(Role role, String key) {
+  public Optional<String> keyDenial(Role role, String key) {
     return ReservedKeys.contain(key)
         ? Optional.of("keys that begin with " + ReservedKeys.PREFIX + " are the ring's own")
-        : whyNot(role).or(() -> whyNotWithin("keys", keys, key));
+        : denial(role).or(() -> prefixDenial("keys", keys, key));
   }
 
   /** Returns the same for the name of a queue or a service. */
-  public Optional<String> whyNotName(Role role, String queueOrService) {
-    return whyNot(role).or(() -> whyNotWithin("topics", topics, queueOrService));
+  public Optional<String> nameDenial(Role role, String queueOrService) {
+    return denial(role).or(() -> prefixDenial("topics", topics, queueOrService));
   }
 
   /**
    * Returns the same for a topic. A dead-letter topic holds the messages of its source topic, so
    * the name of the source decides. A shortened name hides the source and requires access to all.
    */
-  public Optional<String> whyNotTopic(Role role, String topic) {
+  public Optional<String> topicDenial(Role role, String topic) {
     String source = topic;
     while (source.startsWith(KringleTopics.DEAD_LETTER_PREFIX)) {
       int endOfGroup = source.indexOf('/', KringleTopics.DEAD_LETTER_PREFIX.length());
       source = endOfGroup < 0 ? "" : source.substring(endOfGroup + 1);
     }
-    return whyNotName(role, source);
+    return nameDenial(role, source);
   }
 
   /** Returns the same for what concerns all keys and topics, or the ring itself. */
-  public Optional<String> whyNotRing(Role role) {
-    return whyNot(role)
-        .or(() -> whyNotWithin("keys", keys, ""))
-        .or(() -> whyNotWithin("topics", topics, ""));
+  public Optional<String> ringDenial(Role role) {
+    return denial(role)
+        .or(() -> prefixDenial("keys", keys, ""))
+        .or(() -> prefixDenial("topics", topics, ""));
   }
 
-  private Optional<String> whyNotWithin(String what, List<String> prefixes, String wanted) {
-    if (prefixes.stream().anyMatch(wanted::startsWith)) {
+  private Optional<String> prefixDenial(String what, List<String> prefixes, String requested) {
+    if (prefixes.stream().anyMatch(requested::startsWith)) {
       return Optional.empty();
     }
     String allowed =
@@ -105,7 +105,7 @@ public record Grant(
             : what
                 + " that begin with "
                 + prefixes.stream().map(Names::abbreviate).collect(Collectors.joining(" or "));
-    String used = wanted.isEmpty() ? "all" : Names.abbreviate(wanted);
+    String used = requested.isEmpty() ? "all" : Names.abbreviate(requested);
     return Optional.of("the token '" + name + "' is for " + allowed + ", not for " + used);
   }
 }

@@ -25,7 +25,7 @@ public record IssuedToken(Grant grant, String hash, Instant created) {
   private static final ObjectMapper JSON = new ObjectMapper();
 
   /** Returns whether it is over at a time. */
-  boolean isOver(Instant now) {
+  boolean isExpired(Instant now) {
     return grant.expires().filter(end -> !now.isBefore(end)).isPresent();
   }
 
@@ -48,8 +48,8 @@ public record IssuedToken(Grant grant, String hash, Instant created) {
   byte[] toBytes() {
     try {
       return JSON.writeValueAsBytes(describe().put("hash", hash));
-    } catch (IOException impossible) {
-      throw new IllegalStateException("a tree can always be written", impossible);
+    } catch (IOException e) {
+      throw new IllegalStateException("a tree can always be written", e);
     }
   }
 

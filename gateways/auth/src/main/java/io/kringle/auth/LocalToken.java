@@ -31,7 +31,7 @@ public final class LocalToken {
   public static IssuedToken in(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
-      write(file, Token.draw(Token.LOCAL, new SecureRandom()));
+      write(file, Token.generate(Token.LOCAL, new SecureRandom()));
     }
     Token token =
         Token.parse(Files.readString(file, US_ASCII).strip())

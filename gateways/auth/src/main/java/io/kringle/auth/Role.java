@@ -26,7 +26,7 @@ public enum Role {
   }
 
   /** Returns all words, for people. */
-  public static String words() {
+  public static String names() {
     return Stream.of(values()).map(Role::toString).collect(Collectors.joining(", "));
   }
 

@@ -39,14 +39,14 @@ public final class Token {
   }
 
   /** Returns the text of a new token of the ring. */
-  static String draw(SecureRandom random) {
+  static String generate(SecureRandom random) {
     byte[] id = new byte[ID_BYTES];
     random.nextBytes(id);
-    return draw(HexFormat.of().formatHex(id), random);
+    return generate(HexFormat.of().formatHex(id), random);
   }
 
   /** Returns the text of a new token with a given id. */
-  static String draw(String id, SecureRandom random) {
+  static String generate(String id, SecureRandom random) {
     byte[] secret = new byte[SECRET_BYTES];
     random.nextBytes(secret);
     return "kringle_" + id + "_" + Base64.getUrlEncoder().withoutPadding().encodeToString(secret);
@@ -56,8 +56,8 @@ public final class Token {
     try {
       byte[] digest = MessageDigest.getInstance("SHA-256").digest(text.getBytes(US_ASCII));
       return Base64.getUrlEncoder().withoutPadding().encodeToString(digest);
-    } catch (NoSuchAlgorithmException impossible) {
-      throw new IllegalStateException("every JDK has SHA-256", impossible);
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every JDK has SHA-256", e);
     }
   }
 
@@ -70,7 +70,7 @@ public final class Token {
   }
 
   /** Whether this is the token with a hash. Takes as long whether it is or not. */
-  boolean has(String otherHash) {
+  boolean matches(String otherHash) {
     return MessageDigest.isEqual(hash.getBytes(US_ASCII), otherHash.getBytes(US_ASCII));
   }
 

@@ -12,11 +12,11 @@ import java.util.function.LongSupplier;
 
 /**
  * What the ring has said of tokens lately, also that there is none. An answer counts from the
- * moment that it was asked for, so that a revoked token works for {@link #FRESH} at the most.
+ * moment that it was asked for, so that a revoked token works for {@link #TTL} at the most.
  * Thread-safe.
  */
 final class TokenCache {
-  static final Duration FRESH = Duration.ofSeconds(3);
+  static final Duration TTL = Duration.ofSeconds(3);
 
   /** How long the ring may take to answer. */
   static final Duration TIMEOUT = Duration.ofSeconds(3);
@@ -27,12 +27,12 @@ final class TokenCache {
   private final LongSupplier nanos;
 
   /** The latest for each id, the one used last at the end. Guarded by this. */
-  private final Map<String, Asked> latest =
+  private final Map<String, Lookup> latest =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
 
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Asked> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Lookup> eldest) {
           return size() > MAX_SIZE;
         }
       };
@@ -42,7 +42,7 @@ final class TokenCache {
    *
    * @param before what the question before has brought, until this one has its answer
    */
-  private record Asked(
+  private record Lookup(
       long at, CompletableFuture<Optional<IssuedToken>> answer, Optional<IssuedToken> before) {
     Optional<IssuedToken> last() {
       return answer.isDone() && !answer.isCompletedExceptionally() ? answer.join() : before;
@@ -65,13 +65,13 @@ final class TokenCache {
     long now = nanos.getAsLong();
     CompletableFuture<Optional<IssuedToken>> answer = new CompletableFuture<>();
     synchronized (this) {
-      Asked asked = latest.get(id);
-      if (asked != null
-          && now - asked.at() < FRESH.toNanos()
-          && !asked.answer().isCompletedExceptionally()) {
-        return asked.answer();
+      Lookup lookup = latest.get(id);
+      if (lookup != null
+          && now - lookup.at() < TTL.toNanos()
+          && !lookup.answer().isCompletedExceptionally()) {
+        return lookup.answer();
       }
-      latest.put(id, new Asked(now, answer, last(id)));
+      latest.put(id, new Lookup(now, answer, last(id)));
     }
     ring.apply(id)
         .whenComplete(
@@ -87,12 +87,12 @@ final class TokenCache {
 
   /** Returns what the ring has said last, however long ago; empty if that was nothing. */
   synchronized Optional<IssuedToken> last(String id) {
-    Asked asked = latest.get(id);
-    return asked == null ? Optional.empty() : asked.last();
+    Lookup lookup = latest.get(id);
+    return lookup == null ? Optional.empty() : lookup.last();
   }
 
   /** Has the ring asked anew. */
-  synchronized void forget(String id) {
+  synchronized void invalidate(String id) {
     latest.remove(id);
   }
 }

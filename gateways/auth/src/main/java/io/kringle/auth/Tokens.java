@@ -17,8 +17,8 @@ import java.util.concurrent.CompletionStage;
  * are, and removed by the ring when it ends. Thread-safe.
  */
 public final class Tokens {
-  private static final String PLACE = ReservedKeys.PREFIX + "tokens/";
-  private static final int PAGE = 100;
+  private static final String KEY_PREFIX = ReservedKeys.PREFIX + "tokens/";
+  private static final int PAGE_SIZE = 100;
 
   private final KringleStore store;
   private final TokenCache recent;
@@ -40,7 +40,7 @@ public final class Tokens {
    *
    * @param text the token itself, which is kept nowhere
    */
-  public record Fresh(String text, IssuedToken issued) {
+  public record Created(String text, IssuedToken issued) {
     /** Returns what is said of it, without its text. */
     @Override
     public String toString() {
@@ -54,40 +54,40 @@ public final class Tokens {
   /**
    * Makes a token.
    *
-   * @param wanted its name, roles, prefixes and expiry; it gets another id
+   * @param requested its name, roles, prefixes and expiry; it gets another id
    * @param now the time of creation, before the expiry
    */
-  public CompletionStage<Fresh> issue(Grant wanted, Instant now) {
-    String text = Token.draw(random);
+  public CompletionStage<Created> issue(Grant requested, Instant now) {
+    String text = Token.generate(random);
     Token token = Token.parse(text).orElseThrow();
     Grant grant =
         new Grant(
             token.id(),
-            wanted.name(),
-            wanted.roles(),
-            wanted.keys(),
-            wanted.topics(),
-            wanted.expires());
+            requested.name(),
+            requested.roles(),
+            requested.keys(),
+            requested.topics(),
+            requested.expires());
     IssuedToken issued = new IssuedToken(grant, token.hash(), now);
     // Rounded up: the shortest time to live of a record is a millisecond.
-    Optional<Duration> life =
+    Optional<Duration> ttl =
         grant.expires().map(end -> Duration.ofMillis(Duration.between(now, end).toMillis() + 1));
     return store
-        .put(PLACE + token.id(), issued.toBytes(), WriteCondition.NONE, life)
-        .thenApply(written -> new Fresh(text, issued));
+        .put(KEY_PREFIX + token.id(), issued.toBytes(), WriteCondition.NONE, ttl)
+        .thenApply(written -> new Created(text, issued));
   }
 
   /**
-   * Revokes a token. This node refuses it at once, the others after {@link TokenCache#FRESH}.
+   * Revokes a token. This node refuses it at once, the others after {@link TokenCache#TTL}.
    *
    * @return whether there was one
    */
   public CompletionStage<Boolean> revoke(String id) {
     return store
-        .delete(PLACE + id)
+        .delete(KEY_PREFIX + id)
         .thenApply(
             result -> {
-              recent.forget(id);
+              recent.invalidate(id);
               return result.written();
             });
   }
@@ -95,7 +95,7 @@ public final class Tokens {
   /** Lists tokens, in no particular order. */
   public CompletionStage<Page> list(Optional<String> after) {
     return store
-        .scan(after, PLACE, PAGE)
+        .scan(after, KEY_PREFIX, PAGE_SIZE)
         .thenApply(
             page ->
                 new Page(
@@ -104,7 +104,7 @@ public final class Tokens {
   }
 
   private CompletionStage<Optional<IssuedToken>> read(String id) {
-    return store.get(PLACE + id).thenApply(Tokens::parse);
+    return store.get(KEY_PREFIX + id).thenApply(Tokens::parse);
   }
 
   private static Optional<IssuedToken> parse(StoreEntry entry) {
@@ -116,7 +116,7 @@ public final class Tokens {
   }
 
   /** Whether a token was the right one when the ring was last asked. */
-  boolean wasGood(Token token) {
-    return recent.last(token.id()).filter(issued -> token.has(issued.hash())).isPresent();
+  boolean wasValid(Token token) {
+    return recent.last(token.id()).filter(issued -> token.matches(issued.hash())).isPresent();
   }
 }

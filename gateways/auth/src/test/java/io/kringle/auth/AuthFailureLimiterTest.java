@@ -9,52 +9,52 @@ import org.junit.jupiter.api.Test;
 
 class AuthFailureLimiterTest {
   private long now = Long.MAX_VALUE - 1;
-  private final AuthFailureLimiter wrong = new AuthFailureLimiter(() -> now);
+  private final AuthFailureLimiter invalid = new AuthFailureLimiter(() -> now);
 
   private static InetAddress address(String text) {
     try {
       return InetAddress.getByName(text);
-    } catch (UnknownHostException impossible) {
-      throw new AssertionError(impossible);
+    } catch (UnknownHostException e) {
+      throw new AssertionError(e);
     }
   }
 
   private void count(String from, int times) {
     for (int i = 0; i < times; i++) {
-      wrong.count(address(from));
+      invalid.count(address(from));
     }
   }
 
   @Test
   void anAddressWaitsForTheEndOfTheWindow() {
-    count("10.0.0.1", AuthFailureLimiter.MAX_SIZE - 1);
-    assertThat(wrong.pause(address("10.0.0.1"))).isEmpty();
+    count("10.0.0.1", AuthFailureLimiter.MAX_FAILURES - 1);
+    assertThat(invalid.retryAfter(address("10.0.0.1"))).isEmpty();
     count("10.0.0.1", 1);
     now += Duration.ofSeconds(20).toNanos();
 
-    assertThat(wrong.pause(address("10.0.0.1"))).contains(Duration.ofSeconds(40));
-    assertThat(wrong.pause(address("10.0.0.2"))).isEmpty();
+    assertThat(invalid.retryAfter(address("10.0.0.1"))).contains(Duration.ofSeconds(40));
+    assertThat(invalid.retryAfter(address("10.0.0.2"))).isEmpty();
     now += Duration.ofSeconds(40).toNanos();
-    assertThat(wrong.pause(address("10.0.0.1"))).isEmpty();
+    assertThat(invalid.retryAfter(address("10.0.0.1"))).isEmpty();
     count("10.0.0.1", 1);
-    assertThat(wrong.pause(address("10.0.0.1"))).isEmpty();
+    assertThat(invalid.retryAfter(address("10.0.0.1"))).isEmpty();
   }
 
   @Test
   void aNetworkOfIpv6IsOneAddress() {
-    count("2001:db8::1", AuthFailureLimiter.MAX_SIZE);
+    count("2001:db8::1", AuthFailureLimiter.MAX_FAILURES);
 
-    assertThat(wrong.pause(address("2001:db8::2"))).isPresent();
-    assertThat(wrong.pause(address("2001:db8:0:1::1"))).isEmpty();
+    assertThat(invalid.retryAfter(address("2001:db8::2"))).isPresent();
+    assertThat(invalid.retryAfter(address("2001:db8:0:1::1"))).isEmpty();
   }
 
   @Test
   void theTableOfAddressesIsBounded() {
-    count("10.0.0.1", AuthFailureLimiter.MAX_SIZE);
-    for (int i = 0; i < AuthFailureLimiter.ADDRESSES; i++) {
-      wrong.count(address("172.16." + i / 256 + "." + i % 256));
+    count("10.0.0.1", AuthFailureLimiter.MAX_FAILURES);
+    for (int i = 0; i < AuthFailureLimiter.MAX_ADDRESSES; i++) {
+      invalid.count(address("172.16." + i / 256 + "." + i % 256));
     }
 
-    assertThat(wrong.pause(address("10.0.0.1"))).isEmpty();
+    assertThat(invalid.retryAfter(address("10.0.0.1"))).isEmpty();
   }
 }

@@ -19,26 +19,26 @@ class GrantTest {
 
   @Test
   void aKeyHasToBeginWithOneOfThePrefixes() {
-    assertThat(shop.whyNotKey(Role.READ, "shop/1")).isEmpty();
-    assertThat(shop.whyNotKey(Role.READ, "baskets")).isEmpty();
-    assertThat(shop.whyNotKey(Role.READ, "shop"))
+    assertThat(shop.keyDenial(Role.READ, "shop/1")).isEmpty();
+    assertThat(shop.keyDenial(Role.READ, "baskets")).isEmpty();
+    assertThat(shop.keyDenial(Role.READ, "shop"))
         .contains(
             "the token 'shop' is for keys that begin with 'shop/' or 'basket', not for 'shop'");
-    assertThat(shop.whyNotKey(Role.READ, ""))
+    assertThat(shop.keyDenial(Role.READ, ""))
         .hasValueSatisfying(reason -> assertThat(reason).endsWith("not for all"));
   }
 
   @Test
   void withoutAPrefixOfAKindThereIsNothingOfThatKind() {
-    assertThat(shop.whyNotTopic(Role.READ, "shop/1"))
+    assertThat(shop.topicDenial(Role.READ, "shop/1"))
         .contains("the token 'shop' is for no topics, not for 'shop/1'");
   }
 
   @Test
   void aRoleIsNeededBesides() {
-    assertThat(shop.whyNotKey(Role.WRITE, "shop/1"))
+    assertThat(shop.keyDenial(Role.WRITE, "shop/1"))
         .contains("the token 'shop' lacks the role write");
-    assertThat(shop.whyNot(Role.READ)).isEmpty();
+    assertThat(shop.denial(Role.READ)).isEmpty();
   }
 
   /** Else it could make a token without prefixes for itself. */
@@ -49,8 +49,8 @@ class GrantTest {
     Grant all =
         new Grant("1", "all", EnumSet.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());
 
-    assertThat(some.whyNotTopic(Role.WORK, "ab")).isEmpty();
-    assertThat(some.whyNotRing(Role.ADMIN)).isPresent();
-    assertThat(all.whyNotRing(Role.ADMIN)).isEmpty();
+    assertThat(some.topicDenial(Role.WORK, "ab")).isEmpty();
+    assertThat(some.ringDenial(Role.ADMIN)).isPresent();
+    assertThat(all.ringDenial(Role.ADMIN)).isEmpty();
   }
 }

@@ -15,14 +15,14 @@ class TokenCacheTest {
   private static final Optional<IssuedToken> GOOD =
       Optional.of(new IssuedToken(Grant.OPEN, "hash", Instant.EPOCH));
 
-  private final List<CompletableFuture<Optional<IssuedToken>>> asked = new ArrayList<>();
+  private final List<CompletableFuture<Optional<IssuedToken>>> lookup = new ArrayList<>();
   private long now = -5;
 
   private final TokenCache tokens =
       new TokenCache(
           id -> {
             CompletableFuture<Optional<IssuedToken>> answer = new CompletableFuture<>();
-            asked.add(answer);
+            lookup.add(answer);
             return answer;
           },
           () -> now);
@@ -39,9 +39,9 @@ class TokenCacheTest {
   void callersThatAskAtTheSameTimeShareOneQuestion() {
     var first = tokens.find("1");
     var second = tokens.find("1");
-    asked.get(0).complete(GOOD);
+    lookup.get(0).complete(GOOD);
 
-    assertThat(asked).hasSize(1);
+    assertThat(lookup).hasSize(1);
     assertThat(first.join()).isEqualTo(GOOD);
     assertThat(second.join()).isEqualTo(GOOD);
   }
@@ -50,35 +50,35 @@ class TokenCacheTest {
   @Test
   void anAnswerCountsFromTheQuestionOn() {
     ask();
-    pass(TokenCache.FRESH.minusNanos(1));
-    asked.get(0).complete(GOOD);
+    pass(TokenCache.TTL.minusNanos(1));
+    lookup.get(0).complete(GOOD);
     assertThat(tokens.find("1").join()).isEqualTo(GOOD);
     pass(Duration.ofNanos(1));
     ask();
 
-    assertThat(asked).hasSize(2);
+    assertThat(lookup).hasSize(2);
     assertThat(tokens.last("1")).as("while the ring is asked again").isEqualTo(GOOD);
-    asked.get(1).complete(Optional.empty());
+    lookup.get(1).complete(Optional.empty());
     assertThat(tokens.last("1")).isEmpty();
   }
 
   @Test
   void aQuestionWithoutAnAnswerIsAskedAgain() {
-    asked.clear();
+    lookup.clear();
     var failed = tokens.find("1");
-    asked.get(0).completeExceptionally(new IllegalStateException("no majority"));
+    lookup.get(0).completeExceptionally(new IllegalStateException("no majority"));
     assertThat(failed).isCompletedExceptionally();
 
     var next = tokens.find("1");
-    asked.get(1).complete(GOOD);
+    lookup.get(1).complete(GOOD);
     assertThat(next.join()).isEqualTo(GOOD);
   }
 
   @Test
   void aTokenThatThisNodeRevokesIsForgottenAtOnce() {
     ask();
-    asked.get(0).complete(GOOD);
-    tokens.forget("1");
+    lookup.get(0).complete(GOOD);
+    tokens.invalidate("1");
 
     assertThat(tokens.last("1")).isEmpty();
     assertThat(tokens.find("1")).isNotDone();

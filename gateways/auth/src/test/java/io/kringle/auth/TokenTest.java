@@ -16,15 +16,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 class TokenTest {
   private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
 
-  private final String text = Token.draw(new SecureRandom());
+  private final String text = Token.generate(new SecureRandom());
 
   @Test
   void aTokenIsKnownByItsHashAlone() {
     Token token = Token.parse(text).orElseThrow();
     String changed = text.substring(0, text.length() - 1) + (text.endsWith("A") ? "B" : "A");
 
-    assertThat(Token.parse(text).orElseThrow().has(token.hash())).isTrue();
-    assertThat(Token.parse(changed).orElseThrow().has(token.hash())).isFalse();
+    assertThat(Token.parse(text).orElseThrow().matches(token.hash())).isTrue();
+    assertThat(Token.parse(changed).orElseThrow().matches(token.hash())).isFalse();
     assertThat(token).hasToString(token.id());
     assertThat(token.hash()).doesNotContain(text.substring(text.length() - 20));
   }
@@ -37,7 +37,7 @@ class TokenTest {
     assertThat(Token.parse(text + " ")).isEmpty();
   }
 
-  private static IssuedToken issued(Optional<Duration> life) {
+  private static IssuedToken issued(Optional<Duration> ttl) {
     Grant grant =
         new Grant(
             "1",
@@ -45,15 +45,15 @@ class TokenTest {
             EnumSet.of(Role.READ, Role.WORK),
             List.of("a", "ü"),
             List.of(),
-            life.map(NOW::plus));
+            ttl.map(NOW::plus));
     return new IssuedToken(grant, "hash", NOW);
   }
 
   @Test
   void aRecordHasAllOfATokenAndItsDescriptionNoHash() {
-    for (Optional<Duration> life :
+    for (Optional<Duration> ttl :
         List.of(Optional.<Duration>empty(), Optional.of(Duration.ofDays(1)))) {
-      IssuedToken token = issued(life);
+      IssuedToken token = issued(ttl);
 
       assertThat(IssuedToken.parse(token.toBytes())).contains(token);
       assertThat(token.describe().toString()).contains("shop").doesNotContain("hash");
@@ -64,9 +64,9 @@ class TokenTest {
   void aTokenEndsAtItsTime() {
     IssuedToken token = issued(Optional.of(Duration.ofDays(1)));
 
-    assertThat(token.isOver(NOW.plus(Duration.ofDays(1)).minusMillis(1))).isFalse();
-    assertThat(token.isOver(NOW.plus(Duration.ofDays(1)))).isTrue();
-    assertThat(issued(Optional.empty()).isOver(Instant.MAX)).isFalse();
+    assertThat(token.isExpired(NOW.plus(Duration.ofDays(1)).minusMillis(1))).isFalse();
+    assertThat(token.isExpired(NOW.plus(Duration.ofDays(1)))).isTrue();
+    assertThat(issued(Optional.empty()).isExpired(Instant.MAX)).isFalse();
   }
 
   @Test

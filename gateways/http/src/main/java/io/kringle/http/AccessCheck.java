@@ -18,15 +18,15 @@ final class AccessCheck {
   private static final String HEADER = "Authorization";
   private static final String SCHEME = "Bearer ";
 
-  private final Optional<Authenticator> gatekeeper;
+  private final Optional<Authenticator> authenticator;
 
   /**
    * The check of a node.
    *
-   * @param gatekeeper judges tokens; empty if the node needs none
+   * @param authenticator judges tokens; empty if the node needs none
    */
-  AccessCheck(Optional<Authenticator> gatekeeper) {
-    this.gatekeeper = gatekeeper;
+  AccessCheck(Optional<Authenticator> authenticator) {
+    this.authenticator = authenticator;
   }
 
   /**
@@ -38,11 +38,11 @@ final class AccessCheck {
    */
   CompletionStage<Response> admit(
       Route route, Request request, Function<Request, CompletionStage<Response>> inside) {
-    if (gatekeeper.isEmpty() || route.need().isNothing()) {
-      Grant caller = gatekeeper.isEmpty() ? Grant.OPEN : Grant.NOTHING;
+    if (authenticator.isEmpty() || route.permission().isNothing()) {
+      Grant caller = authenticator.isEmpty() ? Grant.OPEN : Grant.NOTHING;
       return enter(route, request.by(caller), inside);
     }
-    CompletableFuture<Grant> caller = caller(gatekeeper.get(), request).toCompletableFuture();
+    CompletableFuture<Grant> caller = caller(authenticator.get(), request).toCompletableFuture();
     if (caller.isDone()) {
       return caller.thenCompose(known -> revocable(known, enter(route, request.by(known), inside)));
     }
@@ -61,7 +61,7 @@ final class AccessCheck {
         .thenCompose(Function.identity());
   }
 
-  private static CompletionStage<Grant> caller(Authenticator gatekeeper, Request request) {
+  private static CompletionStage<Grant> caller(Authenticator authenticator, Request request) {
     List<String> shown = request.http().headers().getAll(HEADER);
     if (shown.size() > 1) {
       throw new Problem.Refusal(400, "a request has one " + HEADER);
@@ -69,8 +69,8 @@ final class AccessCheck {
     if (shown.isEmpty() || !shown.get(0).regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
       throw unauthorized("this call needs a token: " + HEADER + ": Bearer TOKEN");
     }
-    return gatekeeper
-        .judge(shown.get(0).substring(SCHEME.length()).strip(), request.from())
+    return authenticator
+        .authenticate(shown.get(0).substring(SCHEME.length()).strip(), request.from())
         .handle(
             (verdict, failure) -> {
               if (failure != null) {
@@ -82,13 +82,13 @@ final class AccessCheck {
   }
 
   private static Grant granted(Verdict verdict) {
-    if (verdict instanceof Verdict.Admitted admitted) {
+    if (verdict instanceof Verdict.Accepted admitted) {
       return admitted.grant();
-    } else if (verdict instanceof Verdict.TooMany many) {
+    } else if (verdict instanceof Verdict.Throttled many) {
       throw Problem.Refusal.until(
-          429, "too many wrong tokens have come from this address", many.pause());
+          429, "too many wrong tokens have come from this address", many.retryAfter());
     }
-    throw unauthorized(((Verdict.Refused) verdict).reason());
+    throw unauthorized(((Verdict.Rejected) verdict).reason());
   }
 
   private static Problem.Refusal unauthorized(String reason) {
@@ -100,7 +100,7 @@ final class AccessCheck {
     CompletionStage<Response> answer =
         Problem.caught(
             () -> {
-              route.need().check(request, route.path());
+              route.permission().check(request, route.path());
               return inside.apply(request);
             });
     return AuditLog.concerns(route)
@@ -117,6 +117,6 @@ final class AccessCheck {
             response.streamed(
                 stream ->
                     new RevocableStream(
-                        stream, () -> gatekeeper.orElseThrow().stillHolds(caller))));
+                        stream, () -> authenticator.orElseThrow().isStillValid(caller))));
   }
 }

@@ -18,7 +18,8 @@ final class AuditLog {
 
   /** Whether a call is an administrative act: it changes something, and needs the role for that. */
   static boolean concerns(Route route) {
-    return route.need().roles().contains(Role.ADMIN) && !route.method().equals(HttpMethod.GET);
+    return route.permission().roles().contains(Role.ADMIN)
+        && !route.method().equals(HttpMethod.GET);
   }
 
   /** Writes the line of a call that has been answered; returns the answer. */

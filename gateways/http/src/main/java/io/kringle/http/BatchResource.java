@@ -58,7 +58,7 @@ final class BatchResource {
   /** One operation that the caller may not do ends the batch before it has begun. */
   private static void requireAllowed(Grant caller, BatchOperation operation) {
     Role role = operation instanceof Read ? Role.READ : Role.WRITE;
-    Optional<String> whyNot = caller.whyNotKey(role, operation.key());
+    Optional<String> whyNot = caller.keyDenial(role, operation.key());
     if (whyNot.isPresent()) {
       throw new Problem.Refusal(403, whyNot.get());
     }

@@ -44,7 +44,7 @@ final class DeadLetterResource {
             .text("message")
             .orElseThrow(() -> new Problem.Refusal(400, "name the dead letter: ?message=N"));
     return topics
-        .republish(topic, group, StreamRequest.number(number, "message", 1))
+        .republish(topic, group, SubscriptionQuery.number(number, "message", 1))
         .thenApply(
             published ->
                 published

@@ -24,14 +24,14 @@ final class EventSubscriber implements TopicHandler {
   private final AtomicLong waitingBytes = new AtomicLong();
   private final String nodeId;
   private final long number;
-  private final StreamRequest options;
+  private final SubscriptionQuery options;
   private final UnacknowledgedMessages unacknowledged;
 
   EventSubscriber(
       EventQueue events,
       String nodeId,
       long number,
-      StreamRequest options,
+      SubscriptionQuery options,
       UnacknowledgedMessages unacknowledged) {
     this.events = events;
     this.nodeId = nodeId;

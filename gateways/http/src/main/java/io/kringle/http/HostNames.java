@@ -61,8 +61,8 @@ final class HostNames {
   private boolean isOwn(byte[] bytes) {
     try {
       return isOwn(InetAddress.getByAddress(bytes));
-    } catch (UnknownHostException impossible) {
-      throw new IllegalStateException("an address has 4 or 16 bytes", impossible);
+    } catch (UnknownHostException e) {
+      throw new IllegalStateException("an address has 4 or 16 bytes", e);
     }
   }
 

@@ -67,8 +67,8 @@ final class HttpGateway implements RequestHandler {
     Security security;
     try {
       security = Security.of(context, settings, at);
-    } catch (IllegalArgumentException wrong) {
-      return CompletableFuture.failedFuture(cannotServe(settings, wrong));
+    } catch (IllegalArgumentException invalid) {
+      return CompletableFuture.failedFuture(cannotServe(settings, invalid));
     }
     ServerLimits limits = ServerLimits.of(settings.gateway(), settings.storeTimeout());
     HttpGateway gateway = new HttpGateway(node, settings, limits, security);
@@ -113,7 +113,7 @@ final class HttpGateway implements RequestHandler {
   }
 
   @Override
-  public CompletionStage<Response> answer(
+  public CompletionStage<Response> handle(
       HttpRequest head, RequestBody body, Executor thread, InetAddress from) {
     long begin = System.nanoTime();
     return Problem.caught(() -> route(head, body, thread, from))
@@ -147,7 +147,7 @@ final class HttpGateway implements RequestHandler {
   @Override
   public boolean isProbe(HttpRequest head) {
     try {
-      return routes.find(head.method(), RequestPath.parse(head.uri())).need().isNothing();
+      return routes.find(head.method(), RequestPath.parse(head.uri())).permission().isNothing();
     } catch (Problem.Refusal noRoute) {
       return false;
     }
@@ -163,12 +163,12 @@ final class HttpGateway implements RequestHandler {
   }
 
   @Override
-  public Response refuse(int status, String reason) {
+  public Response reject(int status, String reason) {
     return BrowserRules.harden(Problem.of(status, reason).response());
   }
 
   @Override
-  public Response late(HttpRequest head) {
+  public Response timedOut(HttpRequest head) {
     return browsers.addHeaders(head, Problem.of(504, "the node did not answer in time").response());
   }
 }

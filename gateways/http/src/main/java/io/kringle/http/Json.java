@@ -33,8 +33,8 @@ final class Json {
   static byte[] bytes(JsonNode json) {
     try {
       return MAPPER.writeValueAsBytes(json);
-    } catch (JsonProcessingException impossible) {
-      throw new AssertionError("a tree can always be written", impossible);
+    } catch (JsonProcessingException e) {
+      throw new AssertionError("a tree can always be written", e);
     }
   }
 

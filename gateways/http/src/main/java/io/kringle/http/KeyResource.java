@@ -36,10 +36,10 @@ final class KeyResource {
 
   CompletionStage<Response> put(Request request, String key) {
     Precondition condition = Precondition.of(request.http());
-    Optional<Duration> life = request.query().time("ttl", Retention.MIN_AGE, Retention.MAX_AGE);
+    Optional<Duration> ttl = request.query().time("ttl", Retention.MIN_AGE, Retention.MAX_AGE);
     Optional<String> type = ContentType.kept(request.http());
     return bodies.read(
-        request, value -> write(key, condition, met -> store.put(key, value, met, life, type)));
+        request, value -> write(key, condition, met -> store.put(key, value, met, ttl, type)));
   }
 
   CompletionStage<Response> delete(Request request, String key) {

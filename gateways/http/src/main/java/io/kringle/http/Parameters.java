@@ -110,7 +110,7 @@ final class Parameters {
               try {
                 // A query reads the plus of an offset as a space.
                 return OffsetDateTime.parse(text.replace(' ', '+')).toInstant();
-              } catch (DateTimeParseException wrong) {
+              } catch (DateTimeParseException invalid) {
                 throw new Problem.Refusal(
                     400,
                     name

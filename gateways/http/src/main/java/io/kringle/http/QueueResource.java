@@ -46,19 +46,19 @@ final class QueueResource {
   }
 
   static TaskOptions options(Parameters query) {
-    TaskOptions usual = TaskOptions.DEFAULT;
+    TaskOptions defaults = TaskOptions.DEFAULT;
     if (query.text("in").isPresent() && query.text("at").isPresent()) {
       throw new Problem.Refusal(400, "a task begins in a time or at one: say in or at, not both");
     }
     try {
       return new TaskOptions(
-          query.time("in", Duration.ZERO, TaskOptions.MAX_DURATION).orElse(usual.delay()),
+          query.time("in", Duration.ZERO, TaskOptions.MAX_DURATION).orElse(defaults.delay()),
           query.instant("at"),
           query.text("unique"),
-          query.text("tenant").orElse(usual.tenant()),
-          query.count("priority").orElse(usual.priority()),
-          query.count("max-attempts").orElse(usual.maxAttempts()),
-          query.time("timeout", SHORTEST, TaskOptions.MAX_DURATION).orElse(usual.timeout()),
+          query.text("tenant").orElse(defaults.tenant()),
+          query.count("priority").orElse(defaults.priority()),
+          query.count("max-attempts").orElse(defaults.maxAttempts()),
+          query.time("timeout", SHORTEST, TaskOptions.MAX_DURATION).orElse(defaults.timeout()),
           query.time("expire-after", SHORTEST, TaskOptions.MAX_DURATION),
           query.text("lane"));
     } catch (IllegalArgumentException outOfRange) {
@@ -128,7 +128,7 @@ final class QueueResource {
   /** Returns the queues within the prefixes of the caller's token. */
   static List<QueueStatus> visible(Request request, List<QueueStatus> queues) {
     return queues.stream()
-        .filter(queue -> request.caller().whyNotName(Role.MONITOR, queue.name()).isEmpty())
+        .filter(queue -> request.caller().nameDenial(Role.MONITOR, queue.name()).isEmpty())
         .toList();
   }
 
@@ -180,8 +180,8 @@ final class QueueResource {
     try {
       limits =
           new QueueLimits(query.count("running"), query.text("rate").map(QueueLimits.Rate::parse));
-    } catch (IllegalArgumentException wrong) {
-      throw new Problem.Refusal(400, String.valueOf(wrong.getMessage()));
+    } catch (IllegalArgumentException invalid) {
+      throw new Problem.Refusal(400, String.valueOf(invalid.getMessage()));
     }
     return queue(queue).limit(limits).thenApply(done -> Response.of(204));
   }

@@ -8,10 +8,10 @@ import java.util.concurrent.CompletionStage;
 /**
  * A row of {@link RouteTable}: what a path answers to one method.
  *
- * @param does what a call does, in one line of Markdown
+ * @param description what a call does, in one line of Markdown
  * @param parameters the parameters of the query that the call knows
  * @param statuses those that it answers, besides the ones that any call may answer
- * @param need what the caller has to be allowed
+ * @param permission what the caller has to be allowed
  * @param isStream whether it answers with a stream of events, which does not end by itself
  * @param isLongRunning whether its duration depends on the amount of data, so that it has no
  *     timeout
@@ -19,10 +19,10 @@ import java.util.concurrent.CompletionStage;
 record Route(
     HttpMethod method,
     PathTemplate path,
-    String does,
+    String description,
     List<String> parameters,
     List<Integer> statuses,
-    Permission need,
+    Permission permission,
     boolean isStream,
     boolean isLongRunning,
     Handler handler) {

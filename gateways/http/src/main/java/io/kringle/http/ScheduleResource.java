@@ -80,14 +80,14 @@ final class ScheduleResource {
   /** Asks one queue after the other, as there may be thousands. */
   private CompletionStage<Response> list(List<String> queues) {
     ArrayNode listed = Json.array();
-    CompletionStage<?> asked = CompletableFuture.completedFuture(null);
+    CompletionStage<?> lookup = CompletableFuture.completedFuture(null);
     for (String queue : queues) {
-      asked =
-          asked
+      lookup =
+          lookup
               .thenCompose(before -> of(queue).list())
               .thenAccept(all -> all.forEach(each -> listed.add(json(each).put("queue", queue))));
     }
-    return asked.thenApply(all -> Json.response(200, Json.object().set("schedules", listed)));
+    return lookup.thenApply(all -> Json.response(200, Json.object().set("schedules", listed)));
   }
 
   CompletionStage<Response> find(Request request, String queue, String name) {

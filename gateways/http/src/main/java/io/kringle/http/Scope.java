@@ -10,7 +10,7 @@ enum Scope {
   KEY {
     @Override
     Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path) {
-      return caller.whyNotKey(role, path.name(0, request.path()));
+      return caller.keyDenial(role, path.name(0, request.path()));
     }
   },
   /** The records that the query names, by {@code key} or {@code prefix}; without either, all. */
@@ -20,15 +20,15 @@ enum Scope {
       Parameters query = request.query();
       Optional<String> key = query.text("key");
       return caller
-          .whyNotKey(role, query.text("prefix").or(() -> key).orElse(""))
-          .or(() -> key.flatMap(named -> caller.whyNotKey(role, named)));
+          .keyDenial(role, query.text("prefix").or(() -> key).orElse(""))
+          .or(() -> key.flatMap(named -> caller.keyDenial(role, named)));
     }
   },
   /** Names that only the handler knows, in a body, a list or an open stream: it checks each. */
   HANDLER {
     @Override
     Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path) {
-      return caller.whyNot(role);
+      return caller.denial(role);
     }
   },
   /** A topic, a queue or a service: the first name in the path. */
@@ -37,22 +37,22 @@ enum Scope {
     Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path) {
       String name = path.name(0, request.path());
       return path.segments().contains("{topic}")
-          ? caller.whyNotTopic(role, name)
-          : caller.whyNotName(role, name);
+          ? caller.topicDenial(role, name)
+          : caller.nameDenial(role, name);
     }
   },
   /** The whole ring, or a node: this needs a token without prefixes, also to read counts. */
   RING {
     @Override
     Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path) {
-      return caller.whyNotRing(role);
+      return caller.ringDenial(role);
     }
   },
   /** None: only for what reveals no name and no count, so that prefixes do not matter. */
   NONE {
     @Override
     Optional<String> whyNot(Grant caller, Role role, Request request, PathTemplate path) {
-      return caller.whyNot(role);
+      return caller.denial(role);
     }
   };
 

@@ -47,17 +47,17 @@ record Security(BrowserRules browsers, Tokens tokens, AccessCheck access, Option
             tls.isPresent() ? "https://" : "http://",
             gateway.allowedOrigins());
     Tokens tokens = Tokens.of(context);
-    Optional<Authenticator> gatekeeper = gatekeeper(context, settings, at);
-    if (gatekeeper.isPresent() && tls.isEmpty() && !isLocal(at)) {
+    Optional<Authenticator> authenticator = authenticator(context, settings, at);
+    if (authenticator.isPresent() && tls.isEmpty() && !isLocal(at)) {
       LOG.warn(
           "HTTP on {} takes tokens without TLS, so that they can be read on their way:"
               + " kringle.http-gateway.tls sets a certificate",
           settings.host());
     }
-    return new Security(browsers, tokens, new AccessCheck(gatekeeper), tls);
+    return new Security(browsers, tokens, new AccessCheck(authenticator), tls);
   }
 
-  private static Optional<Authenticator> gatekeeper(
+  private static Optional<Authenticator> authenticator(
       FrontendContext context, HttpSettings settings, InetSocketAddress at) {
     Optional<String> access = settings.gateway().access();
     if (access.map("open"::equals).orElseGet(() -> isLocal(at))) {

@@ -12,10 +12,10 @@ import java.util.stream.Stream;
  * @param connections one for each event stream, and the reserved ones for all other requests
  * @param idle a connection without traffic for this time is closed; longer than the pauses of an
  *     event stream, and than any answer takes
- * @param answer a request without an answer after this time gets 504
+ * @param responseTimeout a request without an answer after this time gets 504
  * @param waitingBytes the memory for the bodies of requests; queued events may take as much again
  */
-record ServerLimits(int connections, Duration idle, Duration answer, long waitingBytes) {
+record ServerLimits(int connections, Duration idle, Duration responseTimeout, long waitingBytes) {
   private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration MIN_IDLE = Duration.ofSeconds(60);
 
@@ -44,11 +44,12 @@ record ServerLimits(int connections, Duration idle, Duration answer, long waitin
   }
 
   /** The longest timeout that a client may ask for. */
-  Duration work() {
-    return answer.minus(MARGIN);
+  Duration maxTimeout() {
+    return responseTimeout.minus(MARGIN);
   }
 
   ConnectionLimits ofConnections() {
-    return new ConnectionLimits(connections, HEAD_TIMEOUT, idle, BodyReader.TIMEOUT, answer);
+    return new ConnectionLimits(
+        connections, HEAD_TIMEOUT, idle, BodyReader.TIMEOUT, responseTimeout);
   }
 }

@@ -49,8 +49,8 @@ final class TaskBatchResource {
       try {
         tasks.add(
             new TaskRequest<>(value, fields.text("unique").map(options::unique).orElse(options)));
-      } catch (IllegalArgumentException wrong) {
-        throw fields.refusal(String.valueOf(wrong.getMessage()));
+      } catch (IllegalArgumentException invalid) {
+        throw fields.refusal(String.valueOf(invalid.getMessage()));
       }
       fields.refuseOthers();
     }

@@ -47,12 +47,12 @@ final class TokenResource {
           JsonNode json = Json.parse(body);
           json.fieldNames().forEachRemaining(TokenResource::requireKnown);
           Instant now = Instant.now();
-          Optional<Instant> expires = expiry(request.caller(), life(json), now);
+          Optional<Instant> expires = expiry(request.caller(), ttl(json), now);
           return tokens.issue(grant(json, expires), now).thenApply(TokenResource::made);
         });
   }
 
-  private static Response made(Tokens.Fresh fresh) {
+  private static Response made(Tokens.Created fresh) {
     ObjectNode json = fresh.issued().describe().put("token", fresh.text());
     return Json.response(201, json)
         .header("Location", "/v1/tokens/" + fresh.issued().grant().id())
@@ -82,10 +82,10 @@ final class TokenResource {
               .orElseThrow(
                   () ->
                       new Problem.Refusal(
-                          400, "there is no role '" + word + "'; there are " + Role.words())));
+                          400, "there is no role '" + word + "'; there are " + Role.names())));
     }
     if (roles.isEmpty()) {
-      throw new Problem.Refusal(400, "roles has one or more of " + Role.words());
+      throw new Problem.Refusal(400, "roles has one or more of " + Role.names());
     }
     List<String> keys = prefixes(json, "keys");
     List<String> topics = prefixes(json, "topics");
@@ -131,8 +131,8 @@ final class TokenResource {
   }
 
   /** A token never outlives its creator, and inherits the creator's expiry by default. */
-  private static Optional<Instant> expiry(Grant creator, Optional<Duration> life, Instant now) {
-    Optional<Instant> requested = life.map(now::plus);
+  private static Optional<Instant> expiry(Grant creator, Optional<Duration> ttl, Instant now) {
+    Optional<Instant> requested = ttl.map(now::plus);
     if (creator.expires().isEmpty()) {
       return requested;
     }
@@ -146,12 +146,12 @@ final class TokenResource {
     return requested.or(creator::expires);
   }
 
-  private static Optional<Duration> life(JsonNode json) {
+  private static Optional<Duration> ttl(JsonNode json) {
     return Optional.ofNullable(json.get("expires"))
         .map(
             time ->
                 DurationText.parse(time.asText())
-                    .filter(life -> life.toMillis() > 0 && life.compareTo(LONGEST) <= 0)
+                    .filter(ttl -> ttl.toMillis() > 0 && ttl.compareTo(LONGEST) <= 0)
                     .orElseThrow(
                         () ->
                             new Problem.Refusal(

@@ -69,16 +69,16 @@ final class TopicResource {
   }
 
   CompletionStage<Response> anycast(Request request, String topic) {
-    AnycastRequest wanted = AnycastRequest.of(request.query(), anycastTimeout, longestAnycast);
+    AnycastRequest requested = AnycastRequest.of(request.query(), anycastTimeout, longestAnycast);
     return anycasts.read(
         request,
         payload ->
-            wanted.acceptors().isPresent()
+            requested.acceptors().isPresent()
                 ? topics
-                    .manycast(topic, payload, wanted.acceptors().getAsInt(), wanted.options())
+                    .manycast(topic, payload, requested.acceptors().getAsInt(), requested.options())
                     .thenApply(TopicResource::replies)
                 : topics
-                    .anycast(topic, payload, wanted.options())
+                    .anycast(topic, payload, requested.options())
                     .thenApply(ContentSniffer::response));
   }
 
@@ -108,12 +108,12 @@ final class TopicResource {
   }
 
   private static Retention retention(Parameters query) {
-    Retention usual = Retention.DEFAULT;
+    Retention defaults = Retention.DEFAULT;
     try {
       return new Retention(
-          query.count("items").orElse(usual.items()),
-          query.number("bytes").orElse(usual.bytes()),
-          query.time("age", Retention.MIN_AGE, Retention.MAX_AGE).orElse(usual.age()));
+          query.count("items").orElse(defaults.items()),
+          query.number("bytes").orElse(defaults.bytes()),
+          query.time("age", Retention.MIN_AGE, Retention.MAX_AGE).orElse(defaults.age()));
     } catch (IllegalArgumentException outOfRange) {
       throw new Problem.Refusal(400, String.valueOf(outOfRange.getMessage()));
     }

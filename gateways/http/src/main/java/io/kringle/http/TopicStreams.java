@@ -40,7 +40,7 @@ final class TopicStreams {
   }
 
   CompletionStage<Response> open(Request request, String topic) {
-    StreamRequest options = StreamRequest.of(request, config);
+    SubscriptionQuery options = SubscriptionQuery.of(request, config);
     StreamSlots.Slot slot = slots.take();
     EventQueue events = new EventQueue(2 * config.eventBuffer() + OTHERS);
     EventSubscriber subscriber =
@@ -137,7 +137,7 @@ final class TopicStreams {
     }
     UnacknowledgedMessages unacknowledged = stream.unacknowledged();
     int done =
-        one.map(text -> unacknowledged.acknowledge(StreamRequest.number(text, "message", 1)))
+        one.map(text -> unacknowledged.acknowledge(SubscriptionQuery.number(text, "message", 1)))
             .or(() -> all.map(text -> unacknowledged.acknowledgeUpTo(number(text))))
             .orElse(0);
     return CompletableFuture.completedFuture(
@@ -145,7 +145,7 @@ final class TopicStreams {
   }
 
   private static long number(String upTo) {
-    return StreamRequest.number(upTo, "upto", 1);
+    return SubscriptionQuery.number(upTo, "upto", 1);
   }
 
   /** How many streams are open. */

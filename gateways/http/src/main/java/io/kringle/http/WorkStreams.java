@@ -47,7 +47,7 @@ final class WorkStreams {
   /** By their names. Guarded by this. */
   private final Map<String, Served> served = new HashMap<>();
 
-  private record Served(ClientWork requests, ServingOptions terms, Registration registration) {}
+  private record Served(WorkDispatcher requests, ServingOptions terms, Registration registration) {}
 
   /**
    * The work of a node.
@@ -74,7 +74,7 @@ final class WorkStreams {
     return open(
         request,
         (events, concurrency) -> {
-          ClientWork.Offer offer = serve(service, terms, events, concurrency, confirms);
+          WorkDispatcher.Worker offer = serve(service, terms, events, concurrency, confirms);
           return new Begun(service, offer, answers, () -> leave(service, offer));
         });
   }
@@ -86,8 +86,8 @@ final class WorkStreams {
     return open(
         request,
         (events, concurrency) -> {
-          ClientWork work = new ClientWork();
-          ClientWork.Offer offer = work.new Offer(events, concurrency, confirms);
+          WorkDispatcher work = new WorkDispatcher();
+          WorkDispatcher.Worker offer = work.new Worker(events, concurrency, confirms);
           work.add(offer);
           Registration registration =
               tasks
@@ -110,9 +110,9 @@ final class WorkStreams {
    * the client has a free slot again: until then the node starts no task in its place.
    */
   private static CompletionStage<Optional<?>> attempt(
-      ClientWork work, byte[] body, TaskContext run) {
-    ClientWork.Answer answer =
-        work.ask(
+      WorkDispatcher work, byte[] body, TaskContext run) {
+    WorkDispatcher.Result answer =
+        work.submit(
             number -> EventText.task(number, body, run),
             TaskOptions.MAX_DURATION,
             TaskOptions.MAX_DURATION);
@@ -140,11 +140,12 @@ final class WorkStreams {
   }
 
   /** What a stream does, and what has it get no further work. */
-  private record Begun(String name, ClientWork.Offer offer, BodyReader answers, Runnable retire) {
+  private record Begun(
+      String name, WorkDispatcher.Worker offer, BodyReader answers, Runnable retire) {
     /** A client that hands work back gets no more, or the same would come again for ever. */
     boolean handBack(long request) {
       retire.run();
-      return offer.refuse(request, UnfinishedException.notStarted("its client handed it back"));
+      return offer.fail(request, UnfinishedException.notStarted("its client handed it back"));
     }
   }
 
@@ -161,7 +162,7 @@ final class WorkStreams {
     }
     StreamSlots.Slot slot = slots.take();
     String name = UUID.randomUUID().toString();
-    EventQueue events = new EventQueue(ClientWork.maxEvents(concurrency));
+    EventQueue events = new EventQueue(WorkDispatcher.maxEvents(concurrency));
     Begun begun;
     try {
       begun = beginning.begin(events, concurrency);
@@ -179,11 +180,11 @@ final class WorkStreams {
               slot.release();
               open.remove(name);
               begun.retire().run();
-              begun.offer().lose();
+              begun.offer().disconnect();
             }));
   }
 
-  private synchronized ClientWork.Offer serve(
+  private synchronized WorkDispatcher.Worker serve(
       String service, ServingOptions terms, EventQueue events, int concurrency, boolean confirms) {
     Served here = served.get(service);
     if (here != null && !here.terms().equals(terms)) {
@@ -192,8 +193,8 @@ final class WorkStreams {
               + service
               + "' here on other terms: remembered, idempotent, needs and anywhere have to agree");
     }
-    ClientWork requests = here == null ? new ClientWork() : here.requests();
-    ClientWork.Offer offer = requests.new Offer(events, concurrency, confirms);
+    WorkDispatcher requests = here == null ? new WorkDispatcher() : here.requests();
+    WorkDispatcher.Worker offer = requests.new Worker(events, concurrency, confirms);
     requests.add(offer);
     if (here == null) {
       Registration registration =
@@ -207,16 +208,16 @@ final class WorkStreams {
 
   /** A request whose answer is remembered goes on without its caller, which may ask again. */
   private static CompletionStage<byte[]> ask(
-      ClientWork requests, ServingOptions terms, byte[] body, CallContext call) {
+      WorkDispatcher requests, ServingOptions terms, byte[] body, CallContext call) {
     Duration time = call.timeLeft().isZero() ? LONGEST : call.timeLeft();
     long until = System.nanoTime() + time.toNanos();
-    return requests.ask(
+    return requests.submit(
         number -> EventText.request(number, body, call, until),
         time,
         terms.keep().isPresent() ? time.plus(LONGEST) : time);
   }
 
-  private synchronized void leave(String service, ClientWork.Offer offer) {
+  private synchronized void leave(String service, WorkDispatcher.Worker offer) {
     Served here = served.get(service);
     if (here != null && here.requests().retire(offer)) {
       served.remove(service);
@@ -229,7 +230,7 @@ final class WorkStreams {
    * {@code ?returned} the request itself.
    */
   CompletionStage<Response> answer(Request request, String stream, String number) {
-    long asked = StreamRequest.number(number, "the request", 1);
+    long lookup = SubscriptionQuery.number(number, "the request", 1);
     boolean isFailed = request.query().flag("failed");
     boolean isReturned = request.query().flag("returned");
     Begun to = find(request, stream);
@@ -240,14 +241,14 @@ final class WorkStreams {
               boolean isTaken;
               if (isFailed) {
                 String reason = Utf8.decode(body).orElse("it failed");
-                isTaken = to.offer().refuse(asked, new ClientFailureException(reason));
+                isTaken = to.offer().fail(lookup, new ClientFailureException(reason));
               } else {
-                isTaken = isReturned ? to.handBack(asked) : to.offer().answer(asked, body);
+                isTaken = isReturned ? to.handBack(lookup) : to.offer().complete(lookup, body);
               }
               return CompletableFuture.completedFuture(
                   isTaken
                       ? Response.of(204)
-                      : Problem.of(404, "no caller waits for the answer to request " + asked)
+                      : Problem.of(404, "no caller waits for the answer to request " + lookup)
                           .response());
             });
   }
@@ -260,7 +261,7 @@ final class WorkStreams {
 
   private Begun find(Request request, String stream) {
     Begun begun = open.get(stream);
-    if (begun == null || request.caller().whyNotName(Role.WORK, begun.name()).isPresent()) {
+    if (begun == null || request.caller().nameDenial(Role.WORK, begun.name()).isPresent()) {
       throw new Problem.Refusal(404, "no such stream is open: " + stream);
     }
     return begun;

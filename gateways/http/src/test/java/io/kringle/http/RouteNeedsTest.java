@@ -122,7 +122,7 @@ class RouteNeedsTest {
   private static boolean isAllowed(Route route, Grant caller) {
     String path = route.path().toString().replaceAll("\\{[^}]+}", "a");
     try {
-      route.need().check(request(route, path, caller), route.path());
+      route.permission().check(request(route, path, caller), route.path());
       return true;
     } catch (Problem.Refusal refusal) {
       assertThat(refusal.response().status()).isEqualTo(403);
@@ -189,14 +189,14 @@ class RouteNeedsTest {
   void theRingsOwnRecordsAreForNoCaller() {
     for (Route route : RouteTable.ROWS) {
       String path =
-          switch (route.need().scope()) {
+          switch (route.permission().scope()) {
             case KEY -> route.path().toString().replace("{key...}", ".kringle/tokens/1");
             case QUERY -> route.path() + "?prefix=.kringle%2Ftokens";
             default -> "";
           };
       if (!path.isEmpty()) {
         Request request = request(route, path, Grant.OPEN);
-        assertThat(route.need().scope().whyNot(Grant.OPEN, Role.READ, request, route.path()))
+        assertThat(route.permission().scope().whyNot(Grant.OPEN, Role.READ, request, route.path()))
             .contains("keys that begin with .kringle/ are the ring's own");
       }
     }

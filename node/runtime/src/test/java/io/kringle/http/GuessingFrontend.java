@@ -30,7 +30,7 @@ public final class GuessingFrontend implements Frontend {
       throw new IllegalArgumentException(file + " is a directory");
     }
     for (int i = 0; i < 10; i++) {
-      Authenticator.of(context).judge("guess", InetAddress.getLoopbackAddress());
+      Authenticator.of(context).authenticate("guess", InetAddress.getLoopbackAddress());
     }
     return new Server() {
       @Override

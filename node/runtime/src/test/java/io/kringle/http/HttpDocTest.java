@@ -30,10 +30,10 @@ class HttpDocTest {
               .formatted(
                   route.method().name(),
                   route.path(),
-                  route.does(),
-                  route.need().isNothing()
+                  route.description(),
+                  route.permission().isNothing()
                       ? "no token"
-                      : route.need().roles().stream()
+                      : route.permission().roles().stream()
                           .map(role -> "`" + role + "`")
                           .collect(Collectors.joining(", ")),
                   route.parameters().stream()
@@ -71,10 +71,11 @@ class HttpDocTest {
             .map(heading -> "(#" + heading.replace(' ', '-') + ")")
             .toList();
     for (Route route : RouteTable.ROWS) {
-      int link = route.does().indexOf("(#");
+      int link = route.description().indexOf("(#");
       if (link >= 0) {
         assertThat(anchors)
-            .contains(route.does().substring(link, route.does().indexOf(')', link) + 1));
+            .contains(
+                route.description().substring(link, route.description().indexOf(')', link) + 1));
       }
     }
   }

@@ -168,7 +168,9 @@ class StreamLimitsTest {
                     "10m")));
     assertThat(limits.connections()).isEqualTo(5_007);
     assertThat(limits.idle()).isGreaterThan(Duration.ofMinutes(10));
-    assertThat(limits.answer()).isLessThan(limits.idle()).isGreaterThan(Duration.ofMinutes(10));
+    assertThat(limits.responseTimeout())
+        .isLessThan(limits.idle())
+        .isGreaterThan(Duration.ofMinutes(10));
 
     ServerLimits usual = limits(NodeConfig.defaults());
     assertThat(usual.connections()).isEqualTo(2_000);

@@ -12,7 +12,7 @@ import java.time.Duration;
  * @param idle a connection is closed after this time without a request, or without the client
  *     taking anything of an answer
  * @param body the time in which the body of a request has to come
- * @param answer the time that a handler has from the end of the request on
+ * @param response the time that a handler has from the end of the request on
  */
 public record ConnectionLimits(
-    int connections, Duration head, Duration idle, Duration body, Duration answer) {}
+    int connections, Duration head, Duration idle, Duration body, Duration response) {}

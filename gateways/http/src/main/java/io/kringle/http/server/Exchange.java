@@ -44,7 +44,7 @@ final class Exchange {
   private final HttpRequest head;
   private final Listener listener;
   private final IncomingBody body;
-  private Optional<Response> answer = Optional.empty();
+  private Optional<Response> response = Optional.empty();
   private Optional<StreamWriter> stream = Optional.empty();
   private boolean isLast;
   private boolean isSending;
@@ -65,22 +65,22 @@ final class Exchange {
   void begin(RequestHandler handler, InetAddress from) {
     Executor thread = channel.eventLoop();
     handler
-        .answer(head, body, thread, from)
+        .handle(head, body, thread, from)
         .whenComplete(
             (response, never) -> {
               if (channel.eventLoop().inEventLoop()) {
-                answer(response);
+                response(response);
               } else {
-                thread.execute(() -> answer(response));
+                thread.execute(() -> response(response));
               }
             });
   }
 
   /** Rejects the request without reading its body, and ends the connection. */
-  void refuse(Response response) {
+  void reject(Response response) {
     isLast = true;
-    body.breakOff("it is no request");
-    answer(response);
+    body.abort("it is no request");
+    response(response);
   }
 
   /** Takes a part of the request's body. */
@@ -90,20 +90,20 @@ final class Exchange {
   }
 
   /** Takes the answer. A second one is dropped: the first has said that the request is too late. */
-  void answer(Response response) {
-    if (isAborted || answer.isPresent()) {
+  void response(Response response) {
+    if (isAborted || this.response.isPresent()) {
       response.drop();
       return;
     }
-    answer = Optional.of(response);
+    this.response = Optional.of(response);
     sendIfDue();
   }
 
   private void sendIfDue() {
     boolean isDue = !body.isWorthWaitingFor(System.nanoTime(), limits.body());
-    if (answer.isPresent() && !isSending && isDue) {
+    if (response.isPresent() && !isSending && isDue) {
       isSending = true;
-      send(answer.get());
+      send(response.get());
     }
   }
 
@@ -164,7 +164,7 @@ final class Exchange {
   void endOfInput() {
     isLast = true;
     if (!body.isOver()) {
-      body.breakOff("the client has closed the connection");
+      body.abort("the client has closed the connection");
       sendIfDue();
     }
   }
@@ -190,7 +190,7 @@ final class Exchange {
   }
 
   /** The connection ends with this exchange. */
-  void beLast() {
+  void markLast() {
     isLast = true;
   }
 
@@ -198,13 +198,13 @@ final class Exchange {
   void tick(long now, RequestHandler handler) {
     if (isSending) {
       watchProgress(now);
-    } else if (answer.isEmpty() && body.isLate(now, limits.body())) {
+    } else if (response.isEmpty() && body.isLate(now, limits.body())) {
       body.fail("it was not sent within " + limits.body().toSeconds() + " s");
-    } else if (answer.isEmpty()
+    } else if (response.isEmpty()
         && body.isOver()
-        && now - body.lastPart() > limits.answer().toNanos()
+        && now - body.lastPart() > limits.response().toNanos()
         && handler.hasResponseTimeout(head)) {
-      answer(handler.late(head));
+      response(handler.timedOut(head));
     } else {
       sendIfDue();
     }
@@ -233,7 +233,7 @@ final class Exchange {
     if (stream.isPresent()) {
       stream.get().close();
     } else {
-      answer.ifPresent(Response::drop);
+      response.ifPresent(Response::drop);
     }
   }
 }

@@ -136,14 +136,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
     exchange = Optional.of(next);
     isOverCapacity = server.connections().isSaturated();
     if (isOverCapacity) {
-      next.beLast();
+      next.markLast();
     }
     if (head.decoderResult().isFailure()) {
       Throwable cause = head.decoderResult().cause();
-      next.refuse(handler.refuse(status(cause), String.valueOf(cause.getMessage())));
+      next.reject(handler.reject(status(cause), String.valueOf(cause.getMessage())));
     } else if (isOverCapacity && !handler.isProbe(head)) {
-      next.refuse(
-          handler.refuse(
+      next.reject(
+          handler.reject(
               503, limits.connections() + " requests are in progress; nothing was done"));
     } else {
       next.begin(handler, from);
@@ -237,7 +237,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
 
   private void endAfterAnswer() {
     isServerStopping = true;
-    exchange.ifPresentOrElse(Exchange::beLast, channel::close);
+    exchange.ifPresentOrElse(Exchange::markLast, channel::close);
   }
 
   /** Ends the connection at once. On any thread. */

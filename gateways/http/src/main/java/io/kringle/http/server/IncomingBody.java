@@ -28,7 +28,7 @@ import java.util.concurrent.CompletionStage;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class IncomingBody implements RequestBody {
   private static final long MAX_DISCARDED = 64L << 20;
-  private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long MAX_SILENCE_NANOS = Duration.ofSeconds(1).toNanos();
   private static final Reader NO_READER = part -> {};
 
   private final Channel channel;
@@ -109,7 +109,7 @@ final class IncomingBody implements RequestBody {
     lastPart = System.nanoTime();
     bytes += part.content().readableBytes();
     if (part.decoderResult().isFailure()) {
-      breakOff(String.valueOf(part.decoderResult().cause().getMessage()));
+      abort(String.valueOf(part.decoderResult().cause().getMessage()));
       return;
     }
     if (part.content().isReadable()) {
@@ -122,7 +122,7 @@ final class IncomingBody implements RequestBody {
   }
 
   /** Ends the reading, since nothing more can be understood. */
-  void breakOff(String reason) {
+  void abort(String reason) {
     isBroken = true;
     fail(reason);
   }
@@ -154,7 +154,7 @@ final class IncomingBody implements RequestBody {
         && !isBroken
         && !isAwaitingContinue
         && Math.max(bytes, length) <= MAX_DISCARDED
-        && now - lastPart <= PAUSE_NANOS
+        && now - lastPart <= MAX_SILENCE_NANOS
         && !isLate(now, limit);
   }
 }

@@ -57,8 +57,8 @@ public final class PemFiles {
     try {
       changed = changed();
       known = read();
-    } catch (IOException | GeneralSecurityException wrong) {
-      throw new IllegalArgumentException(explain(wrong), wrong);
+    } catch (IOException | GeneralSecurityException invalid) {
+      throw new IllegalArgumentException(explain(invalid), invalid);
     }
   }
 
@@ -70,16 +70,16 @@ public final class PemFiles {
         known = read();
         changed = now;
       }
-    } catch (IOException | GeneralSecurityException wrong) {
-      LOG.warn("HTTP goes on with the certificate that it has: {}", explain(wrong));
+    } catch (IOException | GeneralSecurityException invalid) {
+      LOG.warn("HTTP goes on with the certificate that it has: {}", explain(invalid));
     }
     return known;
   }
 
-  private String explain(Exception wrong) {
+  private String explain(Exception invalid) {
     return "%s and %s are no certificate and its key: %s"
         .formatted(
-            chain, key, wrong instanceof IOException ? wrong.toString() : wrong.getMessage());
+            chain, key, invalid instanceof IOException ? invalid.toString() : invalid.getMessage());
   }
 
   private List<FileTime> changed() throws IOException {

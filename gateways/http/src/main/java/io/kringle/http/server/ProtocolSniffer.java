@@ -18,12 +18,12 @@ import java.util.Optional;
  * wait for an answer in vain.
  */
 final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
-  private static final int MAX_SIZE = 16;
+  private static final int SNIFFED_BYTES = 16;
 
-  private final Optional<String> refusal;
+  private final Optional<String> rejection;
 
-  private ProtocolSniffer(Optional<String> refusal) {
-    this.refusal = refusal;
+  private ProtocolSniffer(Optional<String> rejection) {
+    this.rejection = rejection;
   }
 
   /** Lets text pass. */
@@ -32,19 +32,19 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
   }
 
   /** Refuses whatever comes, and says why. */
-  static ProtocolSniffer refusing(String reason) {
+  static ProtocolSniffer rejecting(String reason) {
     return new ProtocolSniffer(Optional.of(reason));
   }
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object message) {
     context.pipeline().remove(this);
-    if (message instanceof ByteBuf bytes && (refusal.isPresent() || !isText(bytes))) {
+    if (message instanceof ByteBuf bytes && (rejection.isPresent() || !isText(bytes))) {
       ReferenceCountUtil.release(message);
       HttpRequest none = new DefaultHttpRequest(HttpVersion.HTTP_1_0, HttpMethod.GET, "/");
       none.setDecoderResult(
           DecoderResult.failure(
-              new IllegalArgumentException(refusal.orElse("what was sent is not HTTP"))));
+              new IllegalArgumentException(rejection.orElse("what was sent is not HTTP"))));
       context.pipeline().context(HttpRequestDecoder.class).fireChannelRead(none);
     } else {
       context.fireChannelRead(message);
@@ -52,7 +52,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
   }
 
   private static boolean isText(ByteBuf bytes) {
-    int end = bytes.readerIndex() + Math.min(MAX_SIZE, bytes.readableBytes());
+    int end = bytes.readerIndex() + Math.min(SNIFFED_BYTES, bytes.readableBytes());
     for (int at = bytes.readerIndex(); at < end; at++) {
       byte next = bytes.getByte(at);
       if (next >= 0 && next < ' ' && next != '\r' && next != '\n' && next != '\t') {

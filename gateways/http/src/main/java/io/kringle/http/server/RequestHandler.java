@@ -14,20 +14,21 @@ public interface RequestHandler {
    * @param from the other end of the connection
    * @return completes with the answer, on any thread, and never fails
    */
-  CompletionStage<Response> answer(
+  CompletionStage<Response> handle(
       HttpRequest head, RequestBody body, Executor thread, InetAddress from);
 
   /** Returns whether a request is a health probe, which even a saturated server answers. */
   boolean isProbe(HttpRequest head);
 
   /** The answer to a request that the server rejects by itself; the connection ends with it. */
-  Response refuse(int status, String reason);
+  Response reject(int status, String reason);
 
   /**
-   * Returns whether a request gets {@link #late} at the timeout; if not, the handler must end it.
+   * Returns whether a request gets {@link #timedOut} at the timeout; if not, the handler must end
+   * it.
    */
   boolean hasResponseTimeout(HttpRequest head);
 
-  /** The answer to a request that {@link #answer} has not answered in time. */
-  Response late(HttpRequest head);
+  /** The answer to a request that {@link #handle} has not answered in time. */
+  Response timedOut(HttpRequest head);
 }

@@ -21,7 +21,7 @@ public final class Tls {
   private static final String[] VERSIONS = {"TLSv1.3", "TLSv1.2"};
 
   /** Between two looks whether there is a new certificate. */
-  private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long CHECK_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final PemFiles files;
 
@@ -29,7 +29,7 @@ public final class Tls {
   private HttpCertificate certificate;
 
   private SslContext context;
-  private long looked = System.nanoTime();
+  private long lastCheck = System.nanoTime();
 
   /**
    * TLS with the certificate of two files, which are looked at again for new connections, once a
@@ -58,8 +58,8 @@ public final class Tls {
 
   private synchronized SslContext current() {
     long now = System.nanoTime();
-    if (now - looked > PAUSE_NANOS) {
-      looked = now;
+    if (now - lastCheck > CHECK_INTERVAL_NANOS) {
+      lastCheck = now;
       HttpCertificate latest = files.latest();
       if (!latest.equals(certificate)) {
         certificate = latest;
@@ -82,7 +82,7 @@ public final class Tls {
     return new OptionalSslHandler(current()) {
       @Override
       protected ChannelHandler newNonSslHandler(ChannelHandlerContext context) {
-        return ProtocolSniffer.refusing("this port speaks TLS: the address begins with https://");
+        return ProtocolSniffer.rejecting("this port speaks TLS: the address begins with https://");
       }
     };
   }

@@ -69,7 +69,7 @@ final class TestServer implements RequestHandler, AutoCloseable {
   }
 
   @Override
-  public CompletionStage<Response> answer(
+  public CompletionStage<Response> handle(
       HttpRequest head, RequestBody body, Executor thread, InetAddress from) {
     StringBuilder request = new StringBuilder(head.uri());
     return body.read(part -> request.append(part.toString(ISO_8859_1)))
@@ -90,7 +90,7 @@ final class TestServer implements RequestHandler, AutoCloseable {
   }
 
   @Override
-  public Response refuse(int status, String reason) {
+  public Response reject(int status, String reason) {
     return Response.of(status);
   }
 
@@ -100,7 +100,7 @@ final class TestServer implements RequestHandler, AutoCloseable {
   }
 
   @Override
-  public Response late(HttpRequest head) {
+  public Response timedOut(HttpRequest head) {
     return Response.of(504);
   }
 

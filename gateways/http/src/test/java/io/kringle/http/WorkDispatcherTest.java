@@ -13,10 +13,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** What a client is told of requests, and of those that are over. */
-final class ClientWorkTest {
-  private final ClientWork work = new ClientWork();
-  private final EventQueue events = new EventQueue(ClientWork.maxEvents(1));
-  private final ClientWork.Offer client = work.new Offer(events, 1, false);
+final class WorkDispatcherTest {
+  private final WorkDispatcher work = new WorkDispatcher();
+  private final EventQueue events = new EventQueue(WorkDispatcher.maxEvents(1));
+  private final WorkDispatcher.Worker client = work.new Worker(events, 1, false);
 
   @BeforeEach
   void offer() {
@@ -24,7 +24,7 @@ final class ClientWorkTest {
   }
 
   private CompletableFuture<byte[]> ask() {
-    return work.ask(
+    return work.submit(
         number -> QueuedEvent.of(("request " + number).getBytes(UTF_8)),
         Duration.ofHours(1),
         Duration.ofHours(1));
@@ -48,8 +48,8 @@ final class ClientWorkTest {
     first.cancel(false);
 
     assertThat(read()).containsExactly("id: 1\nevent: over\ndata: {}\n\n", "request 2");
-    assertThat(client.answer(1, new byte[0])).isFalse();
-    assertThat(client.answer(2, new byte[0])).isTrue();
+    assertThat(client.complete(1, new byte[0])).isFalse();
+    assertThat(client.complete(2, new byte[0])).isTrue();
     assertThat(second).isCompleted();
     assertThat(read()).isEmpty();
   }
@@ -82,7 +82,7 @@ final class ClientWorkTest {
                     .getNow(false));
     assertThat(read()).containsExactly("request 1");
     assertThat(events.isOver()).isFalse();
-    assertThat(client.answer(1, new byte[0])).isTrue();
+    assertThat(client.complete(1, new byte[0])).isTrue();
     assertThat(begun).isCompleted();
     assertThat(events.isOver()).isTrue();
   }

@@ -18,15 +18,15 @@ import java.util.function.Predicate;
 
 /**
  * Work of this node that clients of its HTTP interface do: requests to a service, or the tasks of a
- * queue. Each client has an {@link Offer}. A request goes to the client that has the most room;
+ * queue. Each client has an {@link Worker}. A request goes to the client that has the most room;
  * while none has any, it waits. How many wait is bounded by the node, which takes or hands in no
  * more. A client is told when a request is over before it has answered. Thread-safe.
  */
-final class ClientWork {
+final class WorkDispatcher {
   /** The clients that take further requests. Guarded by this, as all that follows. */
-  private final Set<Offer> offers = new LinkedHashSet<>();
+  private final Set<Worker> workers = new LinkedHashSet<>();
 
-  private final Deque<Asked> waiting = new ArrayDeque<>();
+  private final Deque<Item> waiting = new ArrayDeque<>();
   private long last;
 
   /**
@@ -38,11 +38,11 @@ final class ClientWork {
   }
 
   /** The answer to a request. A caller that gives up cancels it. */
-  static final class Answer extends CompletableFuture<byte[]> {
+  static final class Result extends CompletableFuture<byte[]> {
     private final CompletableFuture<Void> released = new CompletableFuture<>();
 
     /** Guarded by the work. */
-    private boolean isHandedOut;
+    private boolean isDispatched;
 
     /** Completes when the request no longer occupies a slot of a client, or never will. */
     CompletionStage<Void> released() {
@@ -51,7 +51,7 @@ final class ClientWork {
   }
 
   /** A request that is to be answered, how a client is told of it, and its answer. */
-  private record Asked(long number, LongFunction<QueuedEvent> event, Answer answer) {
+  private record Item(long number, LongFunction<QueuedEvent> event, Result answer) {
     void fail(UnfinishedException why) {
       answer.completeExceptionally(why);
     }
@@ -61,56 +61,55 @@ final class ClientWork {
    * Has a client answer a request; fails with {@link UnfinishedException} if none does.
    *
    * @param event tells the client, by the number of the request
-   * @param toBegin how long it may wait for a client with room
-   * @param toEnd how long from now on the answer may take
+   * @param startTimeout how long it may wait for a client with room
+   * @param timeout how long from now on the answer may take
    */
-  Answer ask(LongFunction<QueuedEvent> event, Duration toBegin, Duration toEnd) {
-    Answer answer = new Answer();
-    var unused = answer.whenComplete((result, failure) -> releaseUnlessHandedOut(answer));
-    Asked asked;
+  Result submit(LongFunction<QueuedEvent> event, Duration startTimeout, Duration timeout) {
+    Result answer = new Result();
+    var unused = answer.whenComplete((result, failure) -> releaseUnlessDispatched(answer));
+    Item item;
     synchronized (this) {
-      if (offers.isEmpty()) {
+      if (workers.isEmpty()) {
         answer.completeExceptionally(noClient());
         return answer;
       }
       last++;
-      asked = new Asked(last, event, answer);
-      waiting.add(asked);
+      item = new Item(last, event, answer);
+      waiting.add(item);
     }
     dispatch();
-    unlessAnswered(asked, toBegin, () -> expire(asked));
-    unlessAnswered(
-        asked,
-        toEnd,
-        () -> asked.fail(UnfinishedException.lost("its client did not answer in time")));
+    onTimeout(item, startTimeout, () -> expire(item));
+    onTimeout(
+        item,
+        timeout,
+        () -> item.fail(UnfinishedException.lost("its client did not answer in time")));
     return answer;
   }
 
-  private void releaseUnlessHandedOut(Answer answer) {
+  private void releaseUnlessDispatched(Result answer) {
     synchronized (this) {
-      if (answer.isHandedOut) {
+      if (answer.isDispatched) {
         return;
       }
     }
     answer.released.complete(null);
   }
 
-  private static void unlessAnswered(Asked asked, Duration time, Runnable late) {
+  private static void onTimeout(Item item, Duration time, Runnable late) {
     var unused =
-        asked
-            .answer()
+        item.answer()
             .handle((answer, failure) -> (Runnable) () -> {})
             .completeOnTimeout(late, time.toMillis(), TimeUnit.MILLISECONDS)
             .thenAccept(Runnable::run);
   }
 
-  private void expire(Asked asked) {
+  private void expire(Item item) {
     synchronized (this) {
-      if (!waiting.remove(asked)) {
+      if (!waiting.remove(item)) {
         return;
       }
     }
-    asked.fail(UnfinishedException.notStarted("no client had room while the caller waited"));
+    item.fail(UnfinishedException.notStarted("no client had room while the caller waited"));
   }
 
   private static UnfinishedException noClient() {
@@ -118,9 +117,9 @@ final class ClientWork {
   }
 
   /** A client answers requests from now on. */
-  void add(Offer offer) {
+  void add(Worker worker) {
     synchronized (this) {
-      offers.add(offer);
+      workers.add(worker);
     }
     dispatch();
   }
@@ -130,18 +129,18 @@ final class ClientWork {
    *
    * @return whether it was the last one, until this call
    */
-  boolean retire(Offer offer) {
+  boolean retire(Worker worker) {
     boolean isLast;
-    List<Asked> stranded = List.of();
+    List<Item> stranded = List.of();
     synchronized (this) {
-      isLast = offers.remove(offer) && offers.isEmpty();
+      isLast = workers.remove(worker) && workers.isEmpty();
       if (isLast) {
         stranded = List.copyOf(waiting);
         waiting.clear();
       }
     }
-    stranded.forEach(asked -> asked.fail(noClient()));
-    offer.endIfDone();
+    stranded.forEach(item -> item.fail(noClient()));
+    worker.endIfDone();
     return isLast;
   }
 
@@ -155,29 +154,29 @@ final class ClientWork {
   }
 
   private synchronized Optional<Runnable> next() {
-    waiting.removeIf(asked -> asked.answer().isDone());
-    Optional<Offer> free =
-        offers.stream()
-            .filter(offer -> offer.room() > 0)
-            .reduce((one, other) -> other.room() > one.room() ? other : one);
+    waiting.removeIf(item -> item.answer().isDone());
+    Optional<Worker> free =
+        workers.stream()
+            .filter(worker -> worker.freeSlots() > 0)
+            .reduce((one, other) -> other.freeSlots() > one.freeSlots() ? other : one);
     if (waiting.isEmpty() || free.isEmpty()) {
       return Optional.empty();
     }
-    Asked asked = waiting.remove();
-    Offer to = free.get();
-    asked.answer().isHandedOut = true;
-    to.unanswered.put(asked.number(), asked.answer());
-    return Optional.of(() -> to.hand(asked));
+    Item item = waiting.remove();
+    Worker to = free.get();
+    item.answer().isDispatched = true;
+    to.unanswered.put(item.number(), item.answer());
+    return Optional.of(() -> to.deliver(item));
   }
 
   /** What a client has to answer over one stream. */
-  final class Offer {
+  final class Worker {
     private final EventQueue events;
     private final int concurrency;
     private final boolean confirms;
 
     /** Guarded by the work. */
-    private final Map<Long, Answer> unanswered = new LinkedHashMap<>();
+    private final Map<Long, Result> unanswered = new LinkedHashMap<>();
 
     /**
      * A client that answers up to {@code atOnce} requests at a time.
@@ -185,26 +184,26 @@ final class ClientWork {
      * @param events takes {@link #maxEvents} at least
      * @param confirms whether a request that is over occupies its slot until the client answers it
      */
-    Offer(EventQueue events, int concurrency, boolean confirms) {
+    Worker(EventQueue events, int concurrency, boolean confirms) {
       this.confirms = confirms;
       this.events = events;
       this.concurrency = concurrency;
     }
 
-    private int room() {
+    private int freeSlots() {
       return concurrency - unanswered.size();
     }
 
-    private void hand(Asked asked) {
-      QueuedEvent event = asked.event().apply(asked.number());
+    private void deliver(Item item) {
+      QueuedEvent event = item.event().apply(item.number());
       events.offer(event);
       // Not before the event is in the queue: that the request is over has to come after it.
-      var unused = asked.answer().whenComplete((answer, failure) -> over(asked.number(), event));
+      var unused = item.answer().whenComplete((answer, failure) -> over(item.number(), event));
     }
 
     /** A request has ended, and unless that was by this client, it need not go on. */
     private void over(long request, QueuedEvent event) {
-      if (isUnanswered(request)) {
+      if (isInFlight(request)) {
         boolean isDelivered = !events.remove(event);
         if (isDelivered) {
           events.offer(EventText.over(request));
@@ -215,15 +214,15 @@ final class ClientWork {
       }
     }
 
-    private boolean isUnanswered(long request) {
-      synchronized (ClientWork.this) {
+    private boolean isInFlight(long request) {
+      synchronized (WorkDispatcher.this) {
         return unanswered.containsKey(request);
       }
     }
 
     private void endIfDone() {
-      synchronized (ClientWork.this) {
-        if (offers.contains(this) || !unanswered.isEmpty()) {
+      synchronized (WorkDispatcher.this) {
+        if (workers.contains(this) || !unanswered.isEmpty()) {
           return;
         }
       }
@@ -231,18 +230,18 @@ final class ClientWork {
     }
 
     /** Takes an answer; false if that request is not, or no more, to be answered here. */
-    boolean answer(long request, byte[] answer) {
-      return settle(request, asked -> asked.complete(answer));
+    boolean complete(long request, byte[] answer) {
+      return settle(request, item -> item.complete(answer));
     }
 
     /** Takes the reason why a request was not handled; as above. */
-    boolean refuse(long request, RuntimeException reason) {
-      return settle(request, asked -> asked.completeExceptionally(reason));
+    boolean fail(long request, RuntimeException reason) {
+      return settle(request, item -> item.completeExceptionally(reason));
     }
 
     /** Frees the slot of a request; returns whether {@code complete} has decided its outcome. */
-    private boolean settle(long request, Predicate<Answer> complete) {
-      Optional<Answer> taken = remove(request);
+    private boolean settle(long request, Predicate<Result> complete) {
+      Optional<Result> taken = remove(request);
       dispatch();
       boolean isCompleted = taken.filter(complete).isPresent();
       taken.ifPresent(answer -> answer.released.complete(null));
@@ -250,16 +249,16 @@ final class ClientWork {
       return isCompleted;
     }
 
-    private Optional<Answer> remove(long request) {
-      synchronized (ClientWork.this) {
+    private Optional<Result> remove(long request) {
+      synchronized (WorkDispatcher.this) {
         return Optional.ofNullable(unanswered.remove(request));
       }
     }
 
     /** The client has gone, and may have handled whatever it had to answer. */
-    void lose() {
-      Map<Long, Answer> all;
-      synchronized (ClientWork.this) {
+    void disconnect() {
+      Map<Long, Result> all;
+      synchronized (WorkDispatcher.this) {
         all = new LinkedHashMap<>(unanswered);
         unanswered.clear();
       }

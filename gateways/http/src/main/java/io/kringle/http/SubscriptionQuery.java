@@ -17,14 +17,14 @@ import java.util.Optional;
  * @param takesAnycasts whether the stream accepts anycasts
  * @param isAcknowledged whether the client acknowledges messages
  */
-record StreamRequest(
+record SubscriptionQuery(
     SubscribeOptions subscribe,
     Optional<String> group,
     GroupOptions join,
     boolean takesAnycasts,
     boolean isAcknowledged) {
   /** Reads the query, and {@code Last-Event-ID}. */
-  static StreamRequest of(Request request, GatewaySettings config) {
+  static SubscriptionQuery of(Request request, GatewaySettings config) {
     Parameters query = request.query();
     Optional<String> group = query.text("group");
     Optional<String> durable = query.text("durable");
@@ -47,12 +47,12 @@ record StreamRequest(
     // the subscription counts, and Last-Event-ID does not.
     Start start = isAcknowledged ? from(query) : start(request);
     try {
-      SubscribeOptions usual = SubscribeOptions.DEFAULT.from(start);
-      return new StreamRequest(
-          durable.map(usual::durable).orElse(usual),
+      SubscribeOptions defaults = SubscribeOptions.DEFAULT.from(start);
+      return new SubscriptionQuery(
+          durable.map(defaults::durable).orElse(defaults),
           group,
           join(query, start, config),
-          query.text("accept").map(StreamRequest::isAnycast).orElse(false),
+          query.text("accept").map(SubscriptionQuery::isAnycast).orElse(false),
           isAcknowledged);
     } catch (IllegalArgumentException outOfRange) {
       throw new Problem.Refusal(400, String.valueOf(outOfRange.getMessage()));
@@ -67,16 +67,16 @@ record StreamRequest(
   }
 
   private static GroupOptions join(Parameters query, Start start, GatewaySettings config) {
-    GroupOptions usual = GroupOptions.DEFAULT;
+    GroupOptions defaults = GroupOptions.DEFAULT;
     GroupOptions here =
-        usual.from(start).concurrency(Math.min(usual.concurrency(), config.eventBuffer()));
+        defaults.from(start).concurrency(Math.min(defaults.concurrency(), config.eventBuffer()));
     Optional<Duration> within =
         query.time("ack-timeout", GroupOptions.MIN_ACK_TIMEOUT, GroupOptions.MAX_ACK_TIMEOUT);
     Optional<Duration> pause =
         query.time("retry-delay", GroupOptions.MIN_RETRY_DELAY, GroupOptions.MAX_RETRY_DELAY);
-    return here.ackTimeout(within.orElse(usual.ackTimeout()))
-        .retryDelay(pause.orElse(usual.retryDelay()))
-        .maxAttempts(query.count("max-attempts").orElse(usual.maxAttempts()));
+    return here.ackTimeout(within.orElse(defaults.ackTimeout()))
+        .retryDelay(pause.orElse(defaults.retryDelay()))
+        .maxAttempts(query.count("max-attempts").orElse(defaults.maxAttempts()));
   }
 
   private static Start start(Request request) {
