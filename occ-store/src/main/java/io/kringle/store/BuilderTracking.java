@@ -21,15 +21,15 @@ final class BuilderTracking extends BeanDeserializerModifier {
 
   @Override
   public JsonDeserializer<?> modifyDeserializer(
-      DeserializationConfig config, BeanDescription type, JsonDeserializer<?> usual) {
-    return usual instanceof BuilderBasedDeserializer building ? new Tracked(building) : usual;
+      DeserializationConfig config, BeanDescription type, JsonDeserializer<?> defaults) {
+    return defaults instanceof BuilderBasedDeserializer building ? new Tracked(building) : defaults;
   }
 
   private static final class Tracked extends BuilderBasedDeserializer {
     private static final long serialVersionUID = 1;
 
-    Tracked(BuilderBasedDeserializer usual) {
-      super(usual);
+    Tracked(BuilderBasedDeserializer defaults) {
+      super(defaults);
     }
 
     @Override

@@ -43,7 +43,7 @@ public final class Entities<T> {
   public void update(
       String key,
       UnaryOperator<Optional<T>> change,
-      Function<KeyValues.Resolver, KeyValues.LaterResolver> where,
+      Function<KeyValues.Resolver, KeyValues.AsyncResolver> where,
       UpdateOptions options,
       Consumer<Result<Entity<T>>> done) {
     store.update(

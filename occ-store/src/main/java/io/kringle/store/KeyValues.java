@@ -92,7 +92,7 @@ public interface KeyValues {
    */
   default void update(
       String key, Resolver resolver, UpdateOptions options, Consumer<Result<Updated>> done) {
-    update(key, LaterResolver.inTheStep(resolver), options, done);
+    update(key, AsyncResolver.inTheStep(resolver), options, done);
   }
 
   /**
@@ -101,7 +101,7 @@ public interface KeyValues {
    * written; what it makes afterwards is ignored.
    */
   void update(
-      String key, LaterResolver resolver, UpdateOptions options, Consumer<Result<Updated>> done);
+      String key, AsyncResolver resolver, UpdateOptions options, Consumer<Result<Updated>> done);
 
   /**
    * Reads some of the keys that have a value, in the order of their ids. A walk over all of them
@@ -150,7 +150,7 @@ public interface KeyValues {
 
   /** Makes a new value from the current one, in the same step or in a later one. */
   @FunctionalInterface
-  interface LaterResolver {
+  interface AsyncResolver {
     /**
      * Makes it.
      *
@@ -160,7 +160,7 @@ public interface KeyValues {
     void resolve(Entry current, Consumer<Result<Optional<Bytes>>> done);
 
     /** One that is asked in the step. What it throws is {@code REFUSED}. */
-    static LaterResolver inTheStep(Resolver resolver) {
+    static AsyncResolver inTheStep(Resolver resolver) {
       return (current, done) -> done.accept(resolver.result(current));
     }
   }

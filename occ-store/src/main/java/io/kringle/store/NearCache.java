@@ -40,7 +40,7 @@ import java.util.function.IntFunction;
  * nothing newer since. A write that failed, or has an unknown outcome, changes no entry.
  */
 public final class NearCache implements KeyValues {
-  private static final long WATCH_AGAIN = Duration.ofSeconds(1).toNanos();
+  private static final long WATCH_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final World world;
   private final KeyValues store;
@@ -48,14 +48,14 @@ public final class NearCache implements KeyValues {
   private final CachedEntries entries;
 
   /** Keys that are being read or written: as many as the store takes at a time. */
-  private final Map<String, UnderWay> inFlight = new HashMap<>();
+  private final Map<String, InFlight> inFlight = new HashMap<>();
 
   private Optional<Watch> watch = Optional.empty();
   private boolean isClosed;
   private long watchAgainAt;
 
   /** Reads and writes of one key, and what was heard of it meanwhile. */
-  private static final class UnderWay {
+  private static final class InFlight {
     int count;
     long newest;
     boolean isVoid;
@@ -74,10 +74,10 @@ public final class NearCache implements KeyValues {
   /** The watch may be refused for a while; until there is one, nothing is held. */
   private void ensureWatch() {
     if (watch.isEmpty() && !isClosed && world.now() >= watchAgainAt) {
-      watchAgainAt = world.now() + WATCH_AGAIN;
+      watchAgainAt = world.now() + WATCH_RETRY_NANOS;
       WatchListener listener =
           (events, taken) -> {
-            told(events);
+            onEvents(events);
             taken.run();
           };
       watch =
@@ -87,10 +87,10 @@ public final class NearCache implements KeyValues {
     }
   }
 
-  private void told(List<WatchEvent> events) {
+  private void onEvents(List<WatchEvent> events) {
     for (WatchEvent event : events) {
       if (event instanceof WatchEvent.Changed changed) {
-        heard(changed.key(), changed.version());
+        onVersion(changed.key(), changed.version());
       } else if (event instanceof WatchEvent.Reset reset) {
         reset(reset.arc());
       }
@@ -98,7 +98,7 @@ public final class NearCache implements KeyValues {
   }
 
   /** There is a version of a key. */
-  private void heard(String key, long version) {
+  private void onVersion(String key, long version) {
     entries.dropOlder(key, version);
     Optional.ofNullable(inFlight.get(key))
         .ifPresent(some -> some.newest = Math.max(some.newest, version));
@@ -210,7 +210,7 @@ public final class NearCache implements KeyValues {
 
   @Override
   public void update(
-      String key, LaterResolver resolver, UpdateOptions how, Consumer<Result<Updated>> done) {
+      String key, AsyncResolver resolver, UpdateOptions how, Consumer<Result<Updated>> done) {
     Consumer<Optional<Entry>> end = begin(key);
     store.update(
         key,
@@ -237,7 +237,7 @@ public final class NearCache implements KeyValues {
     boolean isWatched =
         key.startsWith(options.prefix())
             && watch.filter(open -> open.asOf(key).isPresent()).isPresent();
-    UnderWay some = inFlight.computeIfAbsent(key, each -> new UnderWay());
+    InFlight some = inFlight.computeIfAbsent(key, each -> new InFlight());
     some.count++;
     return outcome -> {
       some.count--;
@@ -248,9 +248,9 @@ public final class NearCache implements KeyValues {
     };
   }
 
-  private void learn(Entry entry, UnderWay some, boolean isWatched) {
+  private void learn(Entry entry, InFlight some, boolean isWatched) {
     boolean isNewest = entry.version() >= some.newest;
-    heard(entry.key(), entry.version());
+    onVersion(entry.key(), entry.version());
     boolean isHeld = entries.hasAtLeast(entry.key(), entry.version());
     if (isWatched && isNewest && !some.isVoid && !isHeld) {
       entries.put(entry);

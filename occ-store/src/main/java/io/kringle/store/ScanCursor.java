@@ -14,7 +14,7 @@ import java.util.Optional;
  * alphabet of Base64 for addresses (RFC 4648, section 5).
  */
 final class ScanCursor {
-  private static final int LONGEST = 4 * (Id.BYTES + Names.MAX_BYTES) / 3 + 1;
+  private static final int MAX_LENGTH = 4 * (Id.BYTES + Names.MAX_BYTES) / 3 + 1;
 
   private ScanCursor() {}
 
@@ -27,7 +27,7 @@ final class ScanCursor {
 
   /** The place; empty if the text is none that {@link #write} has made. */
   static Optional<Scan.Position> parse(String text) {
-    if (text.length() > LONGEST) {
+    if (text.length() > MAX_LENGTH) {
       return Optional.empty();
     }
     try {

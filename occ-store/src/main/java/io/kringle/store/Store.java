@@ -137,7 +137,7 @@ public final class Store implements KeyValues {
 
   @Override
   public void update(
-      String key, LaterResolver resolver, UpdateOptions options, Consumer<Result<Updated>> done) {
+      String key, AsyncResolver resolver, UpdateOptions options, Consumer<Result<Updated>> done) {
     if (!passes(tooManyUpdates(), done)) {
       return;
     }
@@ -158,10 +158,10 @@ public final class Store implements KeyValues {
   }
 
   /** Whether nothing is wrong; otherwise the caller is told in a step of its own. */
-  private <T> boolean passes(Optional<Failure> wrong, Consumer<Result<T>> done) {
-    wrong.ifPresent(
+  private <T> boolean passes(Optional<Failure> violation, Consumer<Result<T>> done) {
+    violation.ifPresent(
         failure -> world.after(Duration.ZERO, () -> done.accept(Result.failed(failure))));
-    return wrong.isEmpty();
+    return violation.isEmpty();
   }
 
   static Entry entry(String key, Versioned found) {

@@ -10,8 +10,8 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.ring.Timer;
+import io.kringle.store.KeyValues.AsyncResolver;
 import io.kringle.store.KeyValues.Entry;
-import io.kringle.store.KeyValues.LaterResolver;
 import io.kringle.store.KeyValues.Updated;
 import java.time.Duration;
 import java.util.Optional;
@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 final class Update {
   private final Store store;
   private final String key;
-  private final LaterResolver resolver;
+  private final AsyncResolver resolver;
   private final UpdateOptions options;
   private final Consumer<Result<Updated>> done;
   private final BackOff backOff;
@@ -37,7 +37,7 @@ final class Update {
   Update(
       Store store,
       String key,
-      LaterResolver resolver,
+      AsyncResolver resolver,
       UpdateOptions options,
       Consumer<Result<Updated>> done) {
     this.store = store;

@@ -35,7 +35,7 @@ final class EntitiesTest {
     return fixture.await(
         done ->
             accounts.update(
-                "k", change, KeyValues.LaterResolver::inTheStep, UpdateOptions.DEFAULT, done));
+                "k", change, KeyValues.AsyncResolver::inTheStep, UpdateOptions.DEFAULT, done));
   }
 
   @Test

@@ -24,7 +24,7 @@ public interface TopicOperations {
   int MAX_MESSAGE_BYTES = KringleTopics.MAX_MESSAGE_BYTES;
 
   /** The most characters that the key of a message has. */
-  int MAX_KEY = 256;
+  int MAX_KEY_LENGTH = 256;
 
   /**
    * Subscribes. Once {@code done} has been told so, no message is missed that is published
@@ -51,14 +51,14 @@ public interface TopicOperations {
    *
    * @param done when that is decided; or {@code UNAVAILABLE}
    */
-  void retain(String topic, Retention retention, Consumer<Result<Retention>> done);
+  void setRetention(String topic, Retention retention, Consumer<Result<Retention>> done);
 
   /**
    * Forgets a durable subscription, with its place; its current holder is told that it has ended.
    *
    * @param done whether there was one; or {@code UNAVAILABLE}, {@code OUTCOME_UNKNOWN}
    */
-  void forget(String topic, String name, Consumer<Result<Boolean>> done);
+  void deleteSubscription(String topic, String name, Consumer<Result<Boolean>> done);
 
   /**
    * Publishes to all, up to {@link #MAX_MESSAGE_BYTES}. What is too large for one item of the
@@ -78,7 +78,7 @@ public interface TopicOperations {
    * then {@code done} is told the number of that, and nothing is compared. A message's key is known
    * as long as it is among the topic's last 1 024, and kept.
    *
-   * @param once the key, if the message has one: 1 to {@value #MAX_KEY} characters
+   * @param once the key, if the message has one: 1 to {@value #MAX_KEY_LENGTH} characters
    * @param done as above; or {@code INVALID}
    */
   void publish(
@@ -166,7 +166,7 @@ public interface TopicOperations {
      * @param handled told in a step of the node whether it is handled: this acknowledges it, or
      *     gives it back; the first word counts
      */
-    void handed(Event event, Consumer<Boolean> handled);
+    void deliver(Event event, Consumer<Boolean> handled);
   }
 
   /** Being a member of a group. */

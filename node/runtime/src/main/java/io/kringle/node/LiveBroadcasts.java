@@ -4,7 +4,7 @@ import io.kringle.BroadcastMessage;
 import io.kringle.BroadcastReach;
 import io.kringle.KringleBroadcasts;
 import io.kringle.Registration;
-import io.kringle.pubsub.Broadcasting;
+import io.kringle.pubsub.BroadcastOperations;
 import io.kringle.ring.Bytes;
 import java.time.Duration;
 import java.util.List;
@@ -88,7 +88,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
     stack.broadcasts().listen(this::heard);
   }
 
-  private void heard(Broadcasting.Heard heard) {
+  private void heard(BroadcastOperations.Received heard) {
     if (listeners.all.isEmpty()) {
       return;
     }

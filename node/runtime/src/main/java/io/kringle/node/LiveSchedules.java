@@ -41,7 +41,7 @@ final class LiveSchedules<T> implements KringleSchedules<T> {
 
   @Override
   public CompletionStage<List<ScheduleStatus>> list() {
-    return calls.ask((stack, done) -> stack.tasks().schedules().all(queue, done));
+    return calls.ask((stack, done) -> stack.tasks().schedules().list(queue, done));
   }
 
   @Override

@@ -183,7 +183,7 @@ final class LiveStore implements KringleStore {
    *
    * @param details takes the exception if the resolver throws
    */
-  KeyValues.LaterResolver elsewhere(
+  KeyValues.AsyncResolver elsewhere(
       ProtocolStack stack, KeyValues.Resolver resolver, FailureDetails details) {
     return (current, done) ->
         handlers.run(

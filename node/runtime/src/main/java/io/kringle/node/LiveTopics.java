@@ -149,7 +149,7 @@ final class LiveTopics implements KringleTopics {
 
   /** Returns a key that is not too long. */
   private static String shortened(String key) {
-    return key.length() <= TopicOperations.MAX_KEY ? key : Id.ofKey(key).toString();
+    return key.length() <= TopicOperations.MAX_KEY_LENGTH ? key : Id.ofKey(key).toString();
   }
 
   @Override
@@ -185,14 +185,14 @@ final class LiveTopics implements KringleTopics {
   public CompletionStage<Retention> setRetention(String topic, Retention retention) {
     Checks.topic(topic);
     Objects.requireNonNull(retention, "the retention is null");
-    return calls.ask((stack, done) -> stack.topics().retain(topic, retention, done));
+    return calls.ask((stack, done) -> stack.topics().setRetention(topic, retention, done));
   }
 
   @Override
   public CompletionStage<Boolean> deleteSubscription(String topic, String name) {
     Checks.topic(topic);
     Objects.requireNonNull(name, "the name is null");
-    return calls.ask((stack, done) -> stack.topics().forget(topic, name, done));
+    return calls.ask((stack, done) -> stack.topics().deleteSubscription(topic, name, done));
   }
 
   /**
@@ -220,10 +220,10 @@ final class LiveTopics implements KringleTopics {
 
   private static ManycastReplies replies(ManycastResult acceptors) {
     return new ManycastReplies(
-        acceptors.wanted(),
+        acceptors.requested(),
         acceptors.replies().stream().map(Bytes::array).toList(),
         acceptors.refused(),
         acceptors.unknown(),
-        acceptors.askedAll());
+        acceptors.exhausted());
   }
 }

@@ -5,8 +5,8 @@ import io.kringle.NearCacheOptions;
 import io.kringle.RecoveryConsent;
 import io.kringle.calls.IdempotencyStore;
 import io.kringle.calls.RingIdempotencyStore;
+import io.kringle.pubsub.BroadcastOperations;
 import io.kringle.pubsub.BroadcastStats;
-import io.kringle.pubsub.Broadcasting;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
@@ -355,7 +355,7 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
-  public Broadcasting broadcasts() {
+  public BroadcastOperations broadcasts() {
     return broadcasts;
   }
 
@@ -479,10 +479,10 @@ public final class NodeStack implements ProtocolStack {
 
   private static void add(BroadcastStats stats, MetricsSnapshot metrics) {
     metrics
-        .counter("broadcast.heard", stats.heard())
-        .counter("broadcast.passed.on", stats.passedOn())
-        .counter("broadcast.repeated", stats.repeated())
-        .counter("broadcast.turned.away", stats.turnedAway());
+        .counter("broadcast.heard", stats.received())
+        .counter("broadcast.passed.on", stats.forwarded())
+        .counter("broadcast.repeated", stats.duplicates())
+        .counter("broadcast.turned.away", stats.dropped());
   }
 
   /**

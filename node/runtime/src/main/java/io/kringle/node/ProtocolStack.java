@@ -4,7 +4,7 @@ import io.kringle.Health;
 import io.kringle.NearCacheOptions;
 import io.kringle.RecoveryConsent;
 import io.kringle.calls.IdempotencyStore;
-import io.kringle.pubsub.Broadcasting;
+import io.kringle.pubsub.BroadcastOperations;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
@@ -105,7 +105,7 @@ public interface ProtocolStack extends Inbound {
   TopicOperations topics();
 
   /** Returns the broadcasts. */
-  Broadcasting broadcasts();
+  BroadcastOperations broadcasts();
 
   /** Returns the task queues. */
   TaskQueues tasks();

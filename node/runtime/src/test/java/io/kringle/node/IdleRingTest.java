@@ -200,7 +200,7 @@ final class IdleRingTest {
     Map<String, Double> overlay = overlay(SETTLING, IDLE);
     Map<String, Double> used = used(SETTLING, IDLE);
     Map<String, Double> ofTrees = new TreeMap<>(used);
-    ofTrees.keySet().retainAll(List.of("Beat", "Refresh"));
+    ofTrees.keySet().retainAll(List.of("ParentHeartbeat", "Refresh"));
 
     assertThat(ofTrees).hasSize(2);
     assertThat(sum(used) - sum(ofTrees)).as(used.toString()).isLessThan(sum(overlay) * 1.2);

@@ -54,7 +54,7 @@ class MessageRolesTest {
   void theAnswerToABroadcastIsNoMessageByItself() {
     // Reached: sent twice it ended the process.
     byte[] frame = HexFormat.of().parseHex("e70100010000");
-    assertThat(codec.decode(frame)).isEqualTo(new RingWideMessage.Reached(0, true, 0));
+    assertThat(codec.decode(frame)).isEqualTo(new RingWideMessage.BroadcastResponse(0, true, 0));
     assertThatThrownBy(() -> codec.decodeSent(frame, 0, frame.length))
         .isInstanceOf(MalformedMessageException.class)
         .hasMessage("Reached is not a message by itself");

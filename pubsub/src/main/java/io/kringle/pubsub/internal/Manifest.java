@@ -22,7 +22,7 @@ public record Manifest(int size, List<Long> chunks) {
   public static final int CHUNK_BYTES = 512 << 10;
 
   /** With this each begins, and no message that is whole: one that would, travels in pieces. */
-  private static final byte[] MARK = "\0kringle:pieces\0".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] MAGIC = "\0kringle:pieces\0".getBytes(StandardCharsets.US_ASCII);
 
   /** Copies the list. */
   public Manifest {
@@ -30,13 +30,13 @@ public record Manifest(int size, List<Long> chunks) {
   }
 
   /** Whether it begins as a manifest does, so that it is not to be published whole. */
-  public static boolean isMarked(Bytes payload) {
-    return payload.size() >= MARK.length
-        && Arrays.equals(payload.array(), 0, MARK.length, MARK, 0, MARK.length);
+  public static boolean hasMagic(Bytes payload) {
+    return payload.size() >= MAGIC.length
+        && Arrays.equals(payload.array(), 0, MAGIC.length, MAGIC, 0, MAGIC.length);
   }
 
   /** Whether what an item of a topic has is a manifest. */
-  public static boolean isOne(Bytes payload) {
+  public static boolean isManifest(Bytes payload) {
     return of(payload).isPresent();
   }
 
@@ -54,25 +54,25 @@ public record Manifest(int size, List<Long> chunks) {
 
   public Bytes encode() {
     ByteBuffer buffer =
-        ByteBuffer.allocate(MARK.length + Integer.BYTES + Long.BYTES * chunks.size());
-    buffer.put(MARK).putInt(size);
+        ByteBuffer.allocate(MAGIC.length + Integer.BYTES + Long.BYTES * chunks.size());
+    buffer.put(MAGIC).putInt(size);
     chunks.forEach(buffer::putLong);
     return Bytes.of(buffer.array());
   }
 
-  /** Reads what {@link #encode} wrote; only of what {@linkplain #isOne is one}. */
+  /** Reads what {@link #encode} wrote; only of what {@linkplain #isManifest is one}. */
   public static Manifest decode(Bytes payload) {
     return of(payload).orElseThrow();
   }
 
   /** Empty if it is no manifest of a message that can be: such an item is a message of its own. */
   private static Optional<Manifest> of(Bytes payload) {
-    int chunkBytes = payload.size() - MARK.length - Integer.BYTES;
-    if (!isMarked(payload) || chunkBytes < 0) {
+    int chunkBytes = payload.size() - MAGIC.length - Integer.BYTES;
+    if (!hasMagic(payload) || chunkBytes < 0) {
       return Optional.empty();
     }
     ByteBuffer buffer = ByteBuffer.wrap(payload.array());
-    buffer.position(MARK.length);
+    buffer.position(MAGIC.length);
     int size = buffer.getInt();
     if (size < 0
         || size > TopicOperations.MAX_MESSAGE_BYTES

@@ -28,27 +28,27 @@ import java.util.function.Consumer;
  * <p>The ledger of pieces has the hash of the topic's name after a byte that no UTF-8 has, so it is
  * no topic's. It keeps as much as the topic does, by bytes and by age.
  *
- * <p>Invariant: at most {@value #MAX_PUBLISHED} messages are being cut up, and at most {@value
- * #MAX_READ} put together, on this node; of at most {@link TopicOperations#MAX_MESSAGE_BYTES} bytes
- * each.
+ * <p>Invariant: at most {@value #MAX_CONCURRENT_WRITES} messages are being cut up, and at most
+ * {@value #MAX_CONCURRENT_READS} put together, on this node; of at most {@link
+ * TopicOperations#MAX_MESSAGE_BYTES} bytes each.
  */
 public final class MessageChunks {
 
   /** Pieces of one topic, of which there are fewer by their bytes, unless these are set higher. */
-  public static final int MAX_KEPT = 1_000_000;
+  public static final int MAX_RETAINED_CHUNKS = 1_000_000;
 
-  private static final int MAX_PUBLISHED = 8;
-  private static final int MAX_READ = 2;
-  private static final int BEFORE = 0xFF;
+  private static final int MAX_CONCURRENT_WRITES = 8;
+  private static final int MAX_CONCURRENT_READS = 2;
+  private static final int NAME_PREFIX = 0xFF;
 
   private final Ledgers ledgers;
   private final Duration timeout;
   private final Queue<Reading> waiting = new ArrayDeque<>();
-  private final Map<Wish, Reading> readings = new LinkedHashMap<>();
+  private final Map<ReadKey, Reading> readings = new LinkedHashMap<>();
   private int publishing;
   private int reading;
 
-  private record Wish(Id ledger, Manifest manifest) {}
+  private record ReadKey(Id ledger, Manifest manifest) {}
 
   public MessageChunks(Ledgers ledgers, Duration timeout) {
     this.ledgers = ledgers;
@@ -58,7 +58,7 @@ public final class MessageChunks {
   /** Where the pieces of a topic's messages lie. */
   public static Id ledger(String topic) {
     byte[] name = topic.getBytes(StandardCharsets.UTF_8);
-    return Id.hash(ByteBuffer.allocate(name.length + 1).put((byte) BEFORE).put(name).array());
+    return Id.hash(ByteBuffer.allocate(name.length + 1).put((byte) NAME_PREFIX).put(name).array());
   }
 
   // ---- publishing
@@ -72,7 +72,7 @@ public final class MessageChunks {
    */
   public void append(
       String topic, Optional<String> once, Bytes message, Consumer<Result<Ledgers.Appended>> done) {
-    if (publishing >= MAX_PUBLISHED) {
+    if (publishing >= MAX_CONCURRENT_WRITES) {
       done.accept(
           Result.failed(
               Failure.Kind.OVERLOADED, publishing + " large messages are being published"));
@@ -134,21 +134,21 @@ public final class MessageChunks {
    * @param done the message, empty if some of it is not kept any more; or why it cannot be read now
    */
   public void read(String topic, Manifest manifest, Consumer<Result<Optional<Bytes>>> done) {
-    Wish wish = new Wish(ledger(topic), manifest);
-    Reading known = readings.get(wish);
+    ReadKey key = new ReadKey(ledger(topic), manifest);
+    Reading known = readings.get(key);
     if (known != null) {
       known.readers.add(done);
       return;
     }
-    Reading begun = new Reading(wish);
+    Reading begun = new Reading(key);
     begun.readers.add(done);
-    readings.put(wish, begun);
+    readings.put(key, begun);
     waiting.add(begun);
     next();
   }
 
   private void next() {
-    while (reading < MAX_READ && !waiting.isEmpty()) {
+    while (reading < MAX_CONCURRENT_READS && !waiting.isEmpty()) {
       reading++;
       waiting.remove().readOn();
     }
@@ -156,21 +156,21 @@ public final class MessageChunks {
 
   /** One message that is being put together. */
   private final class Reading {
-    private final Wish wish;
+    private final ReadKey key;
     private final List<Consumer<Result<Optional<Bytes>>>> readers = new ArrayList<>();
     private ByteBuffer message = ByteBuffer.allocate(0);
     private int chunks;
 
-    private Reading(Wish wish) {
-      this.wish = wish;
+    private Reading(ReadKey key) {
+      this.key = key;
     }
 
     private void readOn() {
       if (chunks == 0) {
-        message = ByteBuffer.allocate(wish.manifest().size());
+        message = ByteBuffer.allocate(key.manifest().size());
       }
-      long chunk = wish.manifest().chunks().get(chunks);
-      ledgers.read(wish.ledger(), chunk - 1, timeout, page -> read(chunk, page));
+      long chunk = key.manifest().chunks().get(chunks);
+      ledgers.read(key.ledger(), chunk - 1, timeout, page -> read(chunk, page));
     }
 
     private void read(long chunk, Result<Ledgers.Page> result) {
@@ -182,14 +182,14 @@ public final class MessageChunks {
       boolean isKept =
           !items.isEmpty()
               && items.get(0).sequence() == chunk
-              && items.get(0).payload().size() == wish.manifest().chunkBytes(chunks);
+              && items.get(0).payload().size() == key.manifest().chunkBytes(chunks);
       if (!isKept) {
         end(Result.ok(Optional.empty()));
         return;
       }
       message.put(items.get(0).payload().array());
       chunks++;
-      if (chunks < wish.manifest().chunks().size()) {
+      if (chunks < key.manifest().chunks().size()) {
         readOn();
       } else {
         end(Result.ok(Optional.of(Bytes.of(message.array()))));
@@ -198,14 +198,16 @@ public final class MessageChunks {
 
     private void end(Result<Optional<Bytes>> result) {
       reading--;
-      readings.remove(wish);
+      readings.remove(key);
       readers.forEach(reader -> reader.accept(result));
       next();
     }
   }
 
   public void checkInvariants() {
-    if (publishing > MAX_PUBLISHED || reading > MAX_READ || waiting.size() > readings.size()) {
+    if (publishing > MAX_CONCURRENT_WRITES
+        || reading > MAX_CONCURRENT_READS
+        || waiting.size() > readings.size()) {
       throw new IllegalStateException(
           publishing + " large messages are published, " + reading + " read");
     }

@@ -17,19 +17,19 @@ import java.util.function.Consumer;
  * for it.
  *
  * <p>Invariant: the pages that subscribers have not yet handed on completely are at most {@value
- * #MAX_KEPT} bytes of payload together.
+ * #MAX_BUFFERED_BYTES} bytes of payload together.
  */
 public final class PageFetcher {
   private static final int MAX_IN_FLIGHT = 16;
-  private static final long MAX_KEPT = 16L << 20;
+  private static final long MAX_BUFFERED_BYTES = 16L << 20;
 
   private final Ledgers ledgers;
   private final Duration timeout;
-  private final Map<Wish, List<Consumer<Result<Ledgers.Page>>>> waiting = new LinkedHashMap<>();
+  private final Map<PageKey, List<Consumer<Result<Ledgers.Page>>>> waiting = new LinkedHashMap<>();
   private int inFlight;
   private long kept;
 
-  private record Wish(Id ledger, long after) {}
+  private record PageKey(Id ledger, long after) {}
 
   public PageFetcher(Ledgers ledgers, Duration timeout) {
     this.ledgers = ledgers;
@@ -42,40 +42,40 @@ public final class PageFetcher {
    * @param done a page that was read after this call, in a later step; or why there is none
    */
   public void read(Id ledger, long after, Consumer<Result<Ledgers.Page>> done) {
-    waiting.computeIfAbsent(new Wish(ledger, after), wish -> new ArrayList<>()).add(done);
+    waiting.computeIfAbsent(new PageKey(ledger, after), key -> new ArrayList<>()).add(done);
     next();
   }
 
   private void next() {
     while (inFlight < MAX_IN_FLIGHT && !waiting.isEmpty()) {
       var first = waiting.entrySet().iterator().next();
-      Wish wish = first.getKey();
+      PageKey key = first.getKey();
       List<Consumer<Result<Ledgers.Page>>> readers = first.getValue();
-      waiting.remove(wish);
+      waiting.remove(key);
       inFlight++;
-      ledgers.read(wish.ledger(), wish.after(), timeout, page -> came(page, readers));
+      ledgers.read(key.ledger(), key.after(), timeout, page -> onPage(page, readers));
     }
   }
 
-  private void came(Result<Ledgers.Page> page, List<Consumer<Result<Ledgers.Page>>> readers) {
+  private void onPage(Result<Ledgers.Page> page, List<Consumer<Result<Ledgers.Page>>> readers) {
     inFlight--;
     readers.forEach(reader -> reader.accept(page));
     next();
   }
 
   /** Whether there is room to keep so much of a page; if so, it is to be given back. */
-  public boolean keep(long bytes) {
-    boolean fits = kept + bytes <= MAX_KEPT;
+  public boolean tryReserve(long bytes) {
+    boolean fits = kept + bytes <= MAX_BUFFERED_BYTES;
     kept += fits ? bytes : 0;
     return fits;
   }
 
-  public void giveBack(long bytes) {
+  public void release(long bytes) {
     kept -= bytes;
   }
 
   public void checkInvariants() {
-    if (kept < 0 || kept > MAX_KEPT || inFlight > MAX_IN_FLIGHT) {
+    if (kept < 0 || kept > MAX_BUFFERED_BYTES || inFlight > MAX_IN_FLIGHT) {
       throw new IllegalStateException(kept + " bytes are kept, " + inFlight + " pages under way");
     }
   }

@@ -15,8 +15,8 @@ import java.util.function.Consumer;
  * Message ids met lately, each with what became of it, by which repetitions are recognised.
  *
  * <p>Bounded, but nothing goes before its time: when all that is remembered may still be repeated,
- * no more is taken in ({@link #hasRoom}). So a caller that asks for room first, and turns a message
- * away when there is none, never takes a repetition for a new message.
+ * no more is taken in ({@link #hasCapacity}). So a caller that asks for room first, and turns a
+ * message away when there is none, never takes a repetition for a new message.
  *
  * <p>No time is long enough for a node that was paused, with a copy in its socket. So after its
  * time an id stays without its value ({@link #isPast}), until as many others have followed it as
@@ -52,7 +52,7 @@ public final class SeenMessages<V> {
   }
 
   /** Whether one more can be remembered. */
-  public boolean hasRoom(long now) {
+  public boolean hasCapacity(long now) {
     forgetOld(now);
     return entries.size() < capacity;
   }
@@ -62,7 +62,7 @@ public final class SeenMessages<V> {
    */
   public void add(MessageId id, V value, Duration keep, long now) {
     Entry<V> entry = new Entry<>(id, value, now - origin + keep.toNanos(), serial++);
-    if (!hasRoom(now) || entries.putIfAbsent(id, entry) != null) {
+    if (!hasCapacity(now) || entries.putIfAbsent(id, entry) != null) {
       throw new IllegalStateException("no room for " + id + ", or it is remembered already");
     }
     byEnd.add(entry);

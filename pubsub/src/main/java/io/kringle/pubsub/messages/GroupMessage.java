@@ -18,26 +18,26 @@ public sealed interface GroupMessage extends Message {
    * @param member its number at its node
    * @param startAfter where the group is to begin if it is new: after this number, or {@link
    *     #FROM_NOW}
-   * @param room how many it may have in hand
-   * @param acknowledgeWithinMillis after which what it has in hand is handed to another
+   * @param concurrency how many it may have in hand
+   * @param ackTimeoutMillis after which what it has in hand is handed to another
    * @param leaving whether it goes, and gives back what it has in hand
-   * @param inHand what it has and has not acknowledged
+   * @param inFlight what it has and has not acknowledged
    * @param done what it has acknowledged, and was not told to be recorded
-   * @param givenBack what it could not handle
+   * @param returned what it could not handle
    * @param attempts after which a message is given up; 0 from an older node: the default
    * @param pauseMillis the mean wait after the first; 0 from an older node: the default
    */
-  record Report(
+  record MemberReport(
       GroupName name,
       Peer node,
       long member,
       long startAfter,
-      int room,
-      long acknowledgeWithinMillis,
+      int concurrency,
+      long ackTimeoutMillis,
       boolean leaving,
-      List<Long> inHand,
+      List<Long> inFlight,
       List<Long> done,
-      List<Long> givenBack,
+      List<Long> returned,
       @Added int attempts,
       @Added long pauseMillis)
       implements GroupMessage {
@@ -48,13 +48,13 @@ public sealed interface GroupMessage extends Message {
     private static final int MAX_NUMBERS = 1 << 16;
 
     /** Checks the ranges and copies the lists. */
-    public Report {
+    public MemberReport {
       Ranges.within("startAfter", startAfter, FROM_NOW, Ranges.MAX_NUMBER);
-      Ranges.within("room", room, 0, GroupOptions.MAX_CONCURRENCY);
-      Ranges.millis("acknowledgeWithinMillis", acknowledgeWithinMillis);
-      inHand = numbers("inHand", inHand);
+      Ranges.within("room", concurrency, 0, GroupOptions.MAX_CONCURRENCY);
+      Ranges.millis("acknowledgeWithinMillis", ackTimeoutMillis);
+      inFlight = numbers("inHand", inFlight);
       done = numbers("done", done);
-      givenBack = numbers("givenBack", givenBack);
+      returned = numbers("givenBack", returned);
       Ranges.within("attempts", attempts, 0, GroupOptions.MAX_ATTEMPTS);
       Ranges.millis("pauseMillis", pauseMillis);
     }
@@ -66,10 +66,10 @@ public sealed interface GroupMessage extends Message {
   }
 
   /** The answer: it is a member of {@code dispatcher}'s, and what is done is recorded. */
-  record Reported(Peer dispatcher) implements GroupMessage {}
+  record ReportAck(Peer dispatcher) implements GroupMessage {}
 
   /** The answer of a node that is not the dispatcher. */
-  record Elsewhere(Peer dispatcher) implements GroupMessage {}
+  record Redirect(Peer dispatcher) implements GroupMessage {}
 
   /**
    * The dispatcher hands a member a message.
@@ -78,19 +78,19 @@ public sealed interface GroupMessage extends Message {
    * @param reserved always false, and not read: it only keeps its place on the wire
    * @param delivery how often it has failed, and one; 0 from an older node: unknown
    */
-  record Hand(
+  record Deliver(
       GroupName name, long member, NumberedMessage message, boolean reserved, @Added int delivery)
       implements GroupMessage {
     /** Checks the ranges. */
-    public Hand {
+    public Deliver {
       Ranges.within("delivery", delivery, 0, Integer.MAX_VALUE);
     }
   }
 
   /** The answer: it has it in hand, or had. */
-  record Held(long sequence) implements GroupMessage {
+  record DeliverAck(long sequence) implements GroupMessage {
     /** Checks the ranges. */
-    public Held {
+    public DeliverAck {
       Ranges.number("sequence", sequence);
     }
   }

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.messages;
 
-import io.kringle.pubsub.Broadcasting;
+import io.kringle.pubsub.BroadcastOperations;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -17,15 +17,15 @@ public sealed interface RingWideMessage extends Message {
    * {@code to} does; these may be the same, which is the whole circle.
    *
    * @param hops how often it was passed on
-   * @param withinMillis after which the asker waits no longer
+   * @param timeoutMillis after which the asker waits no longer
    */
-  record Spread(
-      MessageId id, Peer origin, Id from, Id to, int hops, long withinMillis, Bytes payload)
+  record BroadcastRequest(
+      MessageId id, Peer origin, Id from, Id to, int hops, long timeoutMillis, Bytes payload)
       implements RingWideMessage {
     /** Checks the ranges. */
-    public Spread {
+    public BroadcastRequest {
       Ranges.count("hops", hops);
-      Ranges.within("withinMillis", withinMillis, 0, Broadcasting.MAX_TIMEOUT.toMillis());
+      Ranges.within("withinMillis", timeoutMillis, 0, BroadcastOperations.MAX_TIMEOUT.toMillis());
     }
   }
 
@@ -36,9 +36,9 @@ public sealed interface RingWideMessage extends Message {
    * @param exact whether these are all nodes there
    * @param depth how often it was passed on there
    */
-  record Reached(int nodes, boolean exact, int depth) implements RingWideMessage {
+  record BroadcastResponse(int nodes, boolean exact, int depth) implements RingWideMessage {
     /** Checks the ranges. */
-    public Reached {
+    public BroadcastResponse {
       Ranges.within("nodes", nodes, 0, MAX_NODES);
       Ranges.count("depth", depth);
     }
@@ -49,10 +49,9 @@ public sealed interface RingWideMessage extends Message {
    *
    * @param hopsLeft how often it may still be passed on
    */
-  record Flooded(MessageId id, Peer origin, int hopsLeft, Bytes payload)
-      implements RingWideMessage {
+  record Flood(MessageId id, Peer origin, int hopsLeft, Bytes payload) implements RingWideMessage {
     /** Checks the ranges. */
-    public Flooded {
+    public Flood {
       Ranges.count("hopsLeft", hopsLeft);
     }
   }

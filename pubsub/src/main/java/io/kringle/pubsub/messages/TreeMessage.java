@@ -89,9 +89,9 @@ public sealed interface TreeMessage extends Message {
    * @param path the nodes from the root down to the sender; empty while the sender is cut off from
    *     the root
    */
-  record Beat(String topic, long last, List<Id> path) implements TreeMessage {
+  record ParentHeartbeat(String topic, long last, List<Id> path) implements TreeMessage {
     /** Checks the ranges and copies the path. */
-    public Beat {
+    public ParentHeartbeat {
       Ranges.number("last", last);
       path = Ranges.atMost("path", MAX_PATH, path);
     }
@@ -116,9 +116,9 @@ public sealed interface TreeMessage extends Message {
    *
    * @param first the number of the first one; the others have the numbers after it
    */
-  record Carry(String topic, long first, List<Bytes> payloads) implements TreeMessage {
+  record MessageBatch(String topic, long first, List<Bytes> payloads) implements TreeMessage {
     /** Checks the ranges and copies the payloads. */
-    public Carry {
+    public MessageBatch {
       payloads = List.copyOf(payloads);
       Ranges.within("the number of payloads", payloads.size(), 1, Integer.MAX_VALUE);
       Ranges.number("first", first);
@@ -140,9 +140,9 @@ public sealed interface TreeMessage extends Message {
    *
    * @param hops how often it was passed on
    */
-  record Pull(String topic, long after, Peer asker, int hops) implements TreeMessage {
+  record FetchRequest(String topic, long after, Peer requester, int hops) implements TreeMessage {
     /** Checks the ranges. */
-    public Pull {
+    public FetchRequest {
       Ranges.within("after", after, NumberedMessage.UNSET, Ranges.MAX_NUMBER);
       Ranges.count("hops", hops);
     }
@@ -155,10 +155,10 @@ public sealed interface TreeMessage extends Message {
    *     rest is gone
    * @param more whether there is more after these
    */
-  record Pulled(String topic, long base, List<NumberedMessage> messages, boolean more)
+  record FetchResponse(String topic, long base, List<NumberedMessage> messages, boolean more)
       implements TreeMessage {
     /** Checks the ranges and copies the messages. */
-    public Pulled {
+    public FetchResponse {
       Ranges.within("base", base, NumberedMessage.UNSET, Ranges.MAX_NUMBER);
       messages = List.copyOf(messages);
     }
@@ -178,9 +178,9 @@ public sealed interface TreeMessage extends Message {
   }
 
   /** The caller of an anycast asks a node of the tree for what is below it. */
-  record Look(String topic) implements TreeMessage {
+  record ProbeRequest(String topic) implements TreeMessage {
     /** Checks the name. */
-    public Look {
+    public ProbeRequest {
       Names.check(topic);
     }
   }
@@ -189,27 +189,27 @@ public sealed interface TreeMessage extends Message {
    * What is below a node.
    *
    * @param node the one that answers
-   * @param life of its own choice, another one each time that it starts
+   * @param bootId of its own choice, another one each time that it starts
    * @param subscribers how many subscribers it has itself
-   * @param inHand how many anycasts these have in hand and have not decided
+   * @param inFlight how many anycasts these have in hand and have not decided
    * @param turn how often it was looked at
    * @param rootMillis for how long it has been the root; zero if it is not
    * @param children its children
    */
-  record Looked(
+  record ProbeResponse(
       String topic,
       Peer node,
-      long life,
+      long bootId,
       int subscribers,
-      int inHand,
+      int inFlight,
       int turn,
       long rootMillis,
       List<Branch> children)
       implements TreeMessage {
     /** Checks the ranges and copies the children. */
-    public Looked {
+    public ProbeResponse {
       checkSubscribers("subscribers", subscribers);
-      Ranges.count("inHand", inHand);
+      Ranges.count("inHand", inFlight);
       Ranges.millis("rootMillis", rootMillis);
       children = List.copyOf(children);
     }
@@ -220,7 +220,7 @@ public sealed interface TreeMessage extends Message {
    *
    * @param root where it is, as far as is known here
    */
-  record RootAt(String topic, Peer root) implements TreeMessage {}
+  record RootRedirect(String topic, Peer root) implements TreeMessage {}
 
   /**
    * A child and what is below it.
@@ -239,16 +239,17 @@ public sealed interface TreeMessage extends Message {
    *
    * @param number which of the offers of this anycast it is; a node that gets the same number again
    *     gives the same answer
-   * @param life of the node, as it told it; in another life it takes nothing
-   * @param withinMillis after which the asker waits no longer, and repeats nothing
+   * @param bootId of the node, as it told it; in another life it takes nothing
+   * @param timeoutMillis after which the asker waits no longer, and repeats nothing
    */
-  record Offer(String topic, MessageId id, int number, long life, long withinMillis, Bytes payload)
+  record Offer(
+      String topic, MessageId id, int number, long bootId, long timeoutMillis, Bytes payload)
       implements TreeMessage {
     /** Checks the ranges. */
     public Offer {
       Names.check(topic);
       Ranges.count("number", number);
-      Ranges.within("withinMillis", withinMillis, 0, AnycastOptions.MAX_TIMEOUT.toMillis());
+      Ranges.within("withinMillis", timeoutMillis, 0, AnycastOptions.MAX_TIMEOUT.toMillis());
     }
   }
 
@@ -257,17 +258,17 @@ public sealed interface TreeMessage extends Message {
    *
    * @param refused how many others refused before
    */
-  record Taken(String topic, Bytes reply, int refused) implements TreeMessage {
+  record Accepted(String topic, Bytes reply, int refused) implements TreeMessage {
     /** Checks the ranges. */
-    public Taken {
+    public Accepted {
       checkSubscribers("refused", refused);
     }
   }
 
   /** All of them refused. */
-  record Refused(String topic, int count) implements TreeMessage {
+  record Declined(String topic, int count) implements TreeMessage {
     /** Checks the ranges. */
-    public Refused {
+    public Declined {
       checkSubscribers("count", count);
     }
   }

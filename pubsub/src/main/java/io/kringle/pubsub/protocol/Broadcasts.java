@@ -1,15 +1,15 @@
 package io.kringle.pubsub.protocol;
 
 import io.kringle.BroadcastReach;
+import io.kringle.pubsub.BroadcastOperations;
 import io.kringle.pubsub.BroadcastStats;
-import io.kringle.pubsub.Broadcasting;
 import io.kringle.pubsub.internal.SeenMessages;
 import io.kringle.pubsub.internal.broadcast.BroadcastRelay;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.RingWideMessage;
-import io.kringle.pubsub.messages.RingWideMessage.Flooded;
-import io.kringle.pubsub.messages.RingWideMessage.Reached;
-import io.kringle.pubsub.messages.RingWideMessage.Spread;
+import io.kringle.pubsub.messages.RingWideMessage.BroadcastRequest;
+import io.kringle.pubsub.messages.RingWideMessage.BroadcastResponse;
+import io.kringle.pubsub.messages.RingWideMessage.Flood;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -41,24 +41,24 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Used by one thread at a time, within steps of the node. Callbacks come in a later step.
  */
-public final class Broadcasts implements Broadcasting {
+public final class Broadcasts implements BroadcastOperations {
   private static final Logger LOG = LoggerFactory.getLogger(Broadcasts.class);
 
-  private static final int REMEMBERED = 65_536;
+  private static final int MAX_SEEN_IDS = 65_536;
   private static final long MAX_BYTES = 64L << 20;
 
   /** What a message takes beside its payload, about. */
   private static final int OVERHEAD = 512;
 
   /** For how long a message may come again after its broadcast has ended. */
-  private static final Duration STRAGGLING = Duration.ofSeconds(30);
+  private static final Duration LATE_COPY_WINDOW = Duration.ofSeconds(30);
 
   private final World world;
   private final RingView ring;
   private final Routing routing;
   private final int maxPayload;
   private final SeenMessages<Boolean> known;
-  private Optional<Consumer<Heard>> listener = Optional.empty();
+  private Optional<Consumer<Received>> listener = Optional.empty();
   private long numbers;
   private long bytesWaiting;
   private long heard;
@@ -76,13 +76,14 @@ public final class Broadcasts implements Broadcasting {
     this.ring = ring;
     this.routing = routing;
     this.maxPayload = maxPayload;
-    this.known = new SeenMessages<>(REMEMBERED, world.now(), gone -> {});
+    this.known = new SeenMessages<>(MAX_SEEN_IDS, world.now(), gone -> {});
     this.numbers = world.random().nextLong() >>> 2;
-    routing.onDeliver(Spread.class, (delivery, spread, responder) -> told(spread, responder));
+    routing.onDeliver(
+        BroadcastRequest.class, (delivery, spread, responder) -> onRequest(spread, responder));
   }
 
   @Override
-  public void listen(Consumer<Heard> told) {
+  public void listen(Consumer<Received> told) {
     listener = Optional.of(told);
   }
 
@@ -104,7 +105,8 @@ public final class Broadcasts implements Broadcasting {
       return;
     }
     Peer self = ring.self();
-    Spread all = new Spread(nextId(), self, self.id(), self.id(), 0, timeout.toMillis(), payload);
+    BroadcastRequest all =
+        new BroadcastRequest(nextId(), self, self.id(), self.id(), 0, timeout.toMillis(), payload);
     later(
         () ->
             spread(
@@ -129,8 +131,8 @@ public final class Broadcasts implements Broadcasting {
       later(() -> done.accept(Result.failed(refusal.get())));
       return;
     }
-    Flooded flood = new Flooded(nextId(), ring.self(), hops, payload);
-    later(() -> done.accept(Result.ok(passOn(flood, ring.self()))));
+    Flood flood = new Flood(nextId(), ring.self(), hops, payload);
+    later(() -> done.accept(Result.ok(forward(flood, ring.self()))));
   }
 
   private Optional<Failure> refusal(Bytes payload) {
@@ -158,7 +160,7 @@ public final class Broadcasts implements Broadcasting {
 
   // ---- what comes from others
 
-  private void told(Spread spread, Responder responder) {
+  private void onRequest(BroadcastRequest spread, Responder responder) {
     if (isFull(spread.payload())) {
       responder.fail(
           Failure.of(Failure.Kind.OVERLOADED, ring.self() + " passes on too much already"));
@@ -168,12 +170,13 @@ public final class Broadcasts implements Broadcasting {
   }
 
   /** Hears it, unless it was heard before, and passes it on either way. */
-  private void spread(Spread spread, Consumer<Reached> done) {
-    Duration within = Duration.ofMillis(Math.max(0, spread.withinMillis()));
-    boolean isNew = hear(spread.id(), within, new Heard(spread.origin(), spread.payload()));
+  private void spread(BroadcastRequest spread, Consumer<BroadcastResponse> done) {
+    Duration within = Duration.ofMillis(Math.max(0, spread.timeoutMillis()));
+    boolean isNew =
+        deliverOnce(spread.id(), within, new Received(spread.origin(), spread.payload()));
     int size = spread.payload().size() + OVERHEAD;
     bytesWaiting += size;
-    Consumer<Reached> ended =
+    Consumer<BroadcastResponse> ended =
         reached -> {
           bytesWaiting -= size;
           done.accept(reached);
@@ -183,21 +186,21 @@ public final class Broadcasts implements Broadcasting {
 
   /** Takes a message of this protocol that was sent here directly. */
   public void received(Peer from, RingWideMessage message) {
-    if (message instanceof Flooded flooded) {
-      passOn(flooded, from);
+    if (message instanceof Flood flooded) {
+      forward(flooded, from);
     } else {
       throw new IllegalArgumentException(message.getClass() + " is asked for, not sent");
     }
   }
 
   /** To every neighbour, if it is heard for the first time; to how many. */
-  private int passOn(Flooded flooded, Peer from) {
-    Heard message = new Heard(flooded.origin(), flooded.payload());
-    if (!hear(flooded.id(), Duration.ZERO, message) || flooded.hopsLeft() < 1) {
+  private int forward(Flood flooded, Peer from) {
+    Received message = new Received(flooded.origin(), flooded.payload());
+    if (!deliverOnce(flooded.id(), Duration.ZERO, message) || flooded.hopsLeft() < 1) {
       return 0;
     }
     int hopsLeft = Math.min(MAX_HOPS, flooded.hopsLeft()) - 1;
-    Flooded next = new Flooded(flooded.id(), flooded.origin(), hopsLeft, flooded.payload());
+    Flood next = new Flood(flooded.id(), flooded.origin(), hopsLeft, flooded.payload());
     int sent = 0;
     for (Peer neighbour : neighbours()) {
       boolean isBack = neighbour.id().equals(from.id());
@@ -210,23 +213,23 @@ public final class Broadcasts implements Broadcasting {
   }
 
   /** Whether it is heard for the first time. */
-  private boolean hear(MessageId id, Duration within, Heard message) {
+  private boolean deliverOnce(MessageId id, Duration within, Received message) {
     long now = world.now();
     if (known.find(id, now).isPresent() || known.isPast(id, now)) {
       repeated++;
       return false;
-    } else if (!known.hasRoom(now)) {
+    } else if (!known.hasCapacity(now)) {
       turnedAway++;
       return false;
     }
     Duration max = within.compareTo(MAX_TIMEOUT) < 0 ? within : MAX_TIMEOUT;
-    known.add(id, true, max.plus(STRAGGLING), now);
+    known.add(id, true, max.plus(LATE_COPY_WINDOW), now);
     heard++;
     listener.ifPresent(told -> later(() -> tell(told, message)));
     return true;
   }
 
-  private static void tell(Consumer<Heard> told, Heard message) {
+  private static void tell(Consumer<Received> told, Received message) {
     try {
       told.accept(message);
     } catch (RuntimeException thrown) {

@@ -22,22 +22,22 @@ import io.kringle.pubsub.internal.anycast.AnycastRequests;
 import io.kringle.pubsub.internal.cursor.TopicPageReader;
 import io.kringle.pubsub.internal.durable.DurableSubscriptions;
 import io.kringle.pubsub.internal.group.SharedGroups;
-import io.kringle.pubsub.internal.tree.Topic;
+import io.kringle.pubsub.internal.tree.TopicNode;
 import io.kringle.pubsub.internal.tree.TopicTable;
 import io.kringle.pubsub.internal.tree.TreeJoins;
 import io.kringle.pubsub.messages.MessageId;
 import io.kringle.pubsub.messages.TreeMessage;
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
-import io.kringle.pubsub.messages.TreeMessage.Beat;
-import io.kringle.pubsub.messages.TreeMessage.Carry;
+import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
+import io.kringle.pubsub.messages.TreeMessage.FetchResponse;
 import io.kringle.pubsub.messages.TreeMessage.Invite;
 import io.kringle.pubsub.messages.TreeMessage.Invited;
 import io.kringle.pubsub.messages.TreeMessage.Leave;
-import io.kringle.pubsub.messages.TreeMessage.Look;
+import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
 import io.kringle.pubsub.messages.TreeMessage.NotParent;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
-import io.kringle.pubsub.messages.TreeMessage.Pull;
-import io.kringle.pubsub.messages.TreeMessage.Pulled;
+import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
+import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
 import io.kringle.pubsub.messages.TreeMessage.Refresh;
 import io.kringle.pubsub.messages.TreeMessage.TakenOver;
 import io.kringle.replication.Ledgers;
@@ -132,20 +132,20 @@ public final class Topics implements TopicOperations {
       Subscriber subscriber,
       SubscribeOptions options,
       Consumer<Result<Subscription>> done) {
-    Topic found = Names.isName(topic) ? topics.findOrCreate(topic) : null;
+    TopicNode found = Names.isName(topic) ? topics.findOrCreate(topic) : null;
     if (found == null) {
       refuse(topic, done);
       return;
     }
     found.subscribers().add(subscriber, options, done);
-    found.takePlace();
+    found.updateRole();
     if (found.isConnected()) {
       found.confirm();
     }
   }
 
   @Override
-  public void retain(String topic, Retention retention, Consumer<Result<Retention>> done) {
+  public void setRetention(String topic, Retention retention, Consumer<Result<Retention>> done) {
     if (Names.isName(topic)) {
       context
           .ledgers()
@@ -164,7 +164,7 @@ public final class Topics implements TopicOperations {
       String topic, Result<Retention> kept, Consumer<Result<Retention>> done) {
     if (kept instanceof Result.Ok<Retention> ok) {
       Retention chunks =
-          new Retention(MessageChunks.MAX_KEPT, ok.value().bytes(), ok.value().age());
+          new Retention(MessageChunks.MAX_RETAINED_CHUNKS, ok.value().bytes(), ok.value().age());
       context
           .ledgers()
           .retain(
@@ -178,7 +178,7 @@ public final class Topics implements TopicOperations {
   }
 
   @Override
-  public void forget(String topic, String name, Consumer<Result<Boolean>> done) {
+  public void deleteSubscription(String topic, String name, Consumer<Result<Boolean>> done) {
     if (Names.isName(topic)) {
       durables.forget(topic, name, forgotten -> later(() -> done.accept(forgotten)));
     } else {
@@ -191,15 +191,15 @@ public final class Topics implements TopicOperations {
       String topic, Optional<String> once, Bytes payload, Consumer<Result<PublishResult>> done) {
     if (!Names.isName(topic)) {
       refuse(topic, done);
-    } else if (once.filter(key -> key.isEmpty() || key.length() > MAX_KEY).isPresent()) {
-      String wrong = "a message's key has 1 to " + MAX_KEY + " characters";
-      later(() -> done.accept(Result.failed(Failure.Kind.INVALID, wrong)));
+    } else if (once.filter(key -> key.isEmpty() || key.length() > MAX_KEY_LENGTH).isPresent()) {
+      String violation = "a message's key has 1 to " + MAX_KEY_LENGTH + " characters";
+      later(() -> done.accept(Result.failed(Failure.Kind.INVALID, violation)));
     } else if (payload.size() > MAX_MESSAGE_BYTES) {
       tooLarge(payload, MAX_MESSAGE_BYTES, done);
     } else {
       Consumer<Result<Ledgers.Appended>> told =
           appended -> acknowledgements.add(() -> done.accept(appended.map(Topics::published)));
-      if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES || Manifest.isMarked(payload)) {
+      if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES || Manifest.hasMagic(payload)) {
         context.chunks().append(topic, once, payload, told);
       } else {
         Duration timeout = context.config().timeouts().publish();
@@ -224,7 +224,7 @@ public final class Topics implements TopicOperations {
   @Override
   public void anycast(
       String topic, Bytes payload, AnycastOptions options, Consumer<Result<Bytes>> done) {
-    offer(topic, payload, 1, options, done, AnycastOutcome::one);
+    offer(topic, payload, 1, options, done, AnycastOutcome::anycastResult);
   }
 
   @Override
@@ -241,7 +241,7 @@ public final class Topics implements TopicOperations {
               "acceptors must be between 1 and " + MAX_ACCEPTORS + ", was " + acceptors);
       later(() -> done.accept(failed));
     } else {
-      offer(topic, payload, acceptors, options, done, AnycastOutcome::several);
+      offer(topic, payload, acceptors, options, done, AnycastOutcome::manycastResult);
     }
   }
 
@@ -320,7 +320,7 @@ public final class Topics implements TopicOperations {
     } else if (request instanceof Offer offer) {
       later(() -> requests.offer(offer, done));
     } else {
-      later(() -> done.accept(Result.ok(requests.lookHere((Look) request))));
+      later(() -> done.accept(Result.ok(requests.probeLocal((ProbeRequest) request))));
     }
   }
 
@@ -336,12 +336,12 @@ public final class Topics implements TopicOperations {
       durables.takenOver(news);
       return;
     }
-    Topic topic = topics.find(message.topic());
+    TopicNode topic = topics.find(message.topic());
     if (topic == null) {
       unknownTopic(from, message);
-    } else if (message instanceof Carry carry) {
+    } else if (message instanceof MessageBatch carry) {
       topic.carried(from, carry.numbered());
-    } else if (message instanceof Beat beat) {
+    } else if (message instanceof ParentHeartbeat beat) {
       topic.beat(from, beat);
     } else if (message instanceof Refresh refresh) {
       topic.refreshed(from, refresh);
@@ -353,9 +353,9 @@ public final class Topics implements TopicOperations {
       topic.notParent(from);
     } else if (message instanceof Leave) {
       topic.left(from);
-    } else if (message instanceof Pull pull) {
+    } else if (message instanceof FetchRequest pull) {
       topic.pulled(pull);
-    } else if (message instanceof Pulled pulled) {
+    } else if (message instanceof FetchResponse pulled) {
       topic.caughtUp(pulled);
     } else {
       throw new IllegalArgumentException(message.getClass() + " is asked for, not sent");
@@ -363,7 +363,7 @@ public final class Topics implements TopicOperations {
   }
 
   private void unknownTopic(Peer from, TreeMessage message) {
-    if (message instanceof Carry || message instanceof Beat) {
+    if (message instanceof MessageBatch || message instanceof ParentHeartbeat) {
       context.world().send(from, new Leave(message.topic()));
     } else if (message instanceof Refresh) {
       context.world().send(from, new NotParent(message.topic()));
@@ -381,7 +381,7 @@ public final class Topics implements TopicOperations {
     int children = 0;
     int maxChildren = 0;
     int depth = 0;
-    for (Topic topic : topics.all()) {
+    for (TopicNode topic : topics.all()) {
       subscribers += topic.subscribers().size();
       children += topic.children().size();
       maxChildren = Math.max(maxChildren, topic.children().size());

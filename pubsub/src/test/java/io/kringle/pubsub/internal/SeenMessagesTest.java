@@ -41,10 +41,10 @@ class SeenMessagesTest {
     add(1, KEEP, 0);
     add(2, KEEP.dividedBy(2), 0);
     add(3, KEEP, 0);
-    assertThat(remembered.hasRoom(LONG_AGO + 1)).isFalse();
+    assertThat(remembered.hasCapacity(LONG_AGO + 1)).isFalse();
     assertThatThrownBy(() -> add(4, KEEP, 1)).isInstanceOf(IllegalStateException.class);
     assertThat(remembered.find(id(1), LONG_AGO + 1)).isPresent();
-    assertThat(remembered.hasRoom(LONG_AGO + KEEP.dividedBy(2).toNanos() + 1)).isTrue();
+    assertThat(remembered.hasCapacity(LONG_AGO + KEEP.dividedBy(2).toNanos() + 1)).isTrue();
     assertThat(forgotten).containsExactly("value 2");
   }
 

@@ -23,28 +23,28 @@ class TopicWireNumbersTest {
   /** Those that are answers: only the asker's callback sees them. */
   private static final List<Class<?>> ANSWERS =
       List.of(
-          TreeMessage.Looked.class,
-          TreeMessage.RootAt.class,
-          TreeMessage.Taken.class,
-          TreeMessage.Refused.class);
+          TreeMessage.ProbeResponse.class,
+          TreeMessage.RootRedirect.class,
+          TreeMessage.Accepted.class,
+          TreeMessage.Declined.class);
 
   /** Those that are routed or asked for, and so come by the routing's upcalls. */
   private static final List<Class<? extends TreeMessage>> ROUTED =
-      List.of(TreeMessage.JoinTree.class, TreeMessage.Look.class, TreeMessage.Offer.class);
+      List.of(TreeMessage.JoinTree.class, TreeMessage.ProbeRequest.class, TreeMessage.Offer.class);
 
   private static List<TreeMessage> sent(String topic, Peer peer) {
     return List.of(
         new TreeMessage.Adopt(new TreeMessage.JoinTree(topic, peer, 1, false), 1),
         new TreeMessage.Invite(new TreeMessage.JoinTree(topic, peer, 1, false), 1),
         new TreeMessage.Invited(topic, 1),
-        new TreeMessage.Beat(topic, 1, List.of(peer.id())),
+        new TreeMessage.ParentHeartbeat(topic, 1, List.of(peer.id())),
         new TreeMessage.Refresh(topic, 1),
         new TreeMessage.NotParent(topic),
         new TreeMessage.Leave(topic),
-        new TreeMessage.Carry(topic, 1, List.of(Bytes.EMPTY, Bytes.EMPTY)),
-        new TreeMessage.Pull(topic, 1, peer, 1),
+        new TreeMessage.MessageBatch(topic, 1, List.of(Bytes.EMPTY, Bytes.EMPTY)),
+        new TreeMessage.FetchRequest(topic, 1, peer, 1),
         new TreeMessage.TakenOver(topic, "name", 1),
-        new TreeMessage.Pulled(topic, 1, List.of(), false));
+        new TreeMessage.FetchResponse(topic, 1, List.of(), false));
   }
 
   @Test

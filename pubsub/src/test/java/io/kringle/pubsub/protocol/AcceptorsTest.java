@@ -118,15 +118,15 @@ class AcceptorsTest {
   }
 
   private static TreeMessage.Offer offer(Cluster cluster, Node to, int message, int number) {
-    Outcome<Message> looked = ask(cluster.nodes.get(5), to, new TreeMessage.Look(TOPIC));
+    Outcome<Message> looked = ask(cluster.nodes.get(5), to, new TreeMessage.ProbeRequest(TOPIC));
     cluster.run(1);
-    long life = ((TreeMessage.Looked) looked.value()).life();
+    long life = ((TreeMessage.ProbeResponse) looked.value()).bootId();
     MessageId id = new MessageId(Id.ZERO, 0, message);
     return new TreeMessage.Offer(TOPIC, id, number, life, 1_000, Bytes.EMPTY);
   }
 
   private static TreeMessage taken(String reply) {
-    return new TreeMessage.Taken(TOPIC, Bytes.utf8(reply), 0);
+    return new TreeMessage.Accepted(TOPIC, Bytes.utf8(reply), 0);
   }
 
   @Test
@@ -186,7 +186,7 @@ class AcceptorsTest {
     cluster.awaitConfirmed(listeners);
     TreeMessage.Offer now = offer(cluster, node, 1, 0);
     TreeMessage.Offer before =
-        new TreeMessage.Offer(TOPIC, now.id(), 0, now.life() + 1, 1_000, Bytes.EMPTY);
+        new TreeMessage.Offer(TOPIC, now.id(), 0, now.bootId() + 1, 1_000, Bytes.EMPTY);
     Outcome<Message> outcome = ask(cluster.nodes.get(5), node, before);
     cluster.run(1);
     assertThat(kind(outcome)).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
@@ -205,7 +205,7 @@ class AcceptorsTest {
     cluster.run(1);
     Outcome<Message> second = ask(cluster.nodes.get(5), node, offer);
     cluster.run(1);
-    assertThat(first.value()).isInstanceOf(TreeMessage.Taken.class);
+    assertThat(first.value()).isInstanceOf(TreeMessage.Accepted.class);
     assertThat(kind(second)).isEqualTo(Failure.Kind.OUTCOME_UNKNOWN);
     assertThat(listener.offers).hasSize(1);
   }
@@ -225,7 +225,7 @@ class AcceptorsTest {
     Outcome<Message> refused = ask(cluster.nodes.get(5), node, tooMany);
     Outcome<Message> repeated = ask(cluster.nodes.get(5), node, offers.get(0));
     cluster.run(1);
-    assertThat(refused.value()).isEqualTo(new TreeMessage.Refused(TOPIC, 1));
+    assertThat(refused.value()).isEqualTo(new TreeMessage.Declined(TOPIC, 1));
     assertThat(repeated.value()).isEqualTo(taken("done"));
     assertThat(listener.offers).hasSize(BoundsTest.TIGHT.anycasts().remembered());
     cluster.run(60);

@@ -161,7 +161,7 @@ class BroadcastTest {
       assertThat(cluster.nodes)
           .as(cluster.toString())
           .allSatisfy(node -> assertThat(node.heard).containsExactly("x"));
-      assertThat(cluster.nodes.get(0).broadcasts.stats().repeated()).isPositive();
+      assertThat(cluster.nodes.get(0).broadcasts.stats().duplicates()).isPositive();
     }
   }
 

@@ -368,7 +368,7 @@ public final class Cluster {
     }
 
     @Override
-    public void handed(TopicOperations.Event event, Consumer<Boolean> handled) {
+    public void deliver(TopicOperations.Event event, Consumer<Boolean> handled) {
       assertThat(hasJoined()).as("a member of its group").isTrue();
       sequences.add(event.sequence());
       payloads.add(event.payload());

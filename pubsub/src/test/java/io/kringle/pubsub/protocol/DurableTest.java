@@ -176,16 +176,16 @@ class DurableTest {
     publish(cluster, 5);
     cluster.run(2);
     Outcome<Boolean> none = new Outcome<>();
-    cluster.nodes.get(2).topics.forget(TOPIC, "another", none);
+    cluster.nodes.get(2).topics.deleteSubscription(TOPIC, "another", none);
     Outcome<Boolean> mine = new Outcome<>();
-    cluster.nodes.get(2).topics.forget(TOPIC, "mine", mine);
+    cluster.nodes.get(2).topics.deleteSubscription(TOPIC, "mine", mine);
     cluster.run(2);
     assertThat(none.value()).isFalse();
     assertThat(mine.value()).isTrue();
     assertThat(first.ends).hasSize(1);
     publish(cluster, 5);
     Outcome<Boolean> again = new Outcome<>();
-    cluster.nodes.get(2).topics.forget(TOPIC, "mine", again);
+    cluster.nodes.get(2).topics.deleteSubscription(TOPIC, "mine", again);
     Taker anew = cluster.nodes.get(3).subscribe(DURABLE).confirmed();
     publish(cluster, 5);
     cluster.run(2);
@@ -262,7 +262,7 @@ class DurableTest {
   void anItemThatIsNoMarkSaysNothing() {
     Peer a = new Peer(Id.MAX, new Endpoint("::1", 1), -1);
     List<Ledgers.Item> items = new ArrayList<>();
-    items.add(item(4, DurableEntry.TAKING, 10, a));
+    items.add(item(4, DurableEntry.ACQUIRE, 10, a));
     for (String other :
         List.of(
             "",
@@ -285,13 +285,13 @@ class DurableTest {
     assertThat(DurableEntry.of(new DurableEntry(3, 4, a).encode()))
         .contains(new DurableEntry(3, 4, a));
     List<Ledgers.Item> items = new ArrayList<>();
-    items.add(item(4, DurableEntry.TAKING, 10, a));
-    items.add(item(5, DurableEntry.TAKING, 10, b));
+    items.add(item(4, DurableEntry.ACQUIRE, 10, a));
+    items.add(item(5, DurableEntry.ACQUIRE, 10, b));
     items.add(item(6, 4, 30, a));
     items.add(item(7, 5, 20, b));
     DurableState standing = DurableState.of(new Ledgers.Page(4, 7, items));
     assertThat(standing).isEqualTo(new DurableState(7, 5, Optional.of(30L), Optional.of(b)));
-    items.add(item(8, DurableEntry.TAKING, DurableEntry.FORGOTTEN, a));
+    items.add(item(8, DurableEntry.ACQUIRE, DurableEntry.DELETED, a));
     items.add(item(9, 5, 40, b));
     standing = DurableState.of(new Ledgers.Page(4, 9, items));
     assertThat(standing.place()).isEmpty();

@@ -365,7 +365,7 @@ class GroupTest {
     Node node = cluster.nodes.get(nodes[0]);
     List<Long> numbers = new ArrayList<>();
     node.router.onForward(
-        GroupMessage.Report.class,
+        GroupMessage.MemberReport.class,
         (delivery, report, next) -> {
           numbers.add(report.member());
           return ForwardHook.Decision.CONTINUE;
@@ -380,11 +380,11 @@ class GroupTest {
     for (long sequence : new long[] {2, 4, 4}) {
       Outcome<Message> answer = new Outcome<>();
       NumberedMessage message = new NumberedMessage(sequence, Bytes.EMPTY);
-      GroupMessage.Hand hand =
-          new GroupMessage.Hand(new GroupName(TOPIC, GROUP), numbers.get(0), message, false, 1);
+      GroupMessage.Deliver hand =
+          new GroupMessage.Deliver(new GroupName(TOPIC, GROUP), numbers.get(0), message, false, 1);
       cluster.nodes.get(7).router.ask(node.peer, hand, AskOptions.DEFAULT, answer);
       cluster.run(1);
-      assertThat(answer.value()).isEqualTo(new GroupMessage.Held(sequence));
+      assertThat(answer.value()).isEqualTo(new GroupMessage.DeliverAck(sequence));
     }
     undecided.get(0).accept(true);
     undecided.get(0).accept(false);

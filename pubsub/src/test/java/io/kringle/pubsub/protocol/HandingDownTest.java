@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.messages.TreeMessage.Adopt;
-import io.kringle.pubsub.messages.TreeMessage.Beat;
+import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
 import io.kringle.pubsub.protocol.Cluster.Listener;
 import io.kringle.pubsub.protocol.Cluster.Node;
 import io.kringle.ring.Id;
@@ -41,7 +41,7 @@ class HandingDownTest {
 
     @Override
     public void delivered(long now, Peer from, Peer to, Message message) {
-      if (message instanceof Beat beat && !beat.path().isEmpty()) {
+      if (message instanceof ParentHeartbeat beat && !beat.path().isEmpty()) {
         above.put(to.id(), beat.path());
       } else if (message instanceof Adopt adopt && adopt.depth() > 0) {
         handedDown.add(adopt);

@@ -96,7 +96,7 @@ class LargeMessagesTest {
     }
     cluster.run(10);
     assertThat(heard).containsExactly(small, large);
-    for (String key : List.of("", "x".repeat(TopicOperations.MAX_KEY + 1))) {
+    for (String key : List.of("", "x".repeat(TopicOperations.MAX_KEY_LENGTH + 1))) {
       Outcome<PublishResult> refused = new Outcome<>();
       node.topics.publish(TOPIC, Optional.of(key), small, refused);
       cluster.run(1);
@@ -209,9 +209,9 @@ class LargeMessagesTest {
     assertThat(sum).isEqualTo(size);
     List<Long> numbers = Collections.nCopies(Manifest.count(size), number);
     Manifest manifest = new Manifest(size, numbers);
-    assertThat(Manifest.isOne(manifest.encode())).isTrue();
+    assertThat(Manifest.isManifest(manifest.encode())).isTrue();
     assertThat(Manifest.decode(manifest.encode())).isEqualTo(manifest);
-    assertThat(Manifest.isOne(message(1, 100))).isFalse();
+    assertThat(Manifest.isManifest(message(1, 100))).isFalse();
   }
 
   /** As a peer may send it: a message like any other. */
@@ -225,11 +225,11 @@ class LargeMessagesTest {
             new Manifest(1, List.of(Long.MAX_VALUE)),
             new Manifest(-1, List.of(1L)),
             new Manifest(Integer.MAX_VALUE, Collections.nCopies(4_096, 1L)))) {
-      assertThat(Manifest.isMarked(other.encode())).isTrue();
-      assertThat(Manifest.isOne(other.encode())).as("%s", other).isFalse();
+      assertThat(Manifest.hasMagic(other.encode())).isTrue();
+      assertThat(Manifest.isManifest(other.encode())).as("%s", other).isFalse();
     }
     byte[] torn = new Manifest(1, List.of(1L)).encode().array();
-    assertThat(Manifest.isOne(Bytes.of(Arrays.copyOf(torn, torn.length - 1)))).isFalse();
-    assertThat(Manifest.isOne(Bytes.of(Arrays.copyOf(torn, torn.length - 11)))).isFalse();
+    assertThat(Manifest.isManifest(Bytes.of(Arrays.copyOf(torn, torn.length - 1)))).isFalse();
+    assertThat(Manifest.isManifest(Bytes.of(Arrays.copyOf(torn, torn.length - 11)))).isFalse();
   }
 }

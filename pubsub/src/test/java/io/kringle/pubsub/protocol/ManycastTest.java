@@ -73,7 +73,7 @@ class ManycastTest {
     ManycastResult took = outcome.value();
     assertThat(took.replies()).hasSize(13);
     assertThat(took.refused()).isEqualTo(7);
-    assertThat(took.askedAll()).isTrue();
+    assertThat(took.exhausted()).isTrue();
     assertThat(listeners).allMatch(listener -> listener.offers.size() == 1);
   }
 

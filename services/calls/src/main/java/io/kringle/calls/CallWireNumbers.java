@@ -10,14 +10,14 @@ public final class CallWireNumbers {
   public static void register(Schema schema) {
     schema
         .addCarried(390, IdempotencyMessage.Begin.class)
-        .addCarried(391, IdempotencyMessage.Go.class)
-        .addCarried(392, IdempotencyMessage.UnderWay.class)
-        .addCarried(393, IdempotencyMessage.Lost.class)
-        .addCarried(394, IdempotencyMessage.End.class)
-        .addCarried(395, IdempotencyMessage.Known.class)
-        .addCarried(396, IdempotencyMessage.NotNow.class)
-        .add(397, IdempotencyMessage.Given.class)
-        .addCarried(398, IdempotencyMessage.Remembered.class)
-        .addCarried(399, IdempotencyMessage.Answer.class);
+        .addCarried(391, IdempotencyMessage.Granted.class)
+        .addCarried(392, IdempotencyMessage.InProgress.class)
+        .addCarried(393, IdempotencyMessage.HandlerLost.class)
+        .addCarried(394, IdempotencyMessage.Complete.class)
+        .addCarried(395, IdempotencyMessage.Completed.class)
+        .addCarried(396, IdempotencyMessage.Rejected.class)
+        .add(397, IdempotencyMessage.Response.class)
+        .addCarried(398, IdempotencyMessage.RequestRecord.class)
+        .addCarried(399, IdempotencyMessage.ResponseRecord.class);
   }
 }

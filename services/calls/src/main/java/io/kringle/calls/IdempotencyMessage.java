@@ -22,13 +22,13 @@ public sealed interface IdempotencyMessage extends Message {
       implements IdempotencyMessage {}
 
   /** It may. */
-  record Go() implements IdempotencyMessage {}
+  record Granted() implements IdempotencyMessage {}
 
   /** Another node is at it. */
-  record UnderWay() implements IdempotencyMessage {}
+  record InProgress() implements IdempotencyMessage {}
 
   /** Another node was, and is lost; it may have had its effect. */
-  record Lost() implements IdempotencyMessage {}
+  record HandlerLost() implements IdempotencyMessage {}
 
   /**
    * What came of a request.
@@ -36,15 +36,19 @@ public sealed interface IdempotencyMessage extends Message {
    * @param keepMillis how long that is remembered from now on
    * @param isWithdrawn whether the node gives the request up, so that it may be handled anew
    */
-  record End(
-      String request, long token, Given given, @Added long keepMillis, @Added boolean isWithdrawn)
+  record Complete(
+      String request,
+      long token,
+      Response response,
+      @Added long keepMillis,
+      @Added boolean isWithdrawn)
       implements IdempotencyMessage {}
 
   /** What came of a request, before or now: it is remembered. */
-  record Known(Given given) implements IdempotencyMessage {}
+  record Completed(Response response) implements IdempotencyMessage {}
 
   /** The leader cannot decide at present, and has done nothing. */
-  record NotNow(Failure.Kind kind, String reason) implements IdempotencyMessage {}
+  record Rejected(Failure.Kind kind, String reason) implements IdempotencyMessage {}
 
   /**
    * An answer, or a failure.
@@ -52,7 +56,7 @@ public sealed interface IdempotencyMessage extends Message {
    * @param isOk whether it is an answer
    * @param reason there is none, or it is not remembered
    */
-  record Given(boolean isOk, Bytes answer, Failure.Kind kind, String reason) {}
+  record Response(boolean isOk, Bytes answer, Failure.Kind kind, String reason) {}
 
   /**
    * What is remembered of a request.
@@ -61,7 +65,7 @@ public sealed interface IdempotencyMessage extends Message {
    * @param until when, by the clock of the arc
    * @param isWithdrawn whether it is over without an answer, and free for any other token
    */
-  record Remembered(
+  record RequestRecord(
       long token,
       boolean isOver,
       long until,
@@ -69,6 +73,6 @@ public sealed interface IdempotencyMessage extends Message {
       @Added UnknownFields unknown)
       implements IdempotencyMessage {}
 
-  /** An answer as it is remembered. By itself, as all {@link Remembered} are read together. */
-  record Answer(Given given) implements IdempotencyMessage {}
+  /** An answer as it is remembered. By itself, as all {@link RequestRecord} are read together. */
+  record ResponseRecord(Response response) implements IdempotencyMessage {}
 }

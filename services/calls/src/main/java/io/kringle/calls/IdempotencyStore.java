@@ -25,7 +25,7 @@ public interface IdempotencyStore {
    * @param key of the service's request; what is remembered lies with it
    * @param name of the request among those with this key
    * @param memory how long, and what if its node is lost meanwhile
-   * @param handler is given what takes the answer, or the failure; not called if the request is
+   * @param handler is response what takes the answer, or the failure; not called if the request is
    *     known. {@code UNAVAILABLE} and {@code OVERLOADED} say that nothing was done, and are not
    *     remembered; nor is {@code OUTCOME_UNKNOWN} of an idempotent request
    * @param done what was answered, now or before; {@code OUTCOME_UNKNOWN} if a node was lost while

@@ -12,14 +12,14 @@ import java.util.function.Consumer;
 
 /**
  * One request that this node is to handle once: it asks the leader of its key whether it may, shows
- * that it lives while it does, and has the answer remembered before it is given.
+ * that it lives while it does, and has the answer remembered before it is response.
  */
 public final class IdempotentRequest {
-  private static final Duration SIGN_OF_LIFE = Duration.ofSeconds(1);
-  private static final Duration PAUSE = Duration.ofMillis(50);
+  private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
   /** So long at least the node tries to have an answer remembered: the next caller needs it. */
-  private static final Duration TO_REMEMBER = Duration.ofSeconds(10);
+  private static final Duration MIN_STORE_TIMEOUT = Duration.ofSeconds(10);
 
   /** So long a withdrawn token is known, lest a late question with it takes the request again. */
   private static final Duration KEEP_WITHDRAWN = Duration.ofMinutes(1);
@@ -30,7 +30,7 @@ public final class IdempotentRequest {
   private final Consumer<Consumer<Result<Bytes>>> handler;
   private final Consumer<Result<Bytes>> done;
   private long until;
-  private Timer sign = () -> {};
+  private Timer heartbeatTimer = () -> {};
   private boolean isHandled;
 
   /** A request that has not begun. */
@@ -66,16 +66,16 @@ public final class IdempotentRequest {
   private void mayBegin(Result<Message> result) {
     if (!(result instanceof Result.Ok<Message> ok)) {
       done.accept(result.then(none -> unknown("")));
-    } else if (ok.value() instanceof IdempotencyMessage.Go) {
+    } else if (ok.value() instanceof IdempotencyMessage.Granted) {
       handle();
-    } else if (ok.value() instanceof IdempotencyMessage.Known known) {
-      done.accept(given(known.given()));
-    } else if (ok.value() instanceof IdempotencyMessage.UnderWay && node.world().now() < until) {
+    } else if (ok.value() instanceof IdempotencyMessage.Completed known) {
+      done.accept(response(known.response()));
+    } else if (ok.value() instanceof IdempotencyMessage.InProgress && node.world().now() < until) {
       begin();
-    } else if (ok.value() instanceof IdempotencyMessage.UnderWay) {
+    } else if (ok.value() instanceof IdempotencyMessage.InProgress) {
       done.accept(unknown("the request is still being handled"));
-    } else if (ok.value() instanceof IdempotencyMessage.NotNow notNow) {
-      done.accept(Result.failed(notNow.kind(), notNow.reason()));
+    } else if (ok.value() instanceof IdempotencyMessage.Rejected rejected) {
+      done.accept(Result.failed(rejected.kind(), rejected.reason()));
     } else {
       done.accept(unknown("the node that handled the request was lost"));
     }
@@ -85,29 +85,31 @@ public final class IdempotentRequest {
     return Result.failed(Failure.Kind.OUTCOME_UNKNOWN, reason);
   }
 
-  private static Result<Bytes> given(IdempotencyMessage.Given given) {
-    return given.isOk() ? Result.ok(given.answer()) : Result.failed(given.kind(), given.reason());
+  private static Result<Bytes> response(IdempotencyMessage.Response response) {
+    return response.isOk()
+        ? Result.ok(response.answer())
+        : Result.failed(response.kind(), response.reason());
   }
 
   private void handle() {
-    sign = node.world().after(SIGN_OF_LIFE, this::showLife);
+    heartbeatTimer = node.world().after(HEARTBEAT_INTERVAL, this::heartbeat);
     handler.accept(
         result -> {
           isHandled = true;
-          sign.cancel();
-          until = Math.max(until, node.world().now() + TO_REMEMBER.toNanos());
+          heartbeatTimer.cancel();
+          until = Math.max(until, node.world().now() + MIN_STORE_TIMEOUT.toNanos());
           remember(end(result), result);
         });
   }
 
-  private IdempotencyMessage.End end(Result<Bytes> result) {
-    boolean isWithdrawn = result.fold(answer -> false, this::mayBeHandledAnew);
+  private IdempotencyMessage.Complete end(Result<Bytes> result) {
+    boolean isWithdrawn = result.fold(answer -> false, this::isRetryable);
     long keep = isWithdrawn ? KEEP_WITHDRAWN.toMillis() : begin.keepMillis();
-    return new IdempotencyMessage.End(
+    return new IdempotencyMessage.Complete(
         begin.request(), begin.token(), toRemember(result), keep, isWithdrawn);
   }
 
-  private boolean mayBeHandledAnew(Failure failure) {
+  private boolean isRetryable(Failure failure) {
     return switch (failure.kind()) {
       case UNAVAILABLE, OVERLOADED -> true;
       case OUTCOME_UNKNOWN -> begin.isIdempotent();
@@ -115,36 +117,36 @@ public final class IdempotentRequest {
     };
   }
 
-  private void showLife() {
+  private void heartbeat() {
     node.collections()
         .request(
             collection,
             begin,
-            SIGN_OF_LIFE.multipliedBy(2),
+            HEARTBEAT_INTERVAL.multipliedBy(2),
             answer -> {
               if (!isHandled) {
-                sign = node.world().after(SIGN_OF_LIFE, this::showLife);
+                heartbeatTimer = node.world().after(HEARTBEAT_INTERVAL, this::heartbeat);
               }
             });
   }
 
-  private static IdempotencyMessage.Given toRemember(Result<Bytes> result) {
+  private static IdempotencyMessage.Response toRemember(Result<Bytes> result) {
     return result.fold(
         answer ->
             answer.size() <= IdempotencyStore.MAX_REPLY_BYTES
-                ? new IdempotencyMessage.Given(true, answer, Failure.Kind.REFUSED, "")
+                ? new IdempotencyMessage.Response(true, answer, Failure.Kind.REFUSED, "")
                 : failed(
                     Failure.Kind.OUTCOME_UNKNOWN,
                     "it was handled; its answer has " + answer.size() + " bytes, and is not kept"),
         failure -> failed(failure.kind(), failure.message()));
   }
 
-  private static IdempotencyMessage.Given failed(Failure.Kind kind, String reason) {
-    return new IdempotencyMessage.Given(false, Bytes.EMPTY, kind, reason);
+  private static IdempotencyMessage.Response failed(Failure.Kind kind, String reason) {
+    return new IdempotencyMessage.Response(false, Bytes.EMPTY, kind, reason);
   }
 
   /** The caller gets the answer that is remembered; a large one as it is, from here only. */
-  private void remember(IdempotencyMessage.End end, Result<Bytes> result) {
+  private void remember(IdempotencyMessage.Complete end, Result<Bytes> result) {
     node.collections()
         .request(
             collection,
@@ -152,11 +154,11 @@ public final class IdempotentRequest {
             left(),
             noted -> {
               if (noted instanceof Result.Ok<Message> ok
-                  && ok.value() instanceof IdempotencyMessage.Known known) {
-                boolean isMine = known.given().equals(end.given());
-                done.accept(isMine ? result : given(known.given()));
+                  && ok.value() instanceof IdempotencyMessage.Completed known) {
+                boolean isMine = known.response().equals(end.response());
+                done.accept(isMine ? result : response(known.response()));
               } else if (node.world().now() < until) {
-                node.world().after(PAUSE, () -> remember(end, result));
+                node.world().after(RETRY_DELAY, () -> remember(end, result));
               } else {
                 done.accept(unknown("the answer may not be remembered"));
               }

@@ -28,7 +28,7 @@ import java.util.function.Consumer;
  */
 public final class ResponseCollection implements LedCollections.Led {
   /** So many requests of one key are remembered; the oldest answers make room for others. */
-  static final int MAX_SIZE = 1_000;
+  static final int MAX_REQUESTS = 1_000;
 
   private static final String REQUEST = "q";
   private static final String ANSWER = "a";
@@ -39,7 +39,7 @@ public final class ResponseCollection implements LedCollections.Led {
   private final CollectionView items;
 
   /** All requests, those that are forgotten first before the others. */
-  private final Map<String, IdempotencyMessage.Remembered> requests = new LinkedHashMap<>();
+  private final Map<String, IdempotencyMessage.RequestRecord> requests = new LinkedHashMap<>();
 
   /** When the nodes that handle requests were last heard of. */
   private final Map<String, Long> heardAt = new HashMap<>();
@@ -53,10 +53,10 @@ public final class ResponseCollection implements LedCollections.Led {
     this.collection = collection;
     this.term = term;
     this.items = new CollectionView(node, collection);
-    items.from(IdempotencyMessage.Remembered.class, REQUEST, REQUEST, Integer.MAX_VALUE).stream()
+    items.from(IdempotencyMessage.RequestRecord.class, REQUEST, REQUEST, Integer.MAX_VALUE).stream()
         .sorted(
             Comparator.comparingLong(
-                (CollectionView.Found<IdempotencyMessage.Remembered> found) ->
+                (CollectionView.Found<IdempotencyMessage.RequestRecord> found) ->
                     found.item().until()))
         .forEach(found -> requests.put(found.key().substring(1), found.item()));
     requests.forEach(
@@ -90,31 +90,31 @@ public final class ResponseCollection implements LedCollections.Led {
     return requests.values().stream().anyMatch(known -> known.until() >= persisted);
   }
 
-  /** Answers a question, now or later. */
-  public void asked(IdempotencyMessage question, Consumer<Message> answer) {
-    if (question instanceof IdempotencyMessage.Begin begin) {
+  /** Answers a message, now or later. */
+  public void onRequest(IdempotencyMessage message, Consumer<Message> answer) {
+    if (message instanceof IdempotencyMessage.Begin begin) {
       begin(begin, answer);
-    } else if (question instanceof IdempotencyMessage.End end) {
+    } else if (message instanceof IdempotencyMessage.Complete end) {
       end(end, answer);
     }
   }
 
   private void begin(IdempotencyMessage.Begin begin, Consumer<Message> answer) {
-    IdempotencyMessage.Remembered known = requests.get(begin.request());
+    IdempotencyMessage.RequestRecord known = requests.get(begin.request());
     if (known == null
         || isOld(begin.request(), known)
         || (known.isWithdrawn() && known.token() != begin.token())) {
       take(begin, answer);
     } else if (known.isOver()) {
-      tell(begin.request(), answer);
+      replyStored(begin.request(), answer);
     } else if (known.token() == begin.token()) {
       heardAt.put(begin.request(), node.world().now());
-      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Go()));
+      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Granted()));
     } else if (isLost(begin.request())) {
       if (begin.isIdempotent()) {
         take(begin, answer);
       } else {
-        items.whenDecided(() -> answer.accept(new IdempotencyMessage.Lost()));
+        items.whenDecided(() -> answer.accept(new IdempotencyMessage.HandlerLost()));
       }
     } else {
       hold(begin.request(), answer);
@@ -126,7 +126,7 @@ public final class ResponseCollection implements LedCollections.Led {
     return now - heardAt.getOrDefault(request, now) > CollectionContext.LEASE.toNanos();
   }
 
-  private boolean isOld(String request, IdempotencyMessage.Remembered known) {
+  private boolean isOld(String request, IdempotencyMessage.RequestRecord known) {
     return known.until() < now() && (known.isOver() || isLost(request));
   }
 
@@ -138,30 +138,30 @@ public final class ResponseCollection implements LedCollections.Led {
   private void take(IdempotencyMessage.Begin begin, Consumer<Message> answer) {
     CollectionView.WriteBatch draft = items.draft();
     int more = requests.containsKey(begin.request()) ? 0 : 1;
-    Set<String> forgotten = forget(draft, MAX_SIZE - more);
-    if (requests.size() - forgotten.size() + more > MAX_SIZE) {
+    Set<String> forgotten = forget(draft, MAX_REQUESTS - more);
+    if (requests.size() - forgotten.size() + more > MAX_REQUESTS) {
       answer.accept(
-          new IdempotencyMessage.NotNow(
-              Failure.Kind.OVERLOADED, MAX_SIZE + " requests with this key are being handled"));
+          new IdempotencyMessage.Rejected(
+              Failure.Kind.OVERLOADED, MAX_REQUESTS + " requests with this key are being handled"));
       return;
     }
     UnknownFields unknown =
         Optional.ofNullable(requests.get(begin.request()))
-            .map(IdempotencyMessage.Remembered::unknown)
+            .map(IdempotencyMessage.RequestRecord::unknown)
             .orElse(UnknownFields.NONE);
-    IdempotencyMessage.Remembered taken =
-        new IdempotencyMessage.Remembered(
+    IdempotencyMessage.RequestRecord taken =
+        new IdempotencyMessage.RequestRecord(
             begin.token(), false, now() + begin.keepMillis(), false, unknown);
     draft.put(REQUEST + begin.request(), taken);
     draft.markAddsData();
     Optional<Failure> refusal = items.change(draft);
     if (refusal.isPresent()) {
-      answer.accept(new IdempotencyMessage.NotNow(refusal.get().kind(), refusal.get().message()));
+      answer.accept(new IdempotencyMessage.Rejected(refusal.get().kind(), refusal.get().message()));
     } else {
       forget(forgotten);
       requests.put(begin.request(), taken);
       heardAt.put(begin.request(), node.world().now());
-      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Go()));
+      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Granted()));
     }
   }
 
@@ -181,8 +181,10 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   private void pick(
-      Set<String> picked, int staying, BiPredicate<String, IdempotencyMessage.Remembered> mayGo) {
-    for (Map.Entry<String, IdempotencyMessage.Remembered> each : requests.entrySet()) {
+      Set<String> picked,
+      int staying,
+      BiPredicate<String, IdempotencyMessage.RequestRecord> mayGo) {
+    for (Map.Entry<String, IdempotencyMessage.RequestRecord> each : requests.entrySet()) {
       if (requests.size() - picked.size() <= staying) {
         return;
       }
@@ -193,9 +195,9 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   /** Removes answers that are old. Called now and again. */
-  public void tidy() {
+  public void removeExpired() {
     CollectionView.WriteBatch draft = items.draft();
-    Set<String> forgotten = forget(draft, MAX_SIZE);
+    Set<String> forgotten = forget(draft, MAX_REQUESTS);
     if (!forgotten.isEmpty() && items.change(draft).isEmpty()) {
       forget(forgotten);
     }
@@ -206,12 +208,12 @@ public final class ResponseCollection implements LedCollections.Led {
     forgotten.forEach(heardAt::remove);
   }
 
-  private void tell(String request, Consumer<Message> answer) {
+  private void replyStored(String request, Consumer<Message> answer) {
     Message known =
         items
-            .find(IdempotencyMessage.Answer.class, ANSWER + request)
-            .<Message>map(found -> new IdempotencyMessage.Known(found.given()))
-            .orElseGet(IdempotencyMessage.Lost::new);
+            .find(IdempotencyMessage.ResponseRecord.class, ANSWER + request)
+            .<Message>map(found -> new IdempotencyMessage.Completed(found.response()))
+            .orElseGet(IdempotencyMessage.HandlerLost::new);
     items.whenDecided(() -> answer.accept(known));
   }
 
@@ -226,19 +228,19 @@ public final class ResponseCollection implements LedCollections.Led {
                 if (still.isEmpty()) {
                   waiting.remove(request);
                 }
-                answer.accept(new IdempotencyMessage.UnderWay());
+                answer.accept(new IdempotencyMessage.InProgress());
               }
             });
   }
 
-  private void end(IdempotencyMessage.End end, Consumer<Message> answer) {
-    IdempotencyMessage.Remembered known = requests.get(end.request());
+  private void end(IdempotencyMessage.Complete end, Consumer<Message> answer) {
+    IdempotencyMessage.RequestRecord known = requests.get(end.request());
     if (end.isWithdrawn() && (known == null || known.isOver() || known.token() != end.token())) {
-      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Known(end.given())));
+      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Completed(end.response())));
     } else if (known == null) {
-      answer.accept(new IdempotencyMessage.Lost());
+      answer.accept(new IdempotencyMessage.HandlerLost());
     } else if (known.isOver()) {
-      tell(end.request(), answer);
+      replyStored(end.request(), answer);
     } else if (known.token() != end.token()) {
       hold(end.request(), answer);
     } else {
@@ -247,27 +249,29 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   private void keep(
-      IdempotencyMessage.End end, IdempotencyMessage.Remembered known, Consumer<Message> answer) {
+      IdempotencyMessage.Complete end,
+      IdempotencyMessage.RequestRecord known,
+      Consumer<Message> answer) {
     // An older node does not say for how long: then it counts from the beginning.
     long until = end.keepMillis() == 0 ? known.until() : now() + end.keepMillis();
-    IdempotencyMessage.Remembered over =
-        new IdempotencyMessage.Remembered(
+    IdempotencyMessage.RequestRecord over =
+        new IdempotencyMessage.RequestRecord(
             known.token(), true, until, end.isWithdrawn(), known.unknown());
     CollectionView.WriteBatch draft = items.draft();
     draft.put(REQUEST + end.request(), over);
     if (!end.isWithdrawn()) {
-      draft.put(ANSWER + end.request(), new IdempotencyMessage.Answer(end.given()));
+      draft.put(ANSWER + end.request(), new IdempotencyMessage.ResponseRecord(end.response()));
     }
     Optional<Failure> refusal = items.change(draft);
     if (refusal.isPresent()) {
-      answer.accept(new IdempotencyMessage.NotNow(refusal.get().kind(), refusal.get().message()));
+      answer.accept(new IdempotencyMessage.Rejected(refusal.get().kind(), refusal.get().message()));
       return;
     }
     requests.remove(end.request());
     requests.put(end.request(), over);
     heardAt.remove(end.request());
-    Message noted = new IdempotencyMessage.Known(end.given());
-    Message toOthers = end.isWithdrawn() ? new IdempotencyMessage.UnderWay() : noted;
+    Message noted = new IdempotencyMessage.Completed(end.response());
+    Message toOthers = end.isWithdrawn() ? new IdempotencyMessage.InProgress() : noted;
     List<Consumer<Message>> others =
         Optional.ofNullable(waiting.remove(end.request())).orElse(List.of());
     items.whenDecided(
@@ -282,7 +286,7 @@ public final class ResponseCollection implements LedCollections.Led {
   public void end() {
     waiting
         .values()
-        .forEach(all -> all.forEach(each -> each.accept(new IdempotencyMessage.UnderWay())));
+        .forEach(all -> all.forEach(each -> each.accept(new IdempotencyMessage.InProgress())));
     waiting.clear();
   }
 }

@@ -34,11 +34,11 @@ public final class RingIdempotencyStore implements IdempotencyStore, ItemCollect
   }
 
   @Override
-  public void onRequest(Id collection, Message question, Consumer<Message> answer) {
-    if (question instanceof IdempotencyMessage request) {
+  public void onRequest(Id collection, Message message, Consumer<Message> answer) {
+    if (message instanceof IdempotencyMessage request) {
       node.collections()
           .term(collection)
-          .ifPresent(term -> led.of(collection, term).asked(request, answer));
+          .ifPresent(term -> led.of(collection, term).onRequest(request, answer));
     }
   }
 
@@ -49,7 +49,7 @@ public final class RingIdempotencyStore implements IdempotencyStore, ItemCollect
 
   @Override
   public void onItemsFound(Id collection) {
-    node.collections().term(collection).ifPresent(term -> led.of(collection, term).tidy());
+    node.collections().term(collection).ifPresent(term -> led.of(collection, term).removeExpired());
   }
 
   @Override

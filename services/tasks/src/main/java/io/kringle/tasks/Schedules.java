@@ -33,7 +33,7 @@ public interface Schedules {
   void find(String queue, String name, Consumer<Result<Optional<ScheduleStatus>>> done);
 
   /** Finds all of a queue, by their names. */
-  void all(String queue, Consumer<Result<List<ScheduleStatus>>> done);
+  void list(String queue, Consumer<Result<List<ScheduleStatus>>> done);
 
   /** Has a schedule pause or go on; false if there is none. */
   void pause(String queue, String name, boolean pauses, Consumer<Result<Boolean>> done);

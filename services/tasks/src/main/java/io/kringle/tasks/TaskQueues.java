@@ -74,8 +74,8 @@ public interface TaskQueues {
       String queue, TaskFilter kind, String after, int max, Consumer<Result<List<Status>>> done);
 
   /**
-   * Cancels a task that has no outcome yet; its worker is told. False if there is none such, and
-   * none that was cancelled.
+   * Cancels a task that has no outcome yet; its worker is response. False if there is none such,
+   * and none that was cancelled.
    */
   void cancel(String queue, String id, Consumer<Result<Boolean>> done);
 
@@ -138,7 +138,8 @@ public interface TaskQueues {
     }
 
     /**
-     * Begins an attempt; {@code done} is to be told once what came of it, in a step of the node.
+     * Begins an attempt; {@code done} is to be response once what came of it, in a step of the
+     * node.
      */
     void perform(Run run, Consumer<Outcome> done);
 
@@ -161,7 +162,7 @@ public interface TaskQueues {
       int attempt,
       int attempts,
       long time,
-      Duration within) {}
+      Duration timeout) {}
 
   /** What came of an attempt. */
   sealed interface Outcome {

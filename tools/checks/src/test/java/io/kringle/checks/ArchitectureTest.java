@@ -193,7 +193,8 @@ final class ArchitectureTest {
         .that()
         .areNotAssignableTo(World.class)
         .and()
-        .haveNameNotMatching("io.kringle.tasks.internal.shard.(Shard|Schedules)([$].*)?")
+        .haveNameNotMatching(
+            "io.kringle.tasks.internal.partition.(PartitionState|Scheduler)([$].*)?")
         .should()
         .callMethod(World.class, "wallClock")
         .check(KRINGLE);

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal.anycast;
 
-import io.kringle.pubsub.messages.TreeMessage.Taken;
+import io.kringle.pubsub.messages.TreeMessage.Accepted;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
@@ -10,18 +10,18 @@ import io.kringle.ring.Result;
  * reply of more than 64 KiB, or beyond 16 MiB together, is not kept; that there was one is.
  */
 final class AcceptorReplies {
-  private static final int MAX_EACH = 64 << 10;
-  private static final long MAX_TOGETHER = 16L << 20;
+  private static final int MAX_REPLY_BYTES = 64 << 10;
+  private static final long MAX_TOTAL_BYTES = 16L << 20;
 
   private long bytes;
 
   /** What is kept of one answer that will come. */
-  Kept nothingYet() {
+  Kept newSlot() {
     return new Kept();
   }
 
   void checkInvariants() {
-    if (bytes < 0 || bytes > MAX_TOGETHER) {
+    if (bytes < 0 || bytes > MAX_TOTAL_BYTES) {
       throw new IllegalStateException(bytes + " bytes of replies are kept");
     }
   }
@@ -37,7 +37,7 @@ final class AcceptorReplies {
     /** Keeps it, in place of what was kept. */
     void keep(Result<Message> what) {
       int needed = what.fold(Kept::size, failure -> 0);
-      if (needed <= MAX_EACH && bytes - size + needed <= MAX_TOGETHER) {
+      if (needed <= MAX_REPLY_BYTES && bytes - size + needed <= MAX_TOTAL_BYTES) {
         bytes += needed - size;
         size = needed;
         answer = what;
@@ -45,7 +45,7 @@ final class AcceptorReplies {
     }
 
     private static int size(Message message) {
-      return message instanceof Taken taken ? taken.reply().size() : 0;
+      return message instanceof Accepted taken ? taken.reply().size() : 0;
     }
 
     Result<Message> answer() {

@@ -3,12 +3,12 @@ package io.kringle.pubsub.internal.anycast;
 import io.kringle.AnycastOptions;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.MessageId;
-import io.kringle.pubsub.messages.TreeMessage.Look;
-import io.kringle.pubsub.messages.TreeMessage.Looked;
+import io.kringle.pubsub.messages.TreeMessage.Accepted;
+import io.kringle.pubsub.messages.TreeMessage.Declined;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
-import io.kringle.pubsub.messages.TreeMessage.Refused;
-import io.kringle.pubsub.messages.TreeMessage.RootAt;
-import io.kringle.pubsub.messages.TreeMessage.Taken;
+import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
+import io.kringle.pubsub.messages.TreeMessage.ProbeResponse;
+import io.kringle.pubsub.messages.TreeMessage.RootRedirect;
 import io.kringle.ring.BackOff;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -40,26 +40,26 @@ import java.util.function.Consumer;
  * ends the whole.
  */
 public final class Anycast {
-  private static final Duration FIRST_REST = Duration.ofMillis(50);
+  private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(50);
 
   /** How many join retries it takes until all children of the last root have joined the new one. */
   private static final int JOINS_TO_A_NEW_ROOT = 3;
 
   private final TopicsContext context;
-  private final Asking asking;
+  private final Requester requester;
   private final Request request;
   private final AnycastOptions options;
   private final TreeWalk walk;
   private final long deadline;
   private final AnycastOutcome outcome;
   private final Consumer<AnycastOutcome> done;
-  private final BackOff rests;
+  private final BackOff backOff;
   private boolean rootDue = true;
 
   /** Whether the nodes looked at lead to every subscriber in the tree. */
   private boolean isWhole;
 
-  private int looking;
+  private int probing;
   private int offering;
   private int number;
 
@@ -77,33 +77,35 @@ public final class Anycast {
    */
   public Anycast(
       TopicsContext context,
-      Asking asking,
+      Requester requester,
       Request request,
       AnycastOptions options,
       Consumer<AnycastOutcome> done) {
     this.context = context;
-    this.asking = asking;
+    this.requester = requester;
     this.request = request;
     this.options = options;
     this.walk = walk(context, options.order());
     this.deadline = context.world().now() + options.timeout().toNanos();
     this.outcome = new AnycastOutcome(request.topic(), request.wanted());
     this.done = done;
-    this.rests =
-        new BackOff(FIRST_REST, context.config().tree().joinRetry(), context.world().random());
+    this.backOff =
+        new BackOff(
+            INITIAL_RETRY_DELAY, context.config().tree().joinRetry(), context.world().random());
   }
 
   private static TreeWalk walk(TopicsContext context, AnycastOptions.Order order) {
     return switch (order) {
-      case NEAR_AND_IDLE -> new NearFirst(context.self().id(), context.routing()::roundTripNanos);
-      case RANDOM -> DepthFirst.atRandom(context.world().random());
-      case ROUND_ROBIN -> DepthFirst.inTurn();
+      case NEAR_AND_IDLE ->
+          new NearFirstWalk(context.self().id(), context.routing()::roundTripNanos);
+      case RANDOM -> DepthFirstWalk.atRandom(context.world().random());
+      case ROUND_ROBIN -> DepthFirstWalk.inTurn();
     };
   }
 
   public void start() {
     if (options.order() == AnycastOptions.Order.NEAR_AND_IDLE) {
-      look(context.self());
+      probe(context.self());
     } else {
       next();
     }
@@ -124,15 +126,15 @@ public final class Anycast {
   }
 
   private void next() {
-    boolean goesOn = true;
-    while (goesOn && looking == 0 && open() > 0 && !isLate()) {
-      goesOn = step();
+    boolean proceeds = true;
+    while (proceeds && probing == 0 && open() > 0 && !isLate()) {
+      proceeds = step();
     }
-    if (looking > 0 || offering > 0) {
+    if (probing > 0 || offering > 0) {
       return;
     }
     if (open() > 0 && !isLate() && !isWhole) {
-      rest();
+      retryLater();
     } else {
       outcome.ended(isLate(), open() > 0);
       done.accept(outcome);
@@ -143,11 +145,11 @@ public final class Anycast {
    * All known subscribers were asked. The tree may soon have more, so the walk begins anew after a
    * rest.
    */
-  private void rest() {
+  private void retryLater() {
     context
         .world()
         .after(
-            shorter(rests.next(), left()),
+            shorter(backOff.next(), left()),
             () -> {
               rootDue = true;
               walk.again();
@@ -158,13 +160,13 @@ public final class Anycast {
 
   /** Looks at the next nodes, or offers to the next subscriber; false if there are neither. */
   private boolean step() {
-    Iterable<Peer> looks = walk.toLook();
-    looks.forEach(this::look);
-    if (looking > 0) {
+    Iterable<Peer> probes = walk.toProbe();
+    probes.forEach(this::probe);
+    if (probing > 0) {
       return true;
     }
     if (rootDue && walk.needsRoot()) {
-      lookAtRoot();
+      probeRoot();
       return true;
     }
     Optional<TreeWalk.Candidate> candidate = walk.poll();
@@ -174,40 +176,42 @@ public final class Anycast {
 
   // ---- looking
 
-  private void lookAtRoot() {
+  private void probeRoot() {
     rootDue = false;
-    looking++;
+    probing++;
     long begun = context.world().now();
     context
         .routing()
         .ask(
             Id.ofKey(request.topic()),
-            new Look(request.topic()),
+            new ProbeRequest(request.topic()),
             timeout(),
             answer -> {
-              if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof RootAt named) {
-                looking--;
-                lookAtRoot(named.root());
+              if (answer instanceof Result.Ok<Message> ok
+                  && ok.value() instanceof RootRedirect named) {
+                probing--;
+                probeRoot(named.root());
               } else {
-                lookedAtRoot(answer, begun);
+                onRootProbed(answer, begun);
               }
             });
   }
 
   /** It is not where its key leads. */
-  private void lookAtRoot(Peer root) {
-    looking++;
+  private void probeRoot(Peer root) {
+    probing++;
     long begun = context.world().now();
-    asking.ask(root, new Look(request.topic()), timeout(), answer -> lookedAtRoot(answer, begun));
+    requester.ask(
+        root, new ProbeRequest(request.topic()), timeout(), answer -> onRootProbed(answer, begun));
   }
 
-  private void lookedAtRoot(Result<Message> answer, long begun) {
+  private void onRootProbed(Result<Message> answer, long begun) {
     if (answer instanceof Result.Failed<Message> failed) {
       outcome.rootFailed(failed.failure());
     } else {
       outcome.rootFound();
     }
-    looked(answer, begun);
+    onProbed(answer, begun);
   }
 
   /** How long one node may take to answer, so that time is left for the others. */
@@ -215,18 +219,18 @@ public final class Anycast {
     return AskOptions.within(shorter(context.config().timeouts().offer(), left()));
   }
 
-  private void look(Peer peer) {
-    looking++;
+  private void probe(Peer peer) {
+    probing++;
     long begun = context.world().now();
-    asking.ask(
+    requester.ask(
         peer,
-        new Look(request.topic()),
+        new ProbeRequest(request.topic()),
         timeout(),
         answer -> {
           if (!answer.isOk()) {
             outcome.unreached();
           }
-          looked(answer, begun);
+          onProbed(answer, begun);
         });
   }
 
@@ -234,12 +238,12 @@ public final class Anycast {
     return some.compareTo(other) < 0 ? some : other;
   }
 
-  private void looked(Result<Message> answer, long begun) {
-    looking--;
-    if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof Looked below) {
+  private void onProbed(Result<Message> answer, long begun) {
+    probing--;
+    if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof ProbeResponse below) {
       long settled = context.config().tree().joinRetry().toMillis() * JOINS_TO_A_NEW_ROOT;
       isWhole |= below.rootMillis() >= settled;
-      walk.looked(below, context.world().now() - begun);
+      walk.onProbed(below, context.world().now() - begun);
     }
     next();
   }
@@ -255,10 +259,10 @@ public final class Anycast {
             request.topic(),
             request.id(),
             number++,
-            candidate.life(),
+            candidate.bootId(),
             timeout.toMillis(),
             request.payload());
-    asking.ask(
+    requester.ask(
         candidate.node(),
         offer,
         AskOptions.within(timeout),
@@ -269,10 +273,10 @@ public final class Anycast {
     offering--;
     if (answer instanceof Result.Failed<Message> failed) {
       failed(failed.failure());
-    } else if (((Result.Ok<Message>) answer).value() instanceof Taken taken) {
+    } else if (((Result.Ok<Message>) answer).value() instanceof Accepted taken) {
       outcome.accepted(taken.reply());
       outcome.refused(taken.refused());
-    } else if (((Result.Ok<Message>) answer).value() instanceof Refused some) {
+    } else if (((Result.Ok<Message>) answer).value() instanceof Declined some) {
       outcome.refused(some.count());
       walk.exhausted(node);
     } else {
@@ -292,7 +296,7 @@ public final class Anycast {
 
   /** Asks a node, this one included. */
   @FunctionalInterface
-  public interface Asking {
+  public interface Requester {
     void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done);
   }
 }

@@ -6,9 +6,9 @@ import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.internal.SeenMessages;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.internal.cursor.Subscribers;
+import io.kringle.pubsub.messages.TreeMessage.Accepted;
+import io.kringle.pubsub.messages.TreeMessage.Declined;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
-import io.kringle.pubsub.messages.TreeMessage.Refused;
-import io.kringle.pubsub.messages.TreeMessage.Taken;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
@@ -53,40 +53,40 @@ final class AnycastOffers {
   private static final Logger LOG = LoggerFactory.getLogger(AnycastOffers.class);
 
   private final TopicsContext context;
-  private final long life;
+  private final long bootId;
   private final SeenMessages<Offered> messages;
-  private final AcceptorReplies room = new AcceptorReplies();
+  private final AcceptorReplies replies = new AcceptorReplies();
   private int turn;
 
   AnycastOffers(TopicsContext context) {
     this.context = context;
-    this.life = context.world().random().nextLong();
+    this.bootId = context.world().random().nextLong();
     this.messages =
         new SeenMessages<>(
             context.config().anycasts().remembered(), context.world().now(), Offered::forget);
   }
 
-  long life() {
-    return life;
+  long bootId() {
+    return bootId;
   }
 
   /** Offers to {@code candidates}, if the message is new. */
   void offer(Offer offer, List<Subscribers.Local> candidates, Consumer<Result<Message>> answer) {
     long now = context.world().now();
     Optional<Offered> known = messages.find(offer.id(), now);
-    if (offer.life() != life) {
+    if (offer.bootId() != bootId) {
       answer.accept(unknown("this node has started anew since"));
     } else if (known.isPresent()) {
       known.get().offer(offer, answer);
     } else if (messages.isPast(offer.id(), now)) {
       answer.accept(unknown("this node was offered the message long ago"));
-    } else if (messages.hasRoom(now)) {
+    } else if (messages.hasCapacity(now)) {
       Offered offered = new Offered(order(candidates));
-      Duration repeated = Duration.ofMillis(Math.max(0, offer.withinMillis()));
+      Duration repeated = Duration.ofMillis(Math.max(0, offer.timeoutMillis()));
       messages.add(offer.id(), offered, longest(repeated), now);
       offered.offer(offer, answer);
     } else {
-      answer.accept(Result.ok(new Refused(offer.topic(), candidates.size())));
+      answer.accept(Result.ok(new Declined(offer.topic(), candidates.size())));
     }
   }
 
@@ -104,7 +104,7 @@ final class AnycastOffers {
     if (!order.isEmpty()) {
       Collections.rotate(order, -Math.floorMod(turn++, order.size()));
     }
-    order.sort(Comparator.comparingInt(Subscribers.Local::inHand));
+    order.sort(Comparator.comparingInt(Subscribers.Local::inFlight));
     return new ArrayDeque<>(order);
   }
 
@@ -114,7 +114,7 @@ final class AnycastOffers {
 
   void checkInvariants() {
     messages.checkInvariants();
-    room.checkInvariants();
+    replies.checkInvariants();
   }
 
   /** One message, and what became of its offers. */
@@ -136,7 +136,7 @@ final class AnycastOffers {
       if (known != null) {
         known.repeated(answer);
       } else if (left.isEmpty()) {
-        answer.accept(Result.ok(new Refused(offer.topic(), 0)));
+        answer.accept(Result.ok(new Declined(offer.topic(), 0)));
       } else {
         Answer begun = new Answer(answer);
         answers.put(offer.number(), begun);
@@ -152,18 +152,18 @@ final class AnycastOffers {
   /** The answer to one offer. */
   private final class Answer {
     private final List<Consumer<Result<Message>>> waiting = new ArrayList<>();
-    private final AcceptorReplies.Kept kept = room.nothingYet();
+    private final AcceptorReplies.Kept kept = replies.newSlot();
     private boolean given;
 
-    private Answer(Consumer<Result<Message>> asker) {
-      waiting.add(asker);
+    private Answer(Consumer<Result<Message>> requester) {
+      waiting.add(requester);
     }
 
-    private void repeated(Consumer<Result<Message>> asker) {
+    private void repeated(Consumer<Result<Message>> requester) {
       if (given) {
-        asker.accept(kept.answer());
+        requester.accept(kept.answer());
       } else {
-        waiting.add(asker);
+        waiting.add(requester);
       }
     }
 
@@ -199,7 +199,7 @@ final class AnycastOffers {
         candidate = left.poll();
       }
       if (candidate == null) {
-        answer.give(Result.ok(new Refused(offer.topic(), refused)));
+        answer.give(Result.ok(new Declined(offer.topic(), refused)));
       } else {
         new Decision(this, candidate).ask();
       }
@@ -208,9 +208,9 @@ final class AnycastOffers {
     /** Once the caller was told that a subscriber has not decided, no other is asked. */
     private void decided(Result<Bytes> decision) {
       if (decision instanceof Result.Ok<Bytes> accepted) {
-        answer.give(Result.ok(new Taken(offer.topic(), accepted.value(), refused)));
+        answer.give(Result.ok(new Accepted(offer.topic(), accepted.value(), refused)));
       } else if (answer.given) {
-        answer.give(Result.ok(new Refused(offer.topic(), refused + 1)));
+        answer.give(Result.ok(new Declined(offer.topic(), refused + 1)));
       } else {
         refused++;
         next();
@@ -232,8 +232,8 @@ final class AnycastOffers {
 
     private void ask() {
       Offer offer = round.offer;
-      Duration within = Duration.ofMillis(Math.max(1, offer.withinMillis()));
-      candidate.inHand(1);
+      Duration within = Duration.ofMillis(Math.max(1, offer.timeoutMillis()));
+      candidate.inFlight(1);
       timeout = context.world().after(within, this::silent);
       try {
         candidate.subscriber().offered(new Event(offer.topic(), 0, offer.payload()), this::make);
@@ -247,7 +247,7 @@ final class AnycastOffers {
     private void make(Result<Bytes> decision) {
       if (!made) {
         made = true;
-        candidate.inHand(-1);
+        candidate.inFlight(-1);
         if (timeout != null) {
           timeout.cancel();
         }

@@ -96,7 +96,7 @@ public final class AnycastOutcome {
   }
 
   /** Of an anycast: the reply, or why there is none. */
-  public Result<Bytes> one() {
+  public Result<Bytes> anycastResult() {
     if (!replies.isEmpty()) {
       return Result.ok(replies.get(0));
     }
@@ -135,7 +135,7 @@ public final class AnycastOutcome {
    * The result of a manycast: its acceptors; a failure only if certainly no subscriber was offered
    * anything.
    */
-  public Result<ManycastResult> several() {
+  public Result<ManycastResult> manycastResult() {
     Failure reason = obstacle();
     if (reason != null && replies.isEmpty() && unknown == 0 && refused == 0) {
       return Result.failed(reason);

@@ -1,11 +1,11 @@
 package io.kringle.pubsub.internal.anycast;
 
 import io.kringle.pubsub.internal.TopicsContext;
-import io.kringle.pubsub.internal.tree.Topic;
+import io.kringle.pubsub.internal.tree.TopicNode;
 import io.kringle.pubsub.internal.tree.TopicTable;
 import io.kringle.pubsub.messages.TreeMessage;
-import io.kringle.pubsub.messages.TreeMessage.Look;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
+import io.kringle.pubsub.messages.TreeMessage.ProbeRequest;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
@@ -32,7 +32,7 @@ public final class AnycastRequests {
 
   /** Handles looks and offers from now on. */
   public void serve(Routing routing) {
-    routing.onDeliver(Look.class, this::look);
+    routing.onDeliver(ProbeRequest.class, this::probe);
     routing.onDeliver(
         Offer.class,
         (delivery, offer, responder) -> offer(offer, result -> answer(responder, result)));
@@ -43,37 +43,37 @@ public final class AnycastRequests {
    * with the root that it knows. If it knows none, it answers with a failure, as the number of
    * subscribers is unknown.
    */
-  private void look(Delivery delivery, Look look, Responder responder) {
-    Id key = Id.ofKey(look.topic());
+  private void probe(Delivery delivery, ProbeRequest probe, Responder responder) {
+    Id key = Id.ofKey(probe.topic());
     Optional<Peer> root = context.ledgers().leader(key).filter(peer -> !context.isSelf(peer.id()));
     boolean isRouted = delivery.key().equals(key);
     if (!isRouted || context.ledgers().leads(key)) {
-      responder.reply(lookHere(look));
+      responder.reply(probeLocal(probe));
     } else if (root.isPresent()) {
-      responder.reply(new TreeMessage.RootAt(look.topic(), root.get()));
+      responder.reply(new TreeMessage.RootRedirect(probe.topic(), root.get()));
     } else {
       responder.fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
-              context.self() + " knows no root of " + look.topic() + " now: try again"));
+              context.self() + " knows no root of " + probe.topic() + " now: try again"));
     }
   }
 
   /** What is below this node. */
-  public Message lookHere(Look look) {
-    Topic topic = topics.find(look.topic());
-    return topic == null ? nothing(look) : topic.look(offers.life());
+  public Message probeLocal(ProbeRequest probe) {
+    TopicNode topic = topics.find(probe.topic());
+    return topic == null ? nothing(probe) : topic.probe(offers.bootId());
   }
 
-  private TreeMessage.Looked nothing(Look look) {
-    long rootMillis = context.ledgers().ledFor(Id.ofKey(look.topic())).toMillis();
-    return new TreeMessage.Looked(
-        look.topic(), context.self(), offers.life(), 0, 0, 0, rootMillis, List.of());
+  private TreeMessage.ProbeResponse nothing(ProbeRequest probe) {
+    long rootMillis = context.ledgers().ledFor(Id.ofKey(probe.topic())).toMillis();
+    return new TreeMessage.ProbeResponse(
+        probe.topic(), context.self(), offers.bootId(), 0, 0, 0, rootMillis, List.of());
   }
 
   /** Offers an anycast to the subscribers here. */
   public void offer(Offer offer, Consumer<Result<Message>> answer) {
-    Topic topic = topics.find(offer.topic());
+    TopicNode topic = topics.find(offer.topic());
     offers.offer(offer, topic == null ? List.of() : topic.subscribers().active(), answer);
   }
 

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal.anycast;
 
-import io.kringle.pubsub.messages.TreeMessage.Looked;
+import io.kringle.pubsub.messages.TreeMessage.ProbeResponse;
 import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
@@ -9,7 +9,7 @@ import java.util.Optional;
 interface TreeWalk {
 
   /** What is known of a node of the tree by now; each of its subscribers counts once. */
-  void looked(Looked below, long tookNanos);
+  void onProbed(ProbeResponse below, long tookNanos);
 
   /**
    * Every node may be looked at once more, as there may be more by now; no subscriber is offered
@@ -24,7 +24,7 @@ interface TreeWalk {
    * The nodes that are to be looked at before the next offer. They count as looked at from now on;
    * empty if an offer is next.
    */
-  List<Peer> toLook();
+  List<Peer> toProbe();
 
   /**
    * The next node to offer to; empty if there is none. A node comes once for each of its
@@ -38,7 +38,7 @@ interface TreeWalk {
   /**
    * A node with subscribers.
    *
-   * @param life by which it recognises what is meant for a life before this one
+   * @param bootId by which it recognises what is meant for a life before this one
    */
-  record Candidate(Peer node, long life) {}
+  record Candidate(Peer node, long bootId) {}
 }

@@ -1,9 +1,9 @@
 package io.kringle.pubsub.internal.broadcast;
 
-import io.kringle.pubsub.Broadcasting;
+import io.kringle.pubsub.BroadcastOperations;
 import io.kringle.pubsub.messages.RingWideMessage;
-import io.kringle.pubsub.messages.RingWideMessage.Reached;
-import io.kringle.pubsub.messages.RingWideMessage.Spread;
+import io.kringle.pubsub.messages.RingWideMessage.BroadcastRequest;
+import io.kringle.pubsub.messages.RingWideMessage.BroadcastResponse;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
@@ -28,14 +28,14 @@ import java.util.function.Consumer;
  * time
  */
 public final class BroadcastRelay {
-  private static final Duration LEAST = Duration.ofMillis(20);
+  private static final Duration MIN_TIMEOUT = Duration.ofMillis(20);
 
   private final World world;
   private final RingView ring;
   private final Routing routing;
-  private final Spread spread;
+  private final BroadcastRequest spread;
   private final long deadline;
-  private final Consumer<Reached> done;
+  private final Consumer<BroadcastResponse> done;
   private int nodes;
   private boolean exact;
   private int depth;
@@ -51,14 +51,14 @@ public final class BroadcastRelay {
       World world,
       RingView ring,
       Routing routing,
-      Spread spread,
+      BroadcastRequest spread,
       boolean isNew,
-      Consumer<Reached> done) {
+      Consumer<BroadcastResponse> done) {
     this.world = world;
     this.ring = ring;
     this.routing = routing;
     this.spread = spread;
-    this.deadline = world.now() + Duration.ofMillis(spread.withinMillis()).toNanos();
+    this.deadline = world.now() + Duration.ofMillis(spread.timeoutMillis()).toNanos();
     this.done = done;
     this.nodes = isNew ? 1 : 0;
     this.exact = isNew;
@@ -68,37 +68,38 @@ public final class BroadcastRelay {
   public int begin(List<Peer> known) {
     List<BroadcastRanges.Share> shares =
         BroadcastRanges.of(ring.self(), known, spread.from(), spread.to());
-    if (spread.hops() >= Broadcasting.MAX_HOPS || isLate()) {
+    if (spread.hops() >= BroadcastOperations.MAX_HOPS || isLate()) {
       exact &= shares.isEmpty();
       shares = List.of();
     }
     waiting = shares.size();
-    shares.forEach(this::passOn);
+    shares.forEach(this::forward);
     if (waiting == 0) {
       end();
     }
     return shares.size();
   }
 
-  private void passOn(BroadcastRanges.Share share) {
-    Spread part = part(share);
-    routing.ask(share.node(), part, timeout(part), answer -> reported(answer, () -> passBy(share)));
+  private void forward(BroadcastRanges.Share share) {
+    BroadcastRequest part = part(share);
+    routing.ask(
+        share.node(), part, timeout(part), answer -> reported(answer, () -> reroute(share)));
   }
 
   /** Sends the share to the node that owns the id of the silent one now. */
-  private void passBy(BroadcastRanges.Share share) {
+  private void reroute(BroadcastRanges.Share share) {
     exact = false;
     if (isLate()) {
       partEnded();
     } else {
-      Spread part = part(share);
+      BroadcastRequest part = part(share);
       routing.ask(
           share.node().id(), part, timeout(part), answer -> reported(answer, this::partEnded));
     }
   }
 
-  private Spread part(BroadcastRanges.Share share) {
-    return new Spread(
+  private BroadcastRequest part(BroadcastRanges.Share share) {
+    return new BroadcastRequest(
         spread.id(),
         spread.origin(),
         share.from(),
@@ -108,8 +109,8 @@ public final class BroadcastRelay {
         spread.payload());
   }
 
-  private static AskOptions timeout(Spread part) {
-    return AskOptions.within(Duration.ofMillis(part.withinMillis()));
+  private static AskOptions timeout(BroadcastRequest part) {
+    return AskOptions.within(Duration.ofMillis(part.timeoutMillis()));
   }
 
   private Duration threeQuarters() {
@@ -117,14 +118,14 @@ public final class BroadcastRelay {
   }
 
   private boolean isLate() {
-    return threeQuarters().compareTo(LEAST) < 0;
+    return threeQuarters().compareTo(MIN_TIMEOUT) < 0;
   }
 
   private void reported(Result<Message> answer, Runnable otherwise) {
-    if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof Reached part) {
+    if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof BroadcastResponse part) {
       nodes = Math.min(RingWideMessage.MAX_NODES, nodes + part.nodes());
       exact &= part.exact();
-      depth = Math.max(depth, Math.min(part.depth(), Broadcasting.MAX_HOPS - 1) + 1);
+      depth = Math.max(depth, Math.min(part.depth(), BroadcastOperations.MAX_HOPS - 1) + 1);
       partEnded();
     } else {
       otherwise.run();
@@ -139,6 +140,6 @@ public final class BroadcastRelay {
   }
 
   private void end() {
-    done.accept(new Reached(nodes, exact, depth));
+    done.accept(new BroadcastResponse(nodes, exact, depth));
   }
 }

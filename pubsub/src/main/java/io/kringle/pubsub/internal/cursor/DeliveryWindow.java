@@ -22,7 +22,7 @@ final class DeliveryWindow {
   }
 
   /** Whether a message of that size may be added. */
-  boolean hasRoom(SubscribeOptions options, int more) {
+  boolean hasCapacity(SubscribeOptions options, int more) {
     return first == null
         || size() < options.bufferMessages() && (long) bytes + more <= options.bufferBytes();
   }

@@ -44,7 +44,7 @@ final class OpenPage {
   /** Keeps it for later steps; if there is no room, it is to be read again. */
   void keep() {
     long bytes = items.stream().mapToLong(item -> item.payload().size()).sum();
-    if (pages.keep(bytes)) {
+    if (pages.tryReserve(bytes)) {
       kept = bytes;
     } else {
       items = List.of();
@@ -53,7 +53,7 @@ final class OpenPage {
 
   void close() {
     items = List.of();
-    pages.giveBack(kept);
+    pages.release(kept);
     kept = 0;
   }
 }

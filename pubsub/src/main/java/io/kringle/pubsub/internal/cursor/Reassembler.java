@@ -13,7 +13,7 @@ import java.util.Optional;
  */
 final class Reassembler {
   /** Until pieces that could not be read are asked for again. */
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private final TopicSource source;
   private final boolean isForManifests;
@@ -41,7 +41,9 @@ final class Reassembler {
 
   /** Whether something is a message's manifest, and not the message. */
   boolean isManifest(NumberedMessage item) {
-    return !isForManifests && Manifest.isOne(item.payload()) && find(item.sequence()).isEmpty();
+    return !isForManifests
+        && Manifest.isManifest(item.payload())
+        && find(item.sequence()).isEmpty();
   }
 
   /** How large the message is or will be. */
@@ -85,7 +87,7 @@ final class Reassembler {
           .context()
           .world()
           .after(
-              PAUSE,
+              RETRY_DELAY,
               () -> {
                 isInFlight = false;
                 again.run();

@@ -114,7 +114,7 @@ public final class Subscribers {
     delivering = true;
     for (NumberedMessage next = deliveries.poll(); next != null; next = deliveries.poll()) {
       for (Local local : List.copyOf(all)) {
-        local.cursor.came(next);
+        local.cursor.onMessage(next);
       }
     }
     delivering = false;
@@ -142,7 +142,7 @@ public final class Subscribers {
     private final @Nullable DurableSubscription durable;
     private @Nullable Waiting waiting;
     private boolean cancelled;
-    private int inHand;
+    private int inFlight;
 
     private Local(
         Subscriber subscriber, SubscribeOptions options, Consumer<Result<Subscription>> done) {
@@ -167,13 +167,13 @@ public final class Subscribers {
       return cancelled;
     }
 
-    public int inHand() {
-      return inHand;
+    public int inFlight() {
+      return inFlight;
     }
 
     /** An anycast was offered to it, 1, or it has decided on one, -1. */
-    public void inHand(int change) {
-      inHand += change;
+    public void inFlight(int change) {
+      inFlight += change;
     }
 
     private boolean isActive() {
@@ -210,10 +210,10 @@ public final class Subscribers {
       DurableSubscription taking = durable;
       Start from = options.from();
       if (taking == null) {
-        cursor.place(from, last, () -> placed(now));
+        cursor.seek(from, last, () -> placed(now));
       } else {
         Runnable take = () -> taking.take(() -> placed(now));
-        taking.find(place -> cursor.place(startAt(place), last, take));
+        taking.find(place -> cursor.seek(startAt(place), last, take));
       }
     }
 
@@ -236,10 +236,10 @@ public final class Subscribers {
     /** It has not kept up. */
     private void cutOff(Failure reason) {
       end(() -> {});
-      later(() -> tellEnd(reason));
+      later(() -> notifyEnded(reason));
     }
 
-    private void tellEnd(Failure reason) {
+    private void notifyEnded(Failure reason) {
       try {
         subscriber.ended(reason);
       } catch (RuntimeException thrown) {

@@ -43,7 +43,7 @@ final class TopicCursor {
   private static final Logger LOG = LoggerFactory.getLogger(TopicCursor.class);
 
   /** Until a page that could not be read, or had nothing new, is asked for again. */
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private static final long NONE = -1;
 
@@ -98,7 +98,7 @@ final class TopicCursor {
    * @param last what comes after this number is not missed from now on
    * @param placed called when it has; never if it is closed meanwhile
    */
-  void place(Start from, long last, Runnable placed) {
+  void seek(Start from, long last, Runnable placed) {
     if (from instanceof Start.Now) {
       next = last + 1;
       placed.run();
@@ -128,7 +128,7 @@ final class TopicCursor {
       page.keep();
       placed.run();
     } else {
-      source.context().world().after(PAUSE, () -> placeAfter(given, placed));
+      source.context().world().after(RETRY_DELAY, () -> placeAfter(given, placed));
     }
   }
 
@@ -167,7 +167,7 @@ final class TopicCursor {
   // ---- going on
 
   /** A message has come; those before it had. */
-  void came(NumberedMessage message) {
+  void onMessage(NumberedMessage message) {
     advance();
     if (isOpen
         && next <= message.sequence()
@@ -183,17 +183,17 @@ final class TopicCursor {
       return;
     }
     isAdvancing = true;
-    boolean goesOn = isOpen;
-    while (goesOn) {
+    boolean proceeds = isOpen;
+    while (proceeds) {
       Optional<NumberedMessage> message = find();
-      boolean hasRoom = outstanding.hasRoom(options, message.map(assembly::size).orElse(0));
-      if (hasRoom) {
-        tellMissed();
+      boolean hasCapacity = outstanding.hasCapacity(options, message.map(assembly::size).orElse(0));
+      if (hasCapacity) {
+        notifyMissed();
       }
-      goesOn = message.isPresent() && hasRoom && isOpen && isWhole(message.get());
-      if (goesOn) {
-        hand(message.get());
-        goesOn = isOpen;
+      proceeds = message.isPresent() && hasCapacity && isOpen && isWhole(message.get());
+      if (proceeds) {
+        deliver(message.get());
+        proceeds = isOpen;
       }
     }
     isAdvancing = false;
@@ -233,7 +233,7 @@ final class TopicCursor {
   /**
    * A subscriber that throws is the application's matter; the node and the other subscribers go on.
    */
-  private void hand(NumberedMessage message) {
+  private void deliver(NumberedMessage message) {
     next = message.sequence() + 1;
     source.context().counters().delivered++;
     assembly.drop();
@@ -263,8 +263,8 @@ final class TopicCursor {
   private void readIfBehind() {
     boolean isBehind = next <= source.last();
     hasCaughtUp = hasCaughtUp || isOpen && !isBehind && page.isEmpty();
-    boolean isAtHand = !page.isEmpty() || source.remembered(next).isPresent();
-    if (isOpen && isBehind && !isAtHand && !isReading && outstanding.hasRoom(options, 0)) {
+    boolean isLoaded = !page.isEmpty() || source.remembered(next).isPresent();
+    if (isOpen && isBehind && !isLoaded && !isReading && outstanding.hasCapacity(options, 0)) {
       isReading = true;
       source.read(next - 1, this::read);
     }
@@ -285,7 +285,7 @@ final class TopicCursor {
       advance();
       page.keep();
     } else {
-      source.context().world().after(PAUSE, this::readAgain);
+      source.context().world().after(RETRY_DELAY, this::readAgain);
     }
   }
 
@@ -309,7 +309,7 @@ final class TopicCursor {
     next = upTo;
   }
 
-  private void tellMissed() {
+  private void notifyMissed() {
     if (missedFrom != NONE) {
       MissedMessages missed = new MissedMessages(source.topic(), missedFrom, next - missedFrom);
       missedFrom = NONE;

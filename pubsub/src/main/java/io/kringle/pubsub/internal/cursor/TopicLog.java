@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 public final class TopicLog {
   private final TopicsContext context;
   private final Consumer<NumberedMessage> taken;
-  private final History history;
+  private final RecentMessages history;
   private final TreeMap<Long, NumberedMessage> early = new TreeMap<>();
   private long last = NumberedMessage.UNSET;
 
@@ -28,7 +28,7 @@ public final class TopicLog {
     TopicsConfig config = context.config();
     this.context = context;
     this.taken = taken;
-    this.history = new History(config.history().messages(), config.history().bytes());
+    this.history = new RecentMessages(config.history().messages(), config.history().bytes());
   }
 
   /** The last number before the first gap, or {@link NumberedMessage#UNSET} if it has not begun. */
@@ -45,7 +45,7 @@ public final class TopicLog {
     return hasBegun() && !early.isEmpty();
   }
 
-  public History history() {
+  public RecentMessages history() {
     return history;
   }
 

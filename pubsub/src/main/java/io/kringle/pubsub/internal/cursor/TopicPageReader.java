@@ -53,7 +53,7 @@ public final class TopicPageReader {
   private void goOn() {
     while (!left.isEmpty() && bytes < MAX_BYTES) {
       Ledgers.Item item = left.remove();
-      if (Manifest.isOne(item.payload())) {
+      if (Manifest.isManifest(item.payload())) {
         context
             .chunks()
             .read(topic, Manifest.decode(item.payload()), whole -> putTogether(item, whole));

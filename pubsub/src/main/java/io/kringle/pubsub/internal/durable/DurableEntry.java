@@ -10,15 +10,15 @@ import java.util.Optional;
 /**
  * One item of the ledger in which a durable subscription has its place.
  *
- * @param term number of the item by which the writer took the subscription over; {@link #TAKING}:
+ * @param term number of the item by which the writer took the subscription over; {@link #ACQUIRE}:
  *     this very item
- * @param place the subscriber is done with all messages up to this one; {@link #FORGOTTEN}: there
- *     is no such subscription any more
+ * @param place the subscriber is done with all messages up to this one; {@link #DELETED}: there is
+ *     no such subscription any more
  * @param holder the node that the subscriber is on
  */
 public record DurableEntry(long term, long place, Peer holder) {
-  public static final long TAKING = 0;
-  public static final long FORGOTTEN = -1;
+  public static final long ACQUIRE = 0;
+  public static final long DELETED = -1;
 
   private static final String BETWEEN = " ";
   private static final int PARTS = 5;
@@ -26,7 +26,7 @@ public record DurableEntry(long term, long place, Peer holder) {
   /** Checks the ranges. */
   public DurableEntry {
     Ranges.number("term", term);
-    Ranges.within("place", place, FORGOTTEN, Ranges.MAX_NUMBER);
+    Ranges.within("place", place, DELETED, Ranges.MAX_NUMBER);
   }
 
   public Bytes encode() {
@@ -51,7 +51,7 @@ public record DurableEntry(long term, long place, Peer holder) {
           new Peer(Id.ofHex(parts[2]), Endpoint.parse(parts[4]), Long.parseLong(parts[3]));
       return Optional.of(
           new DurableEntry(Long.parseLong(parts[0]), Long.parseLong(parts[1]), holder));
-    } catch (IllegalArgumentException noMark) {
+    } catch (IllegalArgumentException malformed) {
       return Optional.empty();
     }
   }

@@ -26,16 +26,16 @@ public record DurableState(long last, long term, Optional<Long> place, Optional<
       if (read.isEmpty()) {
         continue;
       }
-      DurableEntry mark = read.get();
-      long its = mark.term() == DurableEntry.TAKING ? item.sequence() : mark.term();
-      if (mark.place() == DurableEntry.FORGOTTEN) {
+      DurableEntry entry = read.get();
+      long its = entry.term() == DurableEntry.ACQUIRE ? item.sequence() : entry.term();
+      if (entry.place() == DurableEntry.DELETED) {
         term = item.sequence();
         forgotten = term;
         place = Optional.empty();
         holder = Optional.empty();
       } else if (its > forgotten) {
-        place = Optional.of(Math.max(mark.place(), place.orElse(0L)));
-        holder = its >= term ? Optional.of(mark.holder()) : holder;
+        place = Optional.of(Math.max(entry.place(), place.orElse(0L)));
+        holder = its >= term ? Optional.of(entry.holder()) : holder;
         term = Math.max(term, its);
       }
     }

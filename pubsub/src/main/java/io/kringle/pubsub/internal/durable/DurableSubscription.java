@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * <p>What is promised:
  *
  * <ol>
- *   <li>The place is written when the subscriber is done with {@value #EVERY} messages more, once a
- *       second if it is done with any, and when it goes; and before it is confirmed.
+ *   <li>The place is written when the subscriber is done with {@value #COMMIT_THRESHOLD} messages
+ *       more, once a second if it is done with any, and when it goes; and before it is confirmed.
  *   <li>The next subscriber that takes the subscription, on any node, begins after the place
  *       written last. So after a crash those messages come again that the subscriber was done with
  *       since, with their numbers, in order; and none is lost, but for what the topic does not keep
@@ -37,15 +37,15 @@ import org.jspecify.annotations.Nullable;
  * item is being written at a time, but for the last.
  */
 public final class DurableSubscription {
-  private static final int EVERY = 256;
+  private static final int COMMIT_THRESHOLD = 256;
   private static final int POLL_INTERVAL = 30;
   private static final Duration TICK = Duration.ofSeconds(1);
 
   /** Until something that failed is tried again. */
-  private static final Duration PAUSE = Duration.ofMillis(500);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   /** Some marks, so that a former holder that writes once more finds the one that took it. */
-  private static final Retention MARKS = new Retention(8, 1 << 16, Records.MAX_TTL);
+  private static final Retention RETENTION = new Retention(8, 1 << 16, Records.MAX_TTL);
 
   private final TopicsContext context;
   private final DurableSubscriptions durables;
@@ -64,7 +64,7 @@ public final class DurableSubscription {
   private long seen;
 
   /** The place that was written last. */
-  private long kept;
+  private long committed;
 
   private int idleTicks;
   private boolean isWriting;
@@ -109,9 +109,9 @@ public final class DurableSubscription {
    */
   public void find(Consumer<Optional<Long>> then) {
     read(
-        standing -> {
-          found = standing;
-          then.accept(standing.place());
+        state -> {
+          found = state;
+          then.accept(state.place());
         },
         () -> find(then));
   }
@@ -130,7 +130,7 @@ public final class DurableSubscription {
         .ledgers()
         .retain(
             ledger,
-            MARKS,
+            RETENTION,
             context.config().timeouts().publish(),
             retained -> {
               if (retained.isOk()) {
@@ -147,7 +147,7 @@ public final class DurableSubscription {
     }
     long now = place.getAsLong();
     write(
-        new DurableEntry(DurableEntry.TAKING, now, context.self()),
+        new DurableEntry(DurableEntry.ACQUIRE, now, context.self()),
         sequence -> {
           if (!isClosed) {
             took(sequence, now);
@@ -160,7 +160,7 @@ public final class DurableSubscription {
   private void took(long sequence, long at) {
     term = sequence;
     seen = sequence;
-    kept = at;
+    committed = at;
     durables.hold(this);
     found.holder().ifPresent(peer -> durables.tell(peer, new TakenOver(topic, name, term)));
     timer = context.world().after(TICK, this::tick);
@@ -170,7 +170,7 @@ public final class DurableSubscription {
     context
         .world()
         .after(
-            PAUSE,
+            RETRY_DELAY,
             () -> {
               if (!isClosed) {
                 attempt.run();
@@ -182,21 +182,21 @@ public final class DurableSubscription {
 
   /** The subscriber is done with something more. */
   public void progress() {
-    if (place.getAsLong() - kept >= EVERY) {
-      keep();
+    if (place.getAsLong() - committed >= COMMIT_THRESHOLD) {
+      commit();
     }
   }
 
   private void tick() {
     timer = context.world().after(TICK, this::tick);
-    if (place.getAsLong() != kept) {
-      keep();
+    if (place.getAsLong() != committed) {
+      commit();
     } else if (++idleTicks >= POLL_INTERVAL) {
-      look();
+      checkOwnership();
     }
   }
 
-  private void keep() {
+  private void commit() {
     if (term == 0 || isWriting || isClosed) {
       return;
     }
@@ -207,23 +207,23 @@ public final class DurableSubscription {
         new DurableEntry(term, now, context.self()),
         sequence -> {
           isWriting = false;
-          kept = now;
+          committed = now;
           boolean wasAlone = sequence == seen + 1;
           seen = sequence;
           if (!wasAlone && !isClosed) {
-            look();
+            checkOwnership();
           }
         },
         () -> isWriting = false);
   }
 
   /** Whether it is another's meanwhile. */
-  private void look() {
+  private void checkOwnership() {
     idleTicks = 0;
     read(
-        standing -> {
-          seen = Math.max(seen, standing.last());
-          if (standing.place().isEmpty() || standing.term() > term) {
+        state -> {
+          seen = Math.max(seen, state.last());
+          if (state.place().isEmpty() || state.term() > term) {
             lose();
           }
         },
@@ -256,7 +256,7 @@ public final class DurableSubscription {
    * @param done called when that is over, well or not
    */
   public void close(Runnable done) {
-    boolean isToWrite = !isClosed && term != 0 && place.getAsLong() != kept;
+    boolean isToWrite = !isClosed && term != 0 && place.getAsLong() != committed;
     DurableEntry last = new DurableEntry(term, place.getAsLong(), context.self());
     stop();
     if (isToWrite) {
@@ -287,12 +287,12 @@ public final class DurableSubscription {
             });
   }
 
-  private void write(DurableEntry mark, LongConsumer then, Runnable otherwise) {
+  private void write(DurableEntry entry, LongConsumer then, Runnable otherwise) {
     context
         .ledgers()
         .append(
             ledger,
-            mark.encode(),
+            entry.encode(),
             context.config().timeouts().publish(),
             appended -> {
               if (appended instanceof Result.Ok<Ledgers.Appended> ok) {

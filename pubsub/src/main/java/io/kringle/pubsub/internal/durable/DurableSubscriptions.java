@@ -95,25 +95,25 @@ public final class DurableSubscriptions {
   }
 
   private void forget(
-      String topic, String name, DurableState standing, Consumer<Result<Boolean>> done) {
-    if (standing.place().isEmpty()) {
+      String topic, String name, DurableState state, Consumer<Result<Boolean>> done) {
+    if (state.place().isEmpty()) {
       done.accept(Result.ok(false));
       return;
     }
     Id ledger = ledger(topic, name);
     Duration timeout = context.config().timeouts().publish();
-    DurableEntry mark =
-        new DurableEntry(DurableEntry.TAKING, DurableEntry.FORGOTTEN, context.self());
+    DurableEntry entry =
+        new DurableEntry(DurableEntry.ACQUIRE, DurableEntry.DELETED, context.self());
     context
         .ledgers()
         .append(
             ledger,
-            mark.encode(),
+            entry.encode(),
             timeout,
             appended -> {
               if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
                 TakenOver news = new TakenOver(topic, name, ok.value().sequence());
-                standing.holder().ifPresent(peer -> tell(peer, news));
+                state.holder().ifPresent(peer -> tell(peer, news));
                 // If that fails, the mark stays, which is small.
                 context.ledgers().retain(ledger, NOTHING, timeout, kept -> {});
               }

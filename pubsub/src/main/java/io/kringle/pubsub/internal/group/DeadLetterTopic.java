@@ -23,7 +23,7 @@ import java.util.function.Consumer;
  */
 final class DeadLetterTopic {
   /** There is time to look at them. */
-  private static final Retention KEEP = new Retention(10_000, 64L << 20, Duration.ofDays(30));
+  private static final Retention RETENTION = new Retention(10_000, 64L << 20, Duration.ofDays(30));
 
   private final TopicsContext context;
   private final TopicOperations topics;
@@ -62,20 +62,20 @@ final class DeadLetterTopic {
    *
    * @param done whether it is one; nothing, if it is not kept any more
    */
-  void bury(NumberedMessage message, Consumer<Result<Optional<PublishResult>>> done) {
-    if (Manifest.isOne(message.payload())) {
+  void add(NumberedMessage message, Consumer<Result<Optional<PublishResult>>> done) {
+    if (Manifest.isManifest(message.payload())) {
       context
           .chunks()
           .read(
               name.topic(),
               Manifest.decode(message.payload()),
-              whole -> buryWhole(message.sequence(), whole, done));
+              whole -> addReassembled(message.sequence(), whole, done));
     } else {
       publish(message, done);
     }
   }
 
-  private void buryWhole(
+  private void addReassembled(
       long sequence,
       Result<Optional<Bytes>> whole,
       Consumer<Result<Optional<PublishResult>>> done) {
@@ -90,14 +90,15 @@ final class DeadLetterTopic {
   private void publish(NumberedMessage message, Consumer<Result<Optional<PublishResult>>> done) {
     Optional<String> once =
         Optional.of(message.sequence() + " " + Id.hash(message.payload().array()));
-    topics.publish(name.deadLetters(), once, message.payload(), published -> told(published, done));
+    topics.publish(
+        name.deadLetters(), once, message.payload(), published -> published(published, done));
   }
 
-  private void told(
+  private void published(
       Result<PublishResult> published, Consumer<Result<Optional<PublishResult>>> done) {
     boolean isFirst = published.fold(some -> some.sequence() == 1, failure -> false);
     if (isFirst) {
-      topics.retain(name.deadLetters(), KEEP, kept -> {});
+      topics.setRetention(name.deadLetters(), RETENTION, kept -> {});
     }
     done.accept(published.map(Optional::of));
   }

@@ -10,10 +10,10 @@ import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.internal.RelaySubscriber;
 import io.kringle.pubsub.internal.TopicsContext;
-import io.kringle.pubsub.messages.GroupMessage.Hand;
-import io.kringle.pubsub.messages.GroupMessage.Held;
-import io.kringle.pubsub.messages.GroupMessage.Report;
-import io.kringle.pubsub.messages.GroupMessage.Reported;
+import io.kringle.pubsub.messages.GroupMessage.Deliver;
+import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
+import io.kringle.pubsub.messages.GroupMessage.MemberReport;
+import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
@@ -62,7 +62,7 @@ final class GroupDispatcher implements RelaySubscriber {
   private final TopicOperations topics;
   private final GroupName name;
   private final GroupLedger ledger;
-  private final Roster roster;
+  private final GroupMembers roster;
   private final DeadLetterTopic deadLetters;
   private final TreeMap<Long, Waiting> messages = new TreeMap<>();
 
@@ -82,7 +82,7 @@ final class GroupDispatcher implements RelaySubscriber {
     this.topics = topics;
     this.name = name;
     this.ledger = new GroupLedger(context, name);
-    this.roster = new Roster(context);
+    this.roster = new GroupMembers(context);
     this.deadLetters = new DeadLetterTopic(context, topics, name);
     this.handsOutAt = context.world().now();
   }
@@ -114,7 +114,7 @@ final class GroupDispatcher implements RelaySubscriber {
   private void remember(long sequence, int failures) {
     Waiting waiting = new Waiting(new NumberedMessage(sequence, Bytes.EMPTY), () -> {}, null);
     waiting.failures = failures;
-    waiting.isAtHand = false;
+    waiting.isLoaded = false;
     messages.put(sequence, waiting);
   }
 
@@ -123,7 +123,7 @@ final class GroupDispatcher implements RelaySubscriber {
       end();
       return;
     }
-    Start start = after == Report.FROM_NOW ? new Start.Now() : new Start.After(after);
+    Start start = after == MemberReport.FROM_NOW ? new Start.Now() : new Start.After(after);
     SubscribeOptions options =
         SubscribeOptions.DEFAULT.from(start).buffer(CommittedOffset.WINDOW, MAX_BYTES);
     topics.subscribe(name.topic(), this, options, result -> subscribed(result, isNew));
@@ -186,7 +186,7 @@ final class GroupDispatcher implements RelaySubscriber {
   /** Messages that the topic does not keep any more are handed to no member. */
   @Override
   public void missed(MissedMessages missed) {
-    ledger.passOver(missed.from(), missed.from() + missed.count() - 1);
+    ledger.skip(missed.from(), missed.from() + missed.count() - 1);
   }
 
   @Override
@@ -197,7 +197,7 @@ final class GroupDispatcher implements RelaySubscriber {
   // ---- what members say
 
   /** A member's report; its answer comes once what it says is written. */
-  void report(Report report, Responder responder) {
+  void report(MemberReport report, Responder responder) {
     if (hasEnded) {
       refuse(responder);
     } else if (isOpen) {
@@ -216,26 +216,26 @@ final class GroupDispatcher implements RelaySubscriber {
             context.self() + " does not dispatch for " + name + " now: try again"));
   }
 
-  private void take(Report report, Responder responder) {
+  private void take(MemberReport report, Responder responder) {
     if (roster.isFullFor(report)) {
       responder.fail(Failure.of(Failure.Kind.OVERLOADED, name + " has too many members"));
       return;
     }
-    Roster.Member member = roster.heard(report);
+    GroupMembers.Member member = roster.heard(report);
     report.done().forEach(sequence -> acknowledged(sequence, member));
-    for (long sequence : report.givenBack()) {
+    for (long sequence : report.returned()) {
       if (report.leaving()) {
         giveBack(sequence, member);
       } else {
         failed(sequence, member);
       }
     }
-    for (long sequence : report.inHand()) {
+    for (long sequence : report.inFlight()) {
       claim(sequence, member);
     }
     if (report.leaving()) {
       roster.remove(member);
-      List.copyOf(member.inHand().keySet()).forEach(sequence -> giveBack(sequence, member));
+      List.copyOf(member.inFlight().keySet()).forEach(sequence -> giveBack(sequence, member));
     }
     ledger.write(false, written -> confirm(written, responder));
     dispatch();
@@ -243,15 +243,15 @@ final class GroupDispatcher implements RelaySubscriber {
 
   private void confirm(Result<Long> written, Responder responder) {
     if (written.isOk()) {
-      responder.reply(new Reported(context.self()));
+      responder.reply(new ReportAck(context.self()));
       dispatch();
     } else {
       refuse(responder);
     }
   }
 
-  private void acknowledged(long sequence, Roster.Member member) {
-    member.inHand().remove(sequence);
+  private void acknowledged(long sequence, GroupMembers.Member member) {
+    member.inFlight().remove(sequence);
     if (ledger.done(sequence)) {
       Waiting waiting = messages.remove(sequence);
       if (waiting != null) {
@@ -263,7 +263,7 @@ final class GroupDispatcher implements RelaySubscriber {
   /** It is acknowledged, a dead letter, or kept no more. */
   private void forget(Waiting waiting) {
     long sequence = waiting.message.sequence();
-    waiting.holder().ifPresent(holder -> holder.inHand().remove(sequence));
+    waiting.holder().ifPresent(holder -> holder.inFlight().remove(sequence));
     asideBytes -= waiting.asideBytes;
     waiting.asideBytes = 0;
     waiting.done.run();
@@ -273,11 +273,11 @@ final class GroupDispatcher implements RelaySubscriber {
    * It has in hand what the dispatcher before has handed it. What was taken from a member here is
    * no claim of any: members that never are done with it would have it in turn, and for ever.
    */
-  private void claim(long sequence, Roster.Member member) {
+  private void claim(long sequence, GroupMembers.Member member) {
     Waiting waiting = messages.get(sequence);
     boolean isFree = waiting == null || waiting.member == null && waiting.last == null;
     if (isFree && !ledger.isDone(sequence) && roster.holderOf(sequence) == null) {
-      member.inHand().put(sequence, context.world().now());
+      member.inFlight().put(sequence, context.world().now());
       if (waiting != null) {
         waiting.member = member;
       }
@@ -285,8 +285,8 @@ final class GroupDispatcher implements RelaySubscriber {
   }
 
   /** It can be handed to another at once. */
-  private Optional<Waiting> giveBack(long sequence, Roster.Member member) {
-    Waiting waiting = member.inHand().remove(sequence) == null ? null : messages.get(sequence);
+  private Optional<Waiting> giveBack(long sequence, GroupMembers.Member member) {
+    Waiting waiting = member.inFlight().remove(sequence) == null ? null : messages.get(sequence);
     if (waiting != null) {
       waiting.member = null;
       waiting.last = member;
@@ -295,7 +295,7 @@ final class GroupDispatcher implements RelaySubscriber {
   }
 
   /** A member could not handle it, did not in time, or died: it waits, and others go on. */
-  private void failed(long sequence, Roster.Member member) {
+  private void failed(long sequence, GroupMembers.Member member) {
     giveBack(sequence, member)
         .ifPresent(
             waiting -> {
@@ -308,7 +308,7 @@ final class GroupDispatcher implements RelaySubscriber {
   }
 
   /** Half of the mean to one and a half times that, so that what failed together comes apart. */
-  private Duration pause(Roster.Member member, int failures) {
+  private Duration pause(GroupMembers.Member member, int failures) {
     long mean = member.pauseMillis(failures);
     return Duration.ofMillis(mean / 2 + context.world().random().nextLong(mean + 1));
   }
@@ -321,10 +321,10 @@ final class GroupDispatcher implements RelaySubscriber {
   /** The topic's cursor goes on without it; what is too much to be kept here is read again. */
   private void setAside(Waiting waiting) {
     int size = waiting.message.payload().size();
-    if (waiting.asideBytes == 0 && waiting.isAtHand) {
+    if (waiting.asideBytes == 0 && waiting.isLoaded) {
       if (asideBytes + size > MAX_BYTES) {
         waiting.message = new NumberedMessage(waiting.message.sequence(), Bytes.EMPTY);
-        waiting.isAtHand = false;
+        waiting.isLoaded = false;
       } else {
         waiting.asideBytes = size;
         asideBytes += size;
@@ -334,9 +334,9 @@ final class GroupDispatcher implements RelaySubscriber {
   }
 
   /** It is gone: what it has in hand may be why. */
-  private void remove(Roster.Member member) {
+  private void remove(GroupMembers.Member member) {
     roster.remove(member);
-    List.copyOf(member.inHand().keySet()).forEach(sequence -> failed(sequence, member));
+    List.copyOf(member.inFlight().keySet()).forEach(sequence -> failed(sequence, member));
   }
 
   // ---- handing out
@@ -352,11 +352,11 @@ final class GroupDispatcher implements RelaySubscriber {
         return;
       }
       if (waiting.isFree() && now - waiting.notBefore >= 0) {
-        Optional<Roster.Member> free = roster.next(waiting.last);
+        Optional<GroupMembers.Member> free = roster.next(waiting.last);
         if (free.isEmpty()) {
           return;
         }
-        if (!waiting.isAtHand) {
+        if (!waiting.isLoaded) {
           fetch(waiting);
         } else if (waiting.failures >= free.get().attempts()) {
           bury(waiting);
@@ -380,7 +380,7 @@ final class GroupDispatcher implements RelaySubscriber {
     }
     if (found instanceof Result.Ok<Optional<Bytes>> ok && ok.value().isPresent()) {
       waiting.message = new NumberedMessage(waiting.message.sequence(), ok.value().get());
-      waiting.isAtHand = true;
+      waiting.isLoaded = true;
       dispatch();
     } else if (found.isOk()) {
       settle(waiting);
@@ -400,7 +400,7 @@ final class GroupDispatcher implements RelaySubscriber {
   /** Publishes it as a dead letter, and then passes it over. */
   private void bury(Waiting waiting) {
     waiting.isBusy = true;
-    deadLetters.bury(waiting.message, buried -> buried(waiting, buried));
+    deadLetters.add(waiting.message, buried -> buried(waiting, buried));
   }
 
   private void buried(Waiting waiting, Result<Optional<PublishResult>> buried) {
@@ -421,23 +421,23 @@ final class GroupDispatcher implements RelaySubscriber {
     }
   }
 
-  private void hand(Waiting waiting, Roster.Member member) {
+  private void hand(Waiting waiting, GroupMembers.Member member) {
     long sequence = waiting.message.sequence();
     waiting.member = member;
-    member.inHand().put(sequence, context.world().now());
+    member.inFlight().put(sequence, context.world().now());
     context
         .routing()
         .ask(
             member.node(),
-            new Hand(name, member.number(), waiting.message, false, waiting.failures + 1),
+            new Deliver(name, member.number(), waiting.message, false, waiting.failures + 1),
             AskOptions.within(lease()),
             answer -> handed(sequence, member, answer));
   }
 
   /** A member that cannot be reached, or does not know that it is a member, is removed. */
-  private void handed(long sequence, Roster.Member member, Result<Message> answer) {
-    boolean isHeld = answer instanceof Result.Ok<Message> ok && ok.value() instanceof Held;
-    if (!isHeld && !hasEnded && member.inHand().containsKey(sequence)) {
+  private void handed(long sequence, GroupMembers.Member member, Result<Message> answer) {
+    boolean isHeld = answer instanceof Result.Ok<Message> ok && ok.value() instanceof DeliverAck;
+    if (!isHeld && !hasEnded && member.inFlight().containsKey(sequence)) {
       giveBack(sequence, member);
       remove(member);
       dispatch();
@@ -487,9 +487,9 @@ final class GroupDispatcher implements RelaySubscriber {
   void checkInvariants() {
     ledger.checkInvariants();
     for (Map.Entry<Long, Waiting> each : messages.entrySet()) {
-      Roster.Member member = each.getValue().member;
+      GroupMembers.Member member = each.getValue().member;
       if (ledger.isDone(each.getKey())
-          || member != null && !member.inHand().containsKey(each.getKey())) {
+          || member != null && !member.inFlight().containsKey(each.getKey())) {
         throw new IllegalStateException(
             name + ": message " + each.getKey() + " is done, or its member does not have it");
       }
@@ -505,7 +505,7 @@ final class GroupDispatcher implements RelaySubscriber {
     private int failures;
 
     /** Whether its payload is here; else it is in the topic. */
-    private boolean isAtHand = true;
+    private boolean isLoaded = true;
 
     /** What it counts for while it is set aside. */
     private int asideBytes;
@@ -513,14 +513,14 @@ final class GroupDispatcher implements RelaySubscriber {
     /** Whether it is being read, or becomes a dead letter. */
     private boolean isBusy;
 
-    private Roster.@Nullable Member member;
+    private GroupMembers.@Nullable Member member;
 
     /** The member that gave it back; another one is preferred. */
-    private Roster.@Nullable Member last;
+    private GroupMembers.@Nullable Member last;
 
     private long notBefore;
 
-    private Waiting(NumberedMessage message, Runnable done, Roster.@Nullable Member member) {
+    private Waiting(NumberedMessage message, Runnable done, GroupMembers.@Nullable Member member) {
       this.message = message;
       this.done = done;
       this.member = member;
@@ -530,7 +530,7 @@ final class GroupDispatcher implements RelaySubscriber {
       return member == null && !isBusy;
     }
 
-    private Optional<Roster.Member> holder() {
+    private Optional<GroupMembers.Member> holder() {
       return Optional.ofNullable(member);
     }
   }

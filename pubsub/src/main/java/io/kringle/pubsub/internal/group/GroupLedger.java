@@ -28,13 +28,14 @@ import java.util.function.Consumer;
  *
  * <p>Invariants: {@link #written} is never above {@link #low}; a caller that waits for something to
  * be written is told once that it is, or that it may not be. One place is written at a time, and
- * not more often than every {@link #PAUSE}; so what is acknowledged meanwhile goes together.
+ * not more often than every {@link #MIN_WRITE_INTERVAL}; so what is acknowledged meanwhile goes
+ * together.
  */
 final class GroupLedger {
-  private static final Duration PAUSE = Duration.ofMillis(20);
+  private static final Duration MIN_WRITE_INTERVAL = Duration.ofMillis(20);
 
   /** A group that has no members for years is still where it was. */
-  private static final Retention KEEP = new Retention(8, 1 << 20, Retention.MAX_AGE);
+  private static final Retention RETENTION = new Retention(8, 1 << 20, Retention.MAX_AGE);
 
   private static final Result<Long> STALE =
       Result.failed(Failure.Kind.UNAVAILABLE, "another dispatcher has written its place");
@@ -86,11 +87,11 @@ final class GroupLedger {
     if (!isRead || place.isEmpty() && sequence > 0) {
       return Result.failed(Failure.Kind.UNAVAILABLE, "the place of a group cannot be read");
     }
-    place.ifPresent(this::goOn);
+    place.ifPresent(this::restore);
     return Result.ok(place);
   }
 
-  private void goOn(CommittedOffset place) {
+  private void restore(CommittedOffset place) {
     low = place.low();
     written = low;
     done.addAll(place.done());
@@ -100,7 +101,7 @@ final class GroupLedger {
 
   /** Sets how much is kept, before anything is. */
   void create(Consumer<Result<Retention>> created) {
-    context.ledgers().retain(ledger, KEEP, context.config().timeouts().publish(), created);
+    context.ledgers().retain(ledger, RETENTION, context.config().timeouts().publish(), created);
   }
 
   /** A new group begins after this number. */
@@ -169,22 +170,22 @@ final class GroupLedger {
   }
 
   /** These are not kept any more, and will not come. */
-  void passOver(long from, long upTo) {
+  void skip(long from, long upTo) {
     gaps.put(from, upTo);
     isDirty = true;
     advance();
   }
 
   private void advance() {
-    boolean goesOn = true;
-    while (goesOn) {
+    boolean proceeds = true;
+    while (proceeds) {
       Map.Entry<Long, Long> gap = gaps.firstEntry();
       if (gap != null && gap.getKey() <= low + 1) {
         gaps.pollFirstEntry();
         low = Math.max(low, gap.getValue());
       } else {
-        goesOn = done.contains(low + 1) || aside.containsKey(low + 1);
-        low += goesOn ? 1 : 0;
+        proceeds = done.contains(low + 1) || aside.containsKey(low + 1);
+        low += proceeds ? 1 : 0;
       }
       done.headSet(low, true).clear();
     }
@@ -231,7 +232,7 @@ final class GroupLedger {
       isDirty = true;
       isStale = isRefused(result);
     }
-    context.world().after(PAUSE, this::again);
+    context.world().after(MIN_WRITE_INTERVAL, this::again);
     Result<Long> outcome = isStale ? STALE : result.map(Ledgers.Appended::sequence);
     told.forEach(each -> each.accept(outcome));
   }

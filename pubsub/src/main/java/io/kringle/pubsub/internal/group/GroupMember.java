@@ -9,9 +9,9 @@ import io.kringle.pubsub.TopicOperations.Membership;
 import io.kringle.pubsub.internal.Manifest;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.GroupMessage;
-import io.kringle.pubsub.messages.GroupMessage.Elsewhere;
-import io.kringle.pubsub.messages.GroupMessage.Report;
-import io.kringle.pubsub.messages.GroupMessage.Reported;
+import io.kringle.pubsub.messages.GroupMessage.MemberReport;
+import io.kringle.pubsub.messages.GroupMessage.Redirect;
+import io.kringle.pubsub.messages.GroupMessage.ReportAck;
 import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Bytes;
@@ -52,7 +52,7 @@ final class GroupMember implements Membership {
   private static final int RECENT = 1_024;
   private static final int MAX_IN_HAND = 2 * GroupOptions.MAX_CONCURRENCY;
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
-  private static final Duration PAUSE = Duration.ofMillis(200);
+  private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
   private final TopicsContext context;
   private final GroupName name;
@@ -62,16 +62,16 @@ final class GroupMember implements Membership {
   private final Consumer<GroupMember> gone;
 
   /** What it has, by the numbers of the messages. */
-  private final BoundedMap<Long, Delivery> inHand = new BoundedMap<>(MAX_IN_HAND);
+  private final BoundedMap<Long, Delivery> inFlight = new BoundedMap<>(MAX_IN_HAND);
 
   /** Which delivery of a message it is, from 1, and when it began. */
   private record Delivery(int number, long since) {}
 
   private final Set<Long> done = new LinkedHashSet<>();
-  private final Set<Long> givenBack = new LinkedHashSet<>();
+  private final Set<Long> returned = new LinkedHashSet<>();
 
   /** What the report under way gives back, but for what was handed to this member again since. */
-  private final Set<Long> tellingBack = new LinkedHashSet<>();
+  private final Set<Long> reportedFailures = new LinkedHashSet<>();
 
   private final Set<Long> recent = new LinkedHashSet<>();
   private Optional<Peer> dispatcher = Optional.empty();
@@ -144,26 +144,27 @@ final class GroupMember implements Membership {
    * Takes a message, unless it goes; whether it has it, or had. A node that is handed one is a
    * member, though the answer that says so may be late or lost.
    */
-  boolean hand(GroupMessage.Hand hand) {
+  boolean onDeliver(GroupMessage.Deliver hand) {
     NumberedMessage message = hand.message();
     long sequence = message.sequence();
-    boolean isKnown = isAtWorkOn(hand) || done.contains(sequence) || recent.contains(sequence);
+    boolean isKnown = isHandling(hand) || done.contains(sequence) || recent.contains(sequence);
     if (isKnown) {
       again(sequence);
     } else if (isLeaving || hasEnded) {
       return false;
     } else {
       confirm();
-      givenBack.remove(sequence);
-      tellingBack.remove(sequence);
-      inHand.putNewest(sequence, new Delivery(Math.max(1, hand.delivery()), context.world().now()));
+      returned.remove(sequence);
+      reportedFailures.remove(sequence);
+      inFlight.putNewest(
+          sequence, new Delivery(Math.max(1, hand.delivery()), context.world().now()));
       context.world().after(Duration.ZERO, () -> handle(message));
     }
     return true;
   }
 
-  private boolean isAtWorkOn(GroupMessage.Hand hand) {
-    Delivery last = inHand.get(hand.message().sequence());
+  private boolean isHandling(GroupMessage.Deliver hand) {
+    Delivery last = inFlight.get(hand.message().sequence());
     return last != null
         && (hand.delivery() <= last.number()
             || context.world().now() - last.since() < options.ackTimeout().toNanos());
@@ -174,18 +175,18 @@ final class GroupMember implements Membership {
     if (recent.remove(sequence)) {
       done.add(sequence);
     }
-    if (!inHand.containsKey(sequence)) {
-      soon();
+    if (!inFlight.containsKey(sequence)) {
+      reportSoon();
     }
   }
 
   private void handle(NumberedMessage message) {
     long sequence = message.sequence();
-    if (Manifest.isOne(message.payload())) {
+    if (Manifest.isManifest(message.payload())) {
       Manifest manifest = Manifest.decode(message.payload());
       context.chunks().read(name.topic(), manifest, result -> handle(sequence, result));
     } else {
-      give(sequence, message.payload());
+      invokeHandler(sequence, message.payload());
     }
   }
 
@@ -196,24 +197,24 @@ final class GroupMember implements Membership {
   private void handle(long sequence, Result<Optional<Bytes>> message) {
     Optional<Bytes> whole = message.fold(found -> found, failure -> Optional.empty());
     if (whole.isPresent()) {
-      give(sequence, whole.get());
+      invokeHandler(sequence, whole.get());
     } else {
       settle(sequence, message.isOk());
     }
   }
 
-  private void give(long sequence, Bytes payload) {
-    Delivery delivery = inHand.get(sequence);
+  private void invokeHandler(long sequence, Bytes payload) {
+    Delivery delivery = inFlight.get(sequence);
     if (hasEnded || delivery == null) {
       return;
     }
     context.counters().delivered++;
     try {
-      handler.handed(
+      handler.deliver(
           new Event(name.topic(), sequence, payload, delivery.number()),
           isHandled -> {
             // The failure of an earlier delivery was counted when its time was up.
-            if (isHandled || delivery.equals(inHand.get(sequence))) {
+            if (isHandled || delivery.equals(inFlight.get(sequence))) {
               settle(sequence, isHandled);
             }
           });
@@ -225,16 +226,16 @@ final class GroupMember implements Membership {
   }
 
   private void settle(long sequence, boolean isHandled) {
-    if (inHand.remove(sequence) != null) {
-      (isHandled ? done : givenBack).add(sequence);
-      soon();
+    if (inFlight.remove(sequence) != null) {
+      (isHandled ? done : returned).add(sequence);
+      reportSoon();
     }
   }
 
   // ---- reports
 
   /** Several acknowledgements of one step go together. */
-  private void soon() {
+  private void reportSoon() {
     if (!isNews) {
       isNews = true;
       context.world().after(Duration.ZERO, this::report);
@@ -248,10 +249,10 @@ final class GroupMember implements Membership {
     }
     isReporting = true;
     isNews = false;
-    tellingBack.clear();
-    tellingBack.addAll(givenBack);
-    Report report =
-        new Report(
+    reportedFailures.clear();
+    reportedFailures.addAll(returned);
+    MemberReport report =
+        new MemberReport(
             name,
             context.self(),
             number,
@@ -259,9 +260,9 @@ final class GroupMember implements Membership {
             options.concurrency(),
             options.ackTimeout().toMillis(),
             isLeaving,
-            List.copyOf(inHand.keySet()),
+            List.copyOf(inFlight.keySet()),
             List.copyOf(done),
-            List.copyOf(givenBack),
+            List.copyOf(returned),
             options.maxAttempts(),
             options.retryDelay().toMillis());
     AskOptions within = new AskOptions(TIMEOUT, Duration.ofSeconds(1));
@@ -280,23 +281,23 @@ final class GroupMember implements Membership {
     } else if (start instanceof SubscribeOptions.Start.Resume resume) {
       return resume.sequence();
     }
-    return start instanceof SubscribeOptions.Start.Oldest ? 0 : Report.FROM_NOW;
+    return start instanceof SubscribeOptions.Start.Oldest ? 0 : MemberReport.FROM_NOW;
   }
 
-  private void answered(Report report, Result<Message> answer) {
+  private void answered(MemberReport report, Result<Message> answer) {
     isReporting = false;
     if (hasEnded) {
       return;
     }
-    Duration pause = PAUSE;
-    if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof Reported reported) {
+    Duration pause = RETRY_DELAY;
+    if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof ReportAck reported) {
       dispatcher = Optional.of(reported.dispatcher());
       recorded(report);
       pause = isNews ? Duration.ZERO : context.config().tree().beat();
-    } else if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof Elsewhere other) {
+    } else if (answer instanceof Result.Ok<Message> ok && ok.value() instanceof Redirect other) {
       boolean isNew = !dispatcher.equals(Optional.of(other.dispatcher()));
       dispatcher = isNew ? Optional.of(other.dispatcher()) : Optional.empty();
-      pause = isNew ? Duration.ZERO : PAUSE;
+      pause = isNew ? Duration.ZERO : RETRY_DELAY;
     } else {
       dispatcher = Optional.empty();
     }
@@ -305,8 +306,8 @@ final class GroupMember implements Membership {
     }
   }
 
-  private void recorded(Report report) {
-    givenBack.removeAll(tellingBack);
+  private void recorded(MemberReport report) {
+    returned.removeAll(reportedFailures);
     for (long sequence : report.done()) {
       if (done.remove(sequence)) {
         recent.add(sequence);
@@ -337,12 +338,12 @@ final class GroupMember implements Membership {
           ended.run();
         };
     if (hasEnded) {
-      context.world().after(Duration.ZERO, this::tellLeft);
+      context.world().after(Duration.ZERO, this::notifyLeft);
     } else if (!isLeaving) {
       isLeaving = true;
-      givenBack.addAll(inHand.keySet());
-      inHand.clear();
-      soon();
+      returned.addAll(inFlight.keySet());
+      inFlight.clear();
+      reportSoon();
       context.world().after(context.config().timeouts().subscribe(), this::end);
     }
   }
@@ -352,13 +353,13 @@ final class GroupMember implements Membership {
       hasEnded = true;
       stop(next);
       stop(timeout);
-      inHand.clear();
+      inFlight.clear();
       gone.accept(this);
-      tellLeft();
+      notifyLeft();
     }
   }
 
-  private void tellLeft() {
+  private void notifyLeft() {
     Runnable told = left;
     left = null;
     if (told != null) {
@@ -367,12 +368,12 @@ final class GroupMember implements Membership {
   }
 
   void checkInvariants() {
-    List<Long> all = new ArrayList<>(inHand.keySet());
+    List<Long> all = new ArrayList<>(inFlight.keySet());
     all.addAll(done);
     all.addAll(recent);
     if (new LinkedHashSet<>(all).size() != all.size() || recent.size() > RECENT) {
       throw new IllegalStateException(
-          name + ": in hand " + inHand + ", done " + done + ", recorded " + recent);
+          name + ": in hand " + inFlight + ", done " + done + ", recorded " + recent);
     }
   }
 }

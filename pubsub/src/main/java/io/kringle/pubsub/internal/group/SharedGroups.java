@@ -7,10 +7,10 @@ import io.kringle.pubsub.TopicOperations.Member;
 import io.kringle.pubsub.TopicOperations.Membership;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.internal.TopicsContext;
-import io.kringle.pubsub.messages.GroupMessage.Elsewhere;
-import io.kringle.pubsub.messages.GroupMessage.Hand;
-import io.kringle.pubsub.messages.GroupMessage.Held;
-import io.kringle.pubsub.messages.GroupMessage.Report;
+import io.kringle.pubsub.messages.GroupMessage.Deliver;
+import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
+import io.kringle.pubsub.messages.GroupMessage.MemberReport;
+import io.kringle.pubsub.messages.GroupMessage.Redirect;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -43,8 +43,10 @@ public final class SharedGroups {
     this.context = context;
     this.topics = topics;
     this.numbers = context.world().random().nextLong() >>> 2;
-    context.routing().onDeliver(Report.class, this::reported);
-    context.routing().onDeliver(Hand.class, (delivery, hand, responder) -> handed(hand, responder));
+    context.routing().onDeliver(MemberReport.class, this::reported);
+    context
+        .routing()
+        .onDeliver(Deliver.class, (delivery, hand, responder) -> handed(hand, responder));
   }
 
   public void join(
@@ -64,16 +66,16 @@ public final class SharedGroups {
     member.begin();
   }
 
-  private void handed(Hand hand, Responder responder) {
+  private void handed(Deliver hand, Responder responder) {
     GroupMember member = members.get(hand.member());
-    if (member != null && member.name().equals(hand.name()) && member.hand(hand)) {
-      responder.reply(new Held(hand.message().sequence()));
+    if (member != null && member.name().equals(hand.name()) && member.onDeliver(hand)) {
+      responder.reply(new DeliverAck(hand.message().sequence()));
     } else {
       responder.fail(Failure.of(Failure.Kind.REFUSED, "no such member is here"));
     }
   }
 
-  private void reported(Delivery delivery, Report report, Responder responder) {
+  private void reported(Delivery delivery, MemberReport report, Responder responder) {
     Id ledger = report.name().ledger();
     if (context.ledgers().leads(ledger)) {
       dispatch(report, responder);
@@ -82,7 +84,7 @@ public final class SharedGroups {
     Optional<Peer> leader =
         context.ledgers().leader(ledger).filter(peer -> !context.isSelf(peer.id()));
     if (leader.isPresent()) {
-      responder.reply(new Elsewhere(leader.get()));
+      responder.reply(new Redirect(leader.get()));
     } else {
       responder.fail(
           Failure.of(
@@ -91,7 +93,7 @@ public final class SharedGroups {
     }
   }
 
-  private void dispatch(Report report, Responder responder) {
+  private void dispatch(MemberReport report, Responder responder) {
     GroupDispatcher known = dispatchers.get(report.name());
     if (known != null) {
       known.report(report, responder);

@@ -2,7 +2,7 @@ package io.kringle.pubsub.internal.tree;
 
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.NumberedMessage;
-import io.kringle.pubsub.messages.TreeMessage.Carry;
+import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
 import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +58,8 @@ final class ForwardQueue {
   /** At least one message, with numbers that follow each other. */
   private void send(List<NumberedMessage> messages) {
     NumberedMessage first = messages.get(0);
-    Carry message =
-        new Carry(
+    MessageBatch message =
+        new MessageBatch(
             topic, first.sequence(), messages.stream().map(NumberedMessage::payload).toList());
     for (Peer child : children.peers()) {
       context.counters().forwarded += messages.size();

@@ -1,12 +1,12 @@
 package io.kringle.pubsub.internal.tree;
 
 import io.kringle.pubsub.internal.TopicsContext;
-import io.kringle.pubsub.internal.cursor.History;
+import io.kringle.pubsub.internal.cursor.RecentMessages;
 import io.kringle.pubsub.internal.cursor.Subscribers;
 import io.kringle.pubsub.internal.cursor.TopicLog;
 import io.kringle.pubsub.messages.NumberedMessage;
-import io.kringle.pubsub.messages.TreeMessage.Pull;
-import io.kringle.pubsub.messages.TreeMessage.Pulled;
+import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
+import io.kringle.pubsub.messages.TreeMessage.FetchResponse;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
@@ -124,7 +124,7 @@ final class TopicFlow {
   }
 
   /** The parent, a new one or the one before, has everything up to {@code last}. */
-  void aimAt(long last, boolean newParent) {
+  void setTarget(long last, boolean newParent) {
     target = newParent ? last : Math.max(target, last);
     if (!log.hasBegun()) {
       log.begin(last);
@@ -162,34 +162,36 @@ final class TopicFlow {
   private void pull(Peer parent) {
     pulledAt = context.world().now();
     context.counters().pulled++;
-    context.world().send(parent, new Pull(name, log.last(), context.self(), 0));
+    context.world().send(parent, new FetchRequest(name, log.last(), context.self(), 0));
   }
 
   /** Answers if it remembers all that is asked for; else asks further up. */
-  void pulled(Pull pull, boolean isRoot) {
-    History history = log.history();
+  void pulled(FetchRequest pull, boolean isRoot) {
+    RecentMessages history = log.history();
     Peer parent = up.parent();
     boolean remembers =
         log.hasBegun() && pull.after() >= history.base() && pull.after() < log.last();
     if (remembers) {
       List<NumberedMessage> found = history.after(pull.after(), PULL_BYTES);
       boolean more = found.get(found.size() - 1).sequence() < log.last();
-      context.world().send(pull.asker(), new Pulled(name, pull.after(), found, more));
+      context.world().send(pull.requester(), new FetchResponse(name, pull.after(), found, more));
     } else if (isRoot) {
       context.ledgers().readLocal(key, pull.after()).ifPresent(page -> answer(pull, page));
     } else if (parent != null && pull.hops() < MAX_HOPS) {
-      context.world().send(parent, new Pull(name, pull.after(), pull.asker(), pull.hops() + 1));
+      context
+          .world()
+          .send(parent, new FetchRequest(name, pull.after(), pull.requester(), pull.hops() + 1));
     }
   }
 
-  private void answer(Pull pull, Ledgers.Page page) {
+  private void answer(FetchRequest pull, Ledgers.Page page) {
     List<NumberedMessage> found = page.items().stream().map(TopicFlow::numbered).toList();
     boolean more = !found.isEmpty() && found.get(found.size() - 1).sequence() < page.last();
-    context.world().send(pull.asker(), new Pulled(name, page.first() - 1, found, more));
+    context.world().send(pull.requester(), new FetchResponse(name, page.first() - 1, found, more));
   }
 
   /** What was asked for has come. */
-  void caughtUp(Pulled pulled) {
+  void caughtUp(FetchResponse pulled) {
     if (!log.hasBegun()) {
       return;
     }

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 public final class TopicTable implements RingListener, Ledgers.Desk {
   private final TopicsContext context;
   private final DurableSubscriptions durables;
-  private final Map<String, Topic> topics = new LinkedHashMap<>();
-  private final Map<Id, Topic> byKey = new HashMap<>();
+  private final Map<String, TopicNode> topics = new LinkedHashMap<>();
+  private final Map<Id, TopicNode> byKey = new HashMap<>();
   private boolean ticking;
 
   public TopicTable(TopicsContext context, DurableSubscriptions durables) {
@@ -31,12 +31,12 @@ public final class TopicTable implements RingListener, Ledgers.Desk {
     this.context = context;
   }
 
-  public @Nullable Topic find(String name) {
+  public @Nullable TopicNode find(String name) {
     return topics.get(name);
   }
 
   /** A copy, so that topics may end meanwhile. */
-  public List<Topic> all() {
+  public List<TopicNode> all() {
     return List.copyOf(topics.values());
   }
 
@@ -45,12 +45,12 @@ public final class TopicTable implements RingListener, Ledgers.Desk {
   }
 
   /** The topic of this name; none if there is no room for another. */
-  public @Nullable Topic findOrCreate(String name) {
-    Topic known = topics.get(name);
+  public @Nullable TopicNode findOrCreate(String name) {
+    TopicNode known = topics.get(name);
     if (known != null || topics.size() >= context.config().limits().topics()) {
       return known;
     }
-    Topic topic = new Topic(context, durables, name);
+    TopicNode topic = new TopicNode(context, durables, name);
     topics.put(name, topic);
     byKey.put(topic.key(), topic);
     tickLater();
@@ -65,7 +65,7 @@ public final class TopicTable implements RingListener, Ledgers.Desk {
   }
 
   private void tick() {
-    for (Topic topic : all()) {
+    for (TopicNode topic : all()) {
       topic.tick();
       if (topic.isUnneeded()) {
         topic.end();
@@ -81,7 +81,7 @@ public final class TopicTable implements RingListener, Ledgers.Desk {
 
   @Override
   public void departed(Peer peer, boolean inherited) {
-    for (Topic topic : all()) {
+    for (TopicNode topic : all()) {
       topic.departed(peer);
     }
   }
@@ -89,23 +89,23 @@ public final class TopicTable implements RingListener, Ledgers.Desk {
   @Override
   public int appended(Id ledger, List<Ledgers.Item> items) {
     context.counters().numbered += items.size();
-    Topic topic = byKey.get(ledger);
+    TopicNode topic = byKey.get(ledger);
     return topic == null ? 0 : topic.appended(items);
   }
 
   @Override
   public int audience(Id ledger) {
-    Topic topic = byKey.get(ledger);
+    TopicNode topic = byKey.get(ledger);
     return topic == null ? 0 : topic.below();
   }
 
   @Override
   public void changed() {
-    all().forEach(Topic::takePlace);
+    all().forEach(TopicNode::updateRole);
   }
 
   public void checkInvariants() {
-    topics.values().forEach(Topic::checkInvariants);
+    topics.values().forEach(TopicNode::checkInvariants);
     if (topics.size() > context.config().limits().topics()
         || ticking == topics.isEmpty()
         || byKey.size() != topics.size()) {

@@ -49,18 +49,18 @@ public final class TreeJoins {
   /** Takes a child in, if this node may; whether it did. */
   public boolean admit(JoinTree join, int depth) {
     boolean leads = context.ledgers().leads(Id.ofKey(join.topic()));
-    Topic known = topics.find(join.topic());
+    TopicNode known = topics.find(join.topic());
     boolean passes =
         join.rootOnly() && depth == 0 && !leads || known != null && known.hangsBelow(join.child());
     if (passes || context.isSelf(join.child().id())) {
       return false;
     }
-    Topic topic = topics.findOrCreate(join.topic());
+    TopicNode topic = topics.findOrCreate(join.topic());
     if (topic == null) {
       return false;
     }
     topic.adopt(join, depth);
-    topic.takePlace();
+    topic.updateRole();
     return true;
   }
 }

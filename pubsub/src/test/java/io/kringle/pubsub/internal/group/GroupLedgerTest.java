@@ -74,7 +74,7 @@ class GroupLedgerTest {
     first.begin(10);
     first.done(11);
     first.done(13);
-    first.passOver(14, 20);
+    first.skip(14, 20);
     assertThat(first.done(13)).as("again").isFalse();
     assertThat(first.done(12 + CommittedOffset.WINDOW)).as("beyond the window").isFalse();
     assertThat(write(first)).isTrue();

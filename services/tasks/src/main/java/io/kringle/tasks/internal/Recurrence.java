@@ -19,7 +19,7 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
   /**
    * Reads what is written as in {@link io.kringle.Schedule#times}.
    *
-   * @return {@code INVALID}, and what is wrong with it
+   * @return {@code INVALID}, and what is invalid with it
    */
   static Result<Recurrence> parse(String text) {
     String trimmed = text.strip();
@@ -37,7 +37,8 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
 
   private static Result<Recurrence> every(String period) {
     return DurationText.parse(period)
-        .filter(time -> time.compareTo(Every.SHORTEST) >= 0 && time.compareTo(Every.LONGEST) <= 0)
+        .filter(
+            time -> time.compareTo(Every.MIN_PERIOD) >= 0 && time.compareTo(Every.MAX_PERIOD) <= 0)
         .<Result<Recurrence>>map(time -> Result.ok(new Every(time.toMillis())))
         .orElseGet(
             () ->
@@ -53,7 +54,7 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
       return at.isAfter(Once.LATEST)
           ? invalid("'" + time + "' is after " + Once.LATEST)
           : Result.ok(new Once(at.plus(Once.ROUNDING_UP).toEpochMilli()));
-    } catch (DateTimeException | ArithmeticException wrong) {
+    } catch (DateTimeException | ArithmeticException invalid) {
       return invalid("once is followed by a time such as 2030-01-01T00:00:00Z, not '" + time + "'");
     }
   }
@@ -68,8 +69,8 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
     }
     try {
       return Result.ok(new CronRecurrence(CronExpression.parse(line), known));
-    } catch (IllegalArgumentException wrong) {
-      return invalid("'" + line + "' is not a valid cron expression: " + wrong.getMessage());
+    } catch (IllegalArgumentException invalid) {
+      return invalid("'" + line + "' is not a valid cron expression: " + invalid.getMessage());
     }
   }
 
@@ -84,8 +85,8 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
    */
   record Every(long period) implements Recurrence {
     private static final String WORD = "every ";
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
-    private static final Duration LONGEST = Duration.ofDays(3_650);
+    private static final Duration MIN_PERIOD = Duration.ofSeconds(1);
+    private static final Duration MAX_PERIOD = Duration.ofDays(3_650);
 
     @Override
     public long next(long after) {

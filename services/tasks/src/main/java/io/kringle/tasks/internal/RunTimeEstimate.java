@@ -10,19 +10,19 @@ public final class RunTimeEstimate {
   /** A node gets as many tasks at once as it runs in this time, one after the other. */
   private static final long SPAN = Duration.ofMillis(5).toNanos() / 1_000;
 
-  private static final int MAX_SIZE = 64;
+  private static final int MAX_BATCH_SIZE = 64;
   private static final int WEIGHT = 16;
 
   /** The mean of the last ones, in microseconds; it begins as if tasks were slow. */
   private double mean = SPAN;
 
   /** An attempt took so long. */
-  public void took(long micros) {
+  public void record(long micros) {
     mean += (micros - mean) / WEIGHT;
   }
 
   /** How many tasks are run one after the other in a moment; one at least. */
-  public int together() {
-    return (int) Math.max(1, Math.min(MAX_SIZE, SPAN / Math.max(1, mean)));
+  public int batchSize() {
+    return (int) Math.max(1, Math.min(MAX_BATCH_SIZE, SPAN / Math.max(1, mean)));
   }
 }

@@ -20,45 +20,45 @@ public sealed interface TaskItem extends Message {
   /**
    * A task without an outcome.
    *
-   * @param id the place at which it was first
+   * @param id the position at which it was first
    * @param attempt how many have begun and are over
    * @param expires when it is too late to begin, by the clock of the arc; 0: never
-   * @param why the last attempt failed; empty if none has
+   * @param lastFailure the last attempt failed; empty if none has
    */
-  record Waiting(
+  record OpenTask(
       String id,
       TaskMessage.NewTask task,
       int attempt,
       long expires,
-      String why,
+      String lastFailure,
       @Added UnknownFields unknown)
       implements TaskItem {
     /** A task that was just added. */
-    public static Waiting fresh(String place, TaskMessage.NewTask task, long expires) {
-      return new Waiting(place, task, 0, expires, "", UnknownFields.NONE);
+    public static OpenTask fresh(String position, TaskMessage.NewTask task, long expires) {
+      return new OpenTask(position, task, 0, expires, "", UnknownFields.NONE);
     }
 
     /** After an attempt that came to nothing. */
-    public Waiting after(int attempts, String reason) {
-      return new Waiting(id, task, attempts, expires, reason, unknown);
+    public OpenTask failed(int attempts, String reason) {
+      return new OpenTask(id, task, attempts, expires, reason, unknown);
     }
 
     /** As if no attempt had ever begun, from now on. */
-    public Waiting anew(long now) {
+    public OpenTask reset(long now) {
       long late = task.expireAfter() == 0 ? 0 : now + task.expireAfter();
-      return new Waiting(id, task, 0, late, why, unknown);
+      return new OpenTask(id, task, 0, late, lastFailure, unknown);
     }
   }
 
   /**
    * An attempt that was decided, and has not ended.
    *
-   * @param place where its task lies
+   * @param position where its task lies
    * @param node which runs it
    * @param session of that node
    * @param startedAt the time at which the {@link StartLog} counts it; -1 if it is not counted
    */
-  record Claim(String place, long token, int attempt, Id node, long session, long startedAt)
+  record Claim(String position, long token, int attempt, Id node, long session, long startedAt)
       implements TaskItem {}
 
   /**
@@ -68,36 +68,38 @@ public sealed interface TaskItem extends Message {
    * @param token of the attempt that decided it; 0: none did
    * @param hasOutput whether there is an {@link Output} of it
    */
-  record Ended(
+  record TaskOutcome(
       TaskState state,
       long at,
       long token,
       int attempt,
       int attempts,
       Optional<String> unique,
-      String why,
+      String reason,
       boolean hasOutput)
       implements TaskItem {}
 
-  /** What a task has brought. By itself, as all {@link Ended} are read when a leader begins. */
+  /**
+   * What a task has brought. By itself, as all {@link TaskOutcome} are read when a leader begins.
+   */
   record Output(Bytes result) implements TaskItem {}
 
   /** A task has no attempts left, since then. It lies by itself, for the same reason. */
-  record Dead(long at, long token) implements TaskItem {}
+  record DeadMarker(long at, long token) implements TaskItem {}
 
   /**
-   * What holds for the whole shard.
+   * What holds for the whole partition.
    *
    * @param open how many tasks have no outcome
    * @param isPaused whether none is to begin
    * @param limits how many may run and begin in this partition; empty: any number
    * @param layout of the queue, in the first partition. Any partition rejects tasks that were
    *     routed by an older generation
-   * @param sequence the number for the next place; it orders tasks that are due at the same time
-   * @param time of the shard at its last change, in milliseconds
+   * @param sequence the number for the next position; it orders tasks that are due at the same time
+   * @param time of the partition at its last change, in milliseconds
    * @param ahead by how many milliseconds that is ahead of the time of the arc
    */
-  record Tally(
+  record Metadata(
       String queue,
       long open,
       boolean isPaused,
@@ -109,48 +111,50 @@ public sealed interface TaskItem extends Message {
       @Added UnknownFields unknown)
       implements TaskItem {
     /** Nothing was ever there. */
-    public static final Tally NONE =
-        new Tally("", 0, false, Optional.empty(), Layout.DEFAULT, 0, 0, 0, UnknownFields.NONE);
+    public static final Metadata NONE =
+        new Metadata("", 0, false, Optional.empty(), Layout.DEFAULT, 0, 0, 0, UnknownFields.NONE);
 
     /** The same of a queue with this name. */
-    public Tally named(String name) {
-      return new Tally(name, open, isPaused, limits, layout, sequence, time, ahead, unknown);
+    public Metadata named(String name) {
+      return new Metadata(name, open, isPaused, limits, layout, sequence, time, ahead, unknown);
     }
 
     /** As of this time. */
-    public Tally at(long now, long aheadOfArc) {
-      return new Tally(queue, open, isPaused, limits, layout, sequence, now, aheadOfArc, unknown);
+    public Metadata at(long now, long aheadOfArc) {
+      return new Metadata(
+          queue, open, isPaused, limits, layout, sequence, now, aheadOfArc, unknown);
     }
 
     /** With more tasks. */
-    public Tally more(long tasks) {
-      return new Tally(
+    public Metadata plusOpen(long tasks) {
+      return new Metadata(
           queue, open + tasks, isPaused, limits, layout, sequence, time, ahead, unknown);
     }
 
     /** Pausing, or not. */
-    public Tally pausing(boolean pauses) {
-      return new Tally(queue, open, pauses, limits, layout, sequence, time, ahead, unknown);
+    public Metadata withPaused(boolean pauses) {
+      return new Metadata(queue, open, pauses, limits, layout, sequence, time, ahead, unknown);
     }
 
     /** With these limits. */
-    public Tally limited(Optional<Limits> newLimits) {
-      return new Tally(queue, open, isPaused, newLimits, layout, sequence, time, ahead, unknown);
+    public Metadata withLimits(Optional<Limits> newLimits) {
+      return new Metadata(queue, open, isPaused, newLimits, layout, sequence, time, ahead, unknown);
     }
 
     /** Returns a copy with this layout. */
-    public Tally withLayout(Layout newLayout) {
-      return new Tally(queue, open, isPaused, limits, newLayout, sequence, time, ahead, unknown);
+    public Metadata withLayout(Layout newLayout) {
+      return new Metadata(queue, open, isPaused, limits, newLayout, sequence, time, ahead, unknown);
     }
 
     /** Returns the tombstone of a deleted partition, which keeps its sequence and its clock. */
-    public Tally deleted(Layout newLayout) {
-      return new Tally("", 0, false, Optional.empty(), newLayout, sequence, time, ahead, unknown);
+    public Metadata deleted(Layout newLayout) {
+      return new Metadata(
+          "", 0, false, Optional.empty(), newLayout, sequence, time, ahead, unknown);
     }
 
     /** Returns a copy with this sequence number. */
-    public Tally withSequence(long next) {
-      return new Tally(queue, open, isPaused, limits, layout, next, time, ahead, unknown);
+    public Metadata withSequence(long next) {
+      return new Metadata(queue, open, isPaused, limits, layout, next, time, ahead, unknown);
     }
   }
 
@@ -159,7 +163,7 @@ public sealed interface TaskItem extends Message {
    *
    * @param generation rises when the queue is created explicitly or deleted. A deletion stores
    *     {@code next(1)} in the other partitions first and in the first partition last, so that no
-   *     partition accepts a task that workers no longer look for
+   *     partition accepts a task that workers no longer tick for
    */
   record Layout(long generation, int partitions) implements TaskItem {
     /** The layout of a queue that came to exist by being used. */
@@ -186,9 +190,9 @@ public sealed interface TaskItem extends Message {
    * The limits of a queue.
    *
    * @param maxRunning at a time; {@code Integer.MAX_VALUE}: any number
-   * @param maxBegun within so many milliseconds; {@code Integer.MAX_VALUE}: any number
+   * @param maxStarts within so many milliseconds; {@code Integer.MAX_VALUE}: any number
    */
-  record Limits(int maxRunning, int maxBegun, long per, @Added UnknownFields unknown)
+  record Limits(int maxRunning, int maxStarts, long periodMillis, @Added UnknownFields unknown)
       implements TaskItem {}
 
   /**
@@ -238,7 +242,7 @@ public sealed interface TaskItem extends Message {
     }
   }
 
-  /** Attempts that started between two times of the shard's clock, both inclusive. */
+  /** Attempts that started between two times of the partition's clock, both inclusive. */
   record Starts(long first, long last, int count) {}
 
   /**
@@ -248,9 +252,9 @@ public sealed interface TaskItem extends Message {
    * @param next when it is added next, by the clock that those times go by; 0: never
    * @param last the time for which it was added last; 0: none yet
    * @param lastTask the id of that; empty: none yet
-   * @param madeUp for how many of the missed times in a row tasks were added
+   * @param caughtUp for how many of the missed times in a row tasks were added
    */
-  record Recurring(
+  record ScheduleState(
       String name,
       String times,
       int missed,
@@ -261,14 +265,14 @@ public sealed interface TaskItem extends Message {
       long last,
       String lastTask,
       long added,
-      long leftOut,
-      @Added int madeUp,
+      long skipped,
+      @Added int caughtUp,
       @Added UnknownFields unknown)
       implements TaskItem {
     /** After it has added so many tasks, and left some times out. */
-    public Recurring wentOn(
-        long nextTime, long lastTime, String task, int more, long notAdded, int nowMadeUp) {
-      return new Recurring(
+    public ScheduleState advanced(
+        long nextTime, long lastTime, String task, int more, long notAdded, int nowCaughtUp) {
+      return new ScheduleState(
           name,
           times,
           missed,
@@ -279,27 +283,27 @@ public sealed interface TaskItem extends Message {
           lastTime,
           task,
           added + more,
-          leftOut + notAdded,
-          nowMadeUp,
+          skipped + notAdded,
+          nowCaughtUp,
           unknown);
     }
 
     /** Pausing, or going on. */
-    public Recurring pausing(boolean pauses, long nextTime) {
-      return new Recurring(
-          name, times, missed, overlaps, task, pauses, nextTime, last, lastTask, added, leftOut,
-          madeUp, unknown);
+    public ScheduleState withPaused(boolean pauses, long nextTime) {
+      return new ScheduleState(
+          name, times, missed, overlaps, task, pauses, nextTime, last, lastTask, added, skipped,
+          caughtUp, unknown);
     }
   }
 
-  /** Where a task lies that is not at its first place, or which task has a unique key. */
+  /** Where a task lies that is not at its first position, or which task has a unique key. */
   record Pointer(String to) implements TaskItem {}
 
   /**
    * A lane with tasks.
    *
    * @param first the id of the one that has its turn
-   * @param next the number for the next one that stands behind
+   * @param next the number for the next one that followerKey behind
    */
   record Lane(String first, long next, @Added UnknownFields unknown) implements TaskItem {
 
@@ -308,7 +312,7 @@ public sealed interface TaskItem extends Message {
       return new Lane(task, 1, UnknownFields.NONE);
     }
 
-    /** With one more task that stands behind. */
+    /** With one more task that followerKey behind. */
     public Lane longer() {
       return new Lane(first, next + 1, unknown);
     }
@@ -319,13 +323,13 @@ public sealed interface TaskItem extends Message {
     }
   }
 
-  /** What a node was told last of the tasks that it has added, in case it asks again. */
+  /** What a node was response last of the tasks that it has added, in case it asks again. */
   record Session(
-      long number, List<TaskMessage.Accepted> told, long at, @Added UnknownFields unknown)
+      long number, List<TaskMessage.Accepted> accepted, long at, @Added UnknownFields unknown)
       implements TaskItem {
     /** Copies the list. */
     public Session {
-      told = List.copyOf(told);
+      accepted = List.copyOf(accepted);
     }
   }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What nodes ask the leader of a part of a queue, and what it answers. Each question may come
+ * What nodes ask the leader of a part of a queue, and what it replies. Each request may come
  * several times, and to several leaders.
  */
 public sealed interface TaskMessage extends Message {
@@ -25,7 +25,7 @@ public sealed interface TaskMessage extends Message {
    *
    * @param generation of the layout by which the tasks were routed
    * @param session drawn by the asking node when it started
-   * @param number of this question in the session; the one before it has its answer
+   * @param number of this request in the session; the one before it has its reply
    */
   record Enqueue(String queue, long generation, long session, long number, List<NewTask> tasks)
       implements TaskMessage {
@@ -57,10 +57,10 @@ public sealed interface TaskMessage extends Message {
   record CurrentLayout(TaskItem.Layout layout) implements TaskMessage {}
 
   /** They are there. */
-  record Enqueued(List<Accepted> each) implements TaskMessage {
+  record Enqueued(List<Accepted> tasks) implements TaskMessage {
     /** Copies the list. */
     public Enqueued {
-      each = List.copyOf(each);
+      tasks = List.copyOf(tasks);
     }
   }
 
@@ -70,17 +70,18 @@ public sealed interface TaskMessage extends Message {
    * @param node the id of the asking node
    * @param session one for each time that the node began to work on the queue; in its upper half is
    *     what the node drew when it started
-   * @param room the maximum number of tasks to dispatch
+   * @param slots the maximum number of tasks to dispatch
    * @param waits whether the leader holds the request until a task can start; with no room, the
-   *     response then only reports the backlog
+   *     response then only queries the backlog
    * @param holding the tokens of all tasks of this part that it works on, or has an outcome of that
    *     is not acknowledged
    */
-  record Take(String queue, Id node, long session, int room, boolean waits, List<Long> holding)
+  record PollRequest(
+      String queue, Id node, long session, int slots, boolean waits, List<Long> holding)
       implements TaskMessage {
     /** Checks the range, and copies the list. */
-    public Take {
-      requireAtMost(MAX_TASKS, room);
+    public PollRequest {
+      requireAtMost(MAX_TASKS, slots);
       holding = List.copyOf(holding);
     }
   }
@@ -92,41 +93,42 @@ public sealed interface TaskMessage extends Message {
    * @param hasBacklog whether more tasks may be able to start now
    * @param partitions of the queue; meaningful from the first partition only
    */
-  record Taken(List<Handed> runs, List<Long> revoked, boolean hasBacklog, int partitions)
+  record PollResponse(
+      List<Assignment> assignments, List<Long> revoked, boolean hasBacklog, int partitions)
       implements TaskMessage {
     /** Checks the range, and copies the lists. */
-    public Taken {
+    public PollResponse {
       TaskItem.Layout.checkPartitions(partitions);
-      runs = List.copyOf(runs);
+      assignments = List.copyOf(assignments);
       revoked = List.copyOf(revoked);
     }
   }
 
   /** What came of attempts. */
-  record Finish(String queue, List<Finished> attempts) implements TaskMessage {
+  record ReportResults(String queue, List<AttemptResult> attempts) implements TaskMessage {
     /** Checks the number, and copies the list. */
-    public Finish {
+    public ReportResults {
       requireAtMost(MAX_TASKS, attempts.size());
       attempts = List.copyOf(attempts);
     }
   }
 
   /** It is written down; attempts that were superseded by others did not count. */
-  record FinishNoted() implements TaskMessage {}
+  record ResultsAck() implements TaskMessage {}
 
   /** What is known of a task? */
-  record Find(String id) implements TaskMessage {}
+  record FindTask(String id) implements TaskMessage {}
 
   /** This is. */
-  record Found(Optional<Described> task) implements TaskMessage {}
+  record FindTaskResponse(Optional<TaskInfo> task) implements TaskMessage {}
 
   /** A task is to be cancelled, or a dead one to begin anew. */
-  record Manage(String id, boolean retries) implements TaskMessage {}
+  record CancelOrRetry(String id, boolean retries) implements TaskMessage {}
 
   /** Whether there was one such. */
-  record Managed(boolean isDone) implements TaskMessage {}
+  record Ack(boolean isApplied) implements TaskMessage {}
 
-  /** Removes a dead task. Answered by {@link Managed}. */
+  /** Removes a dead task. Answered by {@link Ack}. */
   record RemoveDead(String id) implements TaskMessage {}
 
   /** Requests the {@link JobStatus} of a partition. */
@@ -150,7 +152,7 @@ public sealed interface TaskMessage extends Message {
       implements TaskMessage {}
 
   /**
-   * Sent by the first partition to the others until {@link Managed} says that they are deleted.
+   * Sent by the first partition to the others until {@link Ack} says that they are deleted.
    *
    * @param generation of the layout after the deletion
    */
@@ -165,7 +167,7 @@ public sealed interface TaskMessage extends Message {
    * @param open tasks without an outcome, those that are being run among them
    * @param nodes that work on it
    * @param oldest for how many milliseconds the first waiting task has been due
-   * @param isHeldBack whether tasks wait because of the limits
+   * @param isLimited whether tasks wait because of the limits
    * @param partitions of the queue, from the first partition; 1 from the others
    */
   record TaskCounts(
@@ -176,7 +178,7 @@ public sealed interface TaskMessage extends Message {
       long oldest,
       boolean isPaused,
       Optional<TaskItem.Limits> limits,
-      boolean isHeldBack,
+      boolean isLimited,
       int partitions)
       implements TaskMessage {
     /** Copies the list. */
@@ -198,24 +200,24 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** These. */
-  record Listed(List<Described> each) implements TaskMessage {
+  record TaskPage(List<TaskInfo> tasks) implements TaskMessage {
     /** Copies the list. */
-    public Listed {
-      each = List.copyOf(each);
+    public TaskPage {
+      tasks = List.copyOf(tasks);
     }
   }
 
-  /** No task is to begin, or tasks are again. Answered by {@link Managed}. */
-  record Pause(String queue, boolean isPaused) implements TaskMessage {}
+  /** No task is to begin, or tasks are again. Answered by {@link Ack}. */
+  record SetPaused(String queue, boolean isPaused) implements TaskMessage {}
 
   /**
-   * So many tasks of a queue may run and begin from now on. Answered by {@link Managed}.
+   * So many tasks of a queue may run and begin from now on. Answered by {@link Ack}.
    *
    * @param limits empty: any number
    */
-  record Limit(String queue, Optional<TaskItem.Limits> limits) implements TaskMessage {}
+  record SetLimits(String queue, Optional<TaskItem.Limits> limits) implements TaskMessage {}
 
-  /** Tasks are to be added again and again. Answered by {@link Schedules}. */
+  /** Tasks are to be added again and again. Answered by {@link SchedulePage}. */
   record PutSchedule(
       String queue, String name, String times, int missed, boolean overlaps, NewTask task)
       implements TaskMessage {}
@@ -227,18 +229,18 @@ public sealed interface TaskMessage extends Message {
   record ListSchedules(String after) implements TaskMessage {}
 
   /** This. */
-  record Schedules(List<KnownSchedule> each) implements TaskMessage {
+  record SchedulePage(List<ScheduleInfo> schedules) implements TaskMessage {
     /** Copies the list. */
-    public Schedules {
-      each = List.copyOf(each);
+    public SchedulePage {
+      schedules = List.copyOf(schedules);
     }
   }
 
-  /** A schedule is to end, to pause, or to go on. Answered by {@link Managed}. */
-  record ManageSchedule(String name, boolean ends, boolean isPaused) implements TaskMessage {}
+  /** A schedule is to end, to pause, or to go on. Answered by {@link Ack}. */
+  record UpdateSchedule(String name, boolean ends, boolean isPaused) implements TaskMessage {}
 
   /** Not now, and nothing was done. */
-  record NotNow(Failure.Kind kind, String reason) implements TaskMessage {}
+  record Rejected(Failure.Kind kind, String reason) implements TaskMessage {}
 
   /**
    * A task that is to be added.
@@ -272,28 +274,29 @@ public sealed interface TaskMessage extends Message {
   record Accepted(String id, boolean isNew) {}
 
   /** A task that a node is to run. */
-  record Handed(
+  record Assignment(
       String id, long token, Bytes body, int attempt, int attempts, long at, long timeout) {}
 
   /**
    * What came of an attempt.
    *
-   * @param reason it has failed, cut off after {@value #MAX_WORDS} characters; empty: it has not
+   * @param reason it has failed, cut off after {@value #MAX_REASON_LENGTH} characters; empty: it
+   *     has not
    * @param isReturned whether it was never begun
    * @param micros how long it took
    */
-  record Finished(
+  record AttemptResult(
       String id,
       long token,
       Optional<String> reason,
       Optional<Bytes> result,
       boolean isReturned,
       long micros) {
-    private static final int MAX_WORDS = 1_024;
+    private static final int MAX_REASON_LENGTH = 1_024;
 
     /** Cuts the reason off. */
-    public Finished {
-      reason = reason.map(text -> text.substring(0, Math.min(MAX_WORDS, text.length())));
+    public AttemptResult {
+      reason = reason.map(text -> text.substring(0, Math.min(MAX_REASON_LENGTH, text.length())));
     }
 
     /** How much it takes in a message, roughly. */
@@ -303,7 +306,7 @@ public sealed interface TaskMessage extends Message {
   }
 
   /** What is known of a task. */
-  record Described(
+  record TaskInfo(
       String id,
       TaskState state,
       int attempt,
@@ -312,8 +315,8 @@ public sealed interface TaskMessage extends Message {
       Optional<Bytes> result,
       Optional<Bytes> body) {
     /** Returns a copy for a list, which would be too large with bodies. */
-    public Described withoutBody() {
-      return new Described(id, state, attempt, attempts, reason, result, Optional.empty());
+    public TaskInfo withoutBody() {
+      return new TaskInfo(id, state, attempt, attempts, reason, result, Optional.empty());
     }
   }
 
@@ -324,7 +327,7 @@ public sealed interface TaskMessage extends Message {
    * @param last the time for which it has last; 0: it has not yet
    * @param reason it adds no task now, in words
    */
-  record KnownSchedule(
+  record ScheduleInfo(
       String name,
       String times,
       boolean isPaused,
@@ -332,7 +335,7 @@ public sealed interface TaskMessage extends Message {
       long last,
       String lastTask,
       long added,
-      long leftOut,
+      long skipped,
       @Added String reason) {}
 
   private static void requireAtMost(int max, int count) {

@@ -13,7 +13,7 @@ final class QueueLimitsConverter {
   private QueueLimitsConverter() {}
 
   /** As leaders have them; empty: there are none. */
-  static Optional<TaskItem.Limits> inner(QueueLimits limits) {
+  static Optional<TaskItem.Limits> toItem(QueueLimits limits) {
     return limits.equals(QueueLimits.NONE)
         ? Optional.empty()
         : Optional.of(
@@ -25,13 +25,13 @@ final class QueueLimitsConverter {
   }
 
   /** As callers have them. */
-  static QueueLimits outer(TaskItem.Limits limits) {
+  static QueueLimits toApi(TaskItem.Limits limits) {
     QueueLimits running =
         limits.maxRunning() == ANY
             ? QueueLimits.NONE
             : QueueLimits.NONE.withMaxRunning(limits.maxRunning());
-    return limits.maxBegun() == ANY
+    return limits.maxStarts() == ANY
         ? running
-        : running.withRate(limits.maxBegun(), Duration.ofMillis(limits.per()));
+        : running.withRate(limits.maxStarts(), Duration.ofMillis(limits.periodMillis()));
   }
 }

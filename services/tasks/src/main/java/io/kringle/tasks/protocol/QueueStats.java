@@ -3,7 +3,7 @@ package io.kringle.tasks.protocol;
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
 import io.kringle.tasks.TasksStats;
-import io.kringle.tasks.internal.shard.QueueShard;
+import io.kringle.tasks.internal.partition.PartitionLeader;
 import io.kringle.tasks.internal.worker.AttemptCounts;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
@@ -15,48 +15,48 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the shards of a queue say together. */
+/** What the partitions of a queue say together. */
 final class QueueStats {
-  private static final long LONG_DUE = Duration.ofSeconds(30).toMillis();
+  private static final long OVERDUE_MILLIS = Duration.ofSeconds(30).toMillis();
   private static final int MAX_WARNINGS = 20;
 
   private QueueStats() {}
 
-  static QueueStatus sum(String queue, List<TaskMessage.TaskCounts> shards) {
-    long open = shards.stream().mapToLong(TaskMessage.TaskCounts::open).sum();
-    long running = shards.stream().mapToLong(TaskMessage.TaskCounts::running).sum();
-    long oldest = shards.stream().mapToLong(TaskMessage.TaskCounts::oldest).max().orElse(0);
-    int nodes = (int) shards.stream().flatMap(each -> each.nodes().stream()).distinct().count();
-    boolean isPaused = shards.stream().anyMatch(TaskMessage.TaskCounts::isPaused);
+  static QueueStatus sum(String queue, List<TaskMessage.TaskCounts> partitions) {
+    long open = partitions.stream().mapToLong(TaskMessage.TaskCounts::open).sum();
+    long running = partitions.stream().mapToLong(TaskMessage.TaskCounts::running).sum();
+    long oldest = partitions.stream().mapToLong(TaskMessage.TaskCounts::oldest).max().orElse(0);
+    int nodes = (int) partitions.stream().flatMap(each -> each.nodes().stream()).distinct().count();
+    boolean isPaused = partitions.stream().anyMatch(TaskMessage.TaskCounts::isPaused);
     long waiting = Math.max(0, open - running);
     return new QueueStatus(
         queue,
-        shards.stream().mapToInt(TaskMessage.TaskCounts::partitions).max().orElse(1),
+        partitions.stream().mapToInt(TaskMessage.TaskCounts::partitions).max().orElse(1),
         waiting,
         running,
-        shards.stream().mapToLong(TaskMessage.TaskCounts::dead).sum(),
+        partitions.stream().mapToLong(TaskMessage.TaskCounts::dead).sum(),
         nodes,
         Duration.ofMillis(oldest),
         isPaused,
-        limits(shards),
-        reason(shards, waiting, oldest, nodes));
+        limits(partitions),
+        reason(partitions, waiting, oldest, nodes));
   }
 
-  /** The same of shards that are led here, of any queues. */
-  static TasksStats stats(Collection<QueueShard> shards, AttemptCounts attempts) {
+  /** The same of partitions that are led here, of any queues. */
+  static TasksStats stats(Collection<PartitionLeader> partitions, AttemptCounts attempts) {
     Map<String, List<TaskMessage.TaskCounts>> queues = new TreeMap<>();
     Set<String> warnings = new TreeSet<>();
-    for (QueueShard shard : shards) {
-      TaskMessage.TaskCounts survey = shard.survey();
-      if (!shard.queue().isEmpty()) {
-        queues.computeIfAbsent(shard.queue(), none -> new ArrayList<>()).add(survey);
+    for (PartitionLeader leader : partitions) {
+      TaskMessage.TaskCounts counts = leader.counts();
+      if (!leader.queue().isEmpty()) {
+        queues.computeIfAbsent(leader.queue(), none -> new ArrayList<>()).add(counts);
       }
-      String queue = "queue '" + shard.queue() + "' has ";
-      if (survey.dead() > 0) {
+      String queue = "queue '" + leader.queue() + "' has ";
+      if (counts.dead() > 0) {
         warnings.add(
             queue + "dead tasks: see 'task list --kind dead', then 'task retry' or 'task remove'");
       }
-      if (survey.oldest() > LONG_DUE && survey.nodes().isEmpty() && !survey.isPaused()) {
+      if (counts.oldest() > OVERDUE_MILLIS && counts.nodes().isEmpty() && !counts.isPaused()) {
         warnings.add(queue + "tasks that are due, and no node works on it");
       }
     }
@@ -68,20 +68,20 @@ final class QueueStats {
   }
 
   /** What the first one that has limits says; while they are changed, not all have the same. */
-  private static QueueLimits limits(List<TaskMessage.TaskCounts> shards) {
-    return shards.stream()
+  private static QueueLimits limits(List<TaskMessage.TaskCounts> partitions) {
+    return partitions.stream()
         .flatMap(each -> each.limits().stream())
         .findFirst()
-        .map(QueueLimitsConverter::outer)
+        .map(QueueLimitsConverter::toApi)
         .orElse(QueueLimits.NONE);
   }
 
   private static String reason(
-      List<TaskMessage.TaskCounts> shards, long waiting, long oldest, int nodes) {
+      List<TaskMessage.TaskCounts> partitions, long waiting, long oldest, int nodes) {
     if (waiting == 0) {
       return "";
     }
-    if (shards.stream().anyMatch(TaskMessage.TaskCounts::isPaused)) {
+    if (partitions.stream().anyMatch(TaskMessage.TaskCounts::isPaused)) {
       return "the queue is paused";
     }
     if (oldest == 0) {
@@ -90,7 +90,7 @@ final class QueueStats {
     if (nodes == 0) {
       return "no node works on the queue";
     }
-    return shards.stream().anyMatch(TaskMessage.TaskCounts::isHeldBack)
+    return partitions.stream().anyMatch(TaskMessage.TaskCounts::isLimited)
         ? "as many have begun as the limits of the queue allow"
         : "all workers are busy, or their nodes lack capacity";
   }

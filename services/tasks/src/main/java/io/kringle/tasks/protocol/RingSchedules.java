@@ -10,10 +10,10 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.tasks.Schedules;
 import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.Recurrence;
-import io.kringle.tasks.internal.Shards;
+import io.kringle.tasks.internal.origin.PartitionClient;
 import io.kringle.tasks.internal.origin.Producer;
-import io.kringle.tasks.internal.origin.ShardClient;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
 import java.time.Instant;
@@ -25,9 +25,9 @@ import java.util.function.Consumer;
 /** The schedules of the ring's queues. They are kept in the first partition of their queue. */
 final class RingSchedules implements Schedules {
   private final CollectionContext node;
-  private final ShardClient requests;
+  private final PartitionClient requests;
 
-  RingSchedules(CollectionContext node, ShardClient requests) {
+  RingSchedules(CollectionContext node, PartitionClient requests) {
     this.node = node;
     this.requests = requests;
   }
@@ -42,19 +42,19 @@ final class RingSchedules implements Schedules {
       Consumer<Result<ScheduleStatus>> done) {
     Result<TaskMessage> request = request(queue, name, schedule, body, options);
     if (request instanceof Result.Ok<TaskMessage> ok) {
-      requests.one(
+      requests.request(
           queue,
           0,
           ok.value(),
-          TaskMessage.Schedules.class,
-          result -> done.accept(result.map(found -> status(name, found.each().get(0)))));
+          TaskMessage.SchedulePage.class,
+          result -> done.accept(result.map(found -> status(name, found.schedules().get(0)))));
     } else {
       later(done, request.map(none -> status(name, NONE)));
     }
   }
 
-  private static final TaskMessage.KnownSchedule NONE =
-      new TaskMessage.KnownSchedule("", "", false, 0, 0, "", 0, 0, "");
+  private static final TaskMessage.ScheduleInfo NONE =
+      new TaskMessage.ScheduleInfo("", "", false, 0, 0, "", 0, 0, "");
 
   private static Result<TaskMessage> request(
       String queue, String name, Schedule schedule, Bytes body, TaskOptions options) {
@@ -96,7 +96,7 @@ final class RingSchedules implements Schedules {
     node.world().after(Duration.ZERO, () -> done.accept(result));
   }
 
-  private static ScheduleStatus status(String name, TaskMessage.KnownSchedule known) {
+  private static ScheduleStatus status(String name, TaskMessage.ScheduleInfo known) {
     return new ScheduleStatus(
         name,
         known.times(),
@@ -105,9 +105,9 @@ final class RingSchedules implements Schedules {
         time(known.last()),
         Optional.of(known.lastTask())
             .filter(task -> !task.isEmpty())
-            .map(task -> Shards.outer(0, task)),
+            .map(task -> Partitions.externalId(0, task)),
         known.added(),
-        known.leftOut(),
+        known.skipped(),
         known.reason());
   }
 
@@ -117,25 +117,26 @@ final class RingSchedules implements Schedules {
 
   @Override
   public void find(String queue, String name, Consumer<Result<Optional<ScheduleStatus>>> done) {
-    if (checked(queue, name) instanceof Result.Failed<String> wrong) {
-      later(done, Result.failed(wrong.failure()));
+    if (checked(queue, name) instanceof Result.Failed<String> invalid) {
+      later(done, Result.failed(invalid.failure()));
       return;
     }
-    requests.one(
+    requests.request(
         queue,
         0,
         new TaskMessage.FindSchedule(name),
-        TaskMessage.Schedules.class,
+        TaskMessage.SchedulePage.class,
         result ->
             done.accept(
                 result.map(
-                    found -> found.each().stream().findFirst().map(one -> status(name, one)))));
+                    found ->
+                        found.schedules().stream().findFirst().map(one -> status(name, one)))));
   }
 
   @Override
-  public void all(String queue, Consumer<Result<List<ScheduleStatus>>> done) {
-    if (checked(queue, queue) instanceof Result.Failed<String> wrong) {
-      later(done, Result.failed(wrong.failure()));
+  public void list(String queue, Consumer<Result<List<ScheduleStatus>>> done) {
+    if (checked(queue, queue) instanceof Result.Failed<String> invalid) {
+      later(done, Result.failed(invalid.failure()));
       return;
     }
     list(queue, new ArrayList<>(), done);
@@ -144,15 +145,15 @@ final class RingSchedules implements Schedules {
   private void list(
       String queue, List<ScheduleStatus> listed, Consumer<Result<List<ScheduleStatus>>> done) {
     String after = listed.isEmpty() ? "" : listed.get(listed.size() - 1).name();
-    requests.one(
+    requests.request(
         queue,
         0,
         new TaskMessage.ListSchedules(after),
-        TaskMessage.Schedules.class,
+        TaskMessage.SchedulePage.class,
         result -> {
-          if (result instanceof Result.Ok<TaskMessage.Schedules> ok
-              && !ok.value().each().isEmpty()) {
-            ok.value().each().forEach(each -> listed.add(status(each.name(), each)));
+          if (result instanceof Result.Ok<TaskMessage.SchedulePage> ok
+              && !ok.value().schedules().isEmpty()) {
+            ok.value().schedules().forEach(each -> listed.add(status(each.name(), each)));
             list(queue, listed, done);
           } else {
             done.accept(result.map(last -> List.copyOf(listed)));
@@ -162,25 +163,25 @@ final class RingSchedules implements Schedules {
 
   @Override
   public void pause(String queue, String name, boolean pauses, Consumer<Result<Boolean>> done) {
-    manage(queue, name, new TaskMessage.ManageSchedule(name, false, pauses), done);
+    manage(queue, name, new TaskMessage.UpdateSchedule(name, false, pauses), done);
   }
 
   @Override
   public void remove(String queue, String name, Consumer<Result<Boolean>> done) {
-    manage(queue, name, new TaskMessage.ManageSchedule(name, true, false), done);
+    manage(queue, name, new TaskMessage.UpdateSchedule(name, true, false), done);
   }
 
   private void manage(
       String queue, String name, TaskMessage request, Consumer<Result<Boolean>> done) {
-    if (checked(queue, name) instanceof Result.Failed<String> wrong) {
-      later(done, Result.failed(wrong.failure()));
+    if (checked(queue, name) instanceof Result.Failed<String> invalid) {
+      later(done, Result.failed(invalid.failure()));
       return;
     }
-    requests.one(
+    requests.request(
         queue,
         0,
         request,
-        TaskMessage.Managed.class,
-        result -> done.accept(result.map(TaskMessage.Managed::isDone)));
+        TaskMessage.Ack.class,
+        result -> done.accept(result.map(TaskMessage.Ack::isApplied)));
   }
 }

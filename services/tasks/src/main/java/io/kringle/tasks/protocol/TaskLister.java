@@ -3,17 +3,17 @@ package io.kringle.tasks.protocol;
 import io.kringle.TaskFilter;
 import io.kringle.ring.Result;
 import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.internal.Shards;
-import io.kringle.tasks.internal.origin.ShardClient;
+import io.kringle.tasks.internal.Partitions;
+import io.kringle.tasks.internal.origin.PartitionClient;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Lists tasks of one shard after the other, until there are enough. */
+/** Lists tasks of one partition after the other, until there are enough. */
 final class TaskLister {
-  private final ShardClient requests;
+  private final PartitionClient requests;
   private final String queue;
   private final TaskFilter kind;
   private final int max;
@@ -21,7 +21,7 @@ final class TaskLister {
   private final List<TaskQueues.Status> listed = new ArrayList<>();
 
   TaskLister(
-      ShardClient requests,
+      PartitionClient requests,
       String queue,
       TaskFilter kind,
       int max,
@@ -34,7 +34,7 @@ final class TaskLister {
   }
 
   /** Lists what comes behind a task; from the first on if the id is empty. */
-  void goOn(String after) {
+  void start(String after) {
     requests.layout(
         queue,
         result -> {
@@ -43,34 +43,35 @@ final class TaskLister {
           } else if (after.isEmpty()) {
             ask(0, layout.value().partitions(), "");
           } else {
-            ask(Shards.of(after), layout.value().partitions(), Shards.inner(after));
+            ask(Partitions.ofTaskId(after), layout.value().partitions(), Partitions.localId(after));
           }
         });
   }
 
-  private void ask(int shard, int partitions, String after) {
-    if (shard >= partitions || listed.size() >= max) {
+  private void ask(int partition, int partitions, String after) {
+    if (partition >= partitions || listed.size() >= max) {
       done.accept(Result.ok(List.copyOf(listed)));
       return;
     }
-    requests.one(
+    requests.request(
         queue,
-        shard,
+        partition,
         new TaskMessage.ListTasks(kind, after, max - listed.size()),
-        TaskMessage.Listed.class,
+        TaskMessage.TaskPage.class,
         result -> {
-          if (result instanceof Result.Ok<TaskMessage.Listed> ok) {
+          if (result instanceof Result.Ok<TaskMessage.TaskPage> ok) {
             ok.value()
-                .each()
-                .forEach(task -> listed.add(status(Shards.outer(shard, task.id()), task)));
-            ask(shard + 1, partitions, "");
+                .tasks()
+                .forEach(
+                    task -> listed.add(status(Partitions.externalId(partition, task.id()), task)));
+            ask(partition + 1, partitions, "");
           } else {
             done.accept(result.map(none -> List.of()));
           }
         });
   }
 
-  static TaskQueues.Status status(String id, TaskMessage.Described task) {
+  static TaskQueues.Status status(String id, TaskMessage.TaskInfo task) {
     return new TaskQueues.Status(
         id,
         task.state(),

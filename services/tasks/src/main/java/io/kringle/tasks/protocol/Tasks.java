@@ -23,12 +23,12 @@ import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.Schedules;
 import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.TasksStats;
-import io.kringle.tasks.internal.Shards;
+import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.origin.BulkCall;
+import io.kringle.tasks.internal.origin.PartitionClient;
 import io.kringle.tasks.internal.origin.Producer;
-import io.kringle.tasks.internal.origin.ShardClient;
-import io.kringle.tasks.internal.shard.QueueShard;
-import io.kringle.tasks.internal.shard.ShardClocks;
+import io.kringle.tasks.internal.partition.PartitionClocks;
+import io.kringle.tasks.internal.partition.PartitionLeader;
 import io.kringle.tasks.internal.worker.AttemptCounts;
 import io.kringle.tasks.internal.worker.QueueWorker;
 import io.kringle.tasks.messages.TaskMessage;
@@ -40,22 +40,22 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The task queues of one node: what it enqueues, what it works on, and the shards of queues that it
- * leads. The leader of a shard's collection hands its tasks out.
+ * The task queues of one node: what it enqueues, what it works on, and the leaders of queues that
+ * it leads. The leader of a leader's collection hands its tasks out.
  *
  * <p>Used by one thread at a time, within steps of the node.
  */
 public final class Tasks implements TaskQueues {
-  private static final int MAX_NAMED = 200;
+  private static final int MAX_LISTED_QUEUES = 200;
 
   /** For so long a node that stops tells its queues what came of their tasks. */
-  private static final Duration FAREWELL = Duration.ofSeconds(1);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
   private final CollectionContext node;
-  private final Producer enqueuing;
-  private final ShardClient requests;
+  private final Producer producer;
+  private final PartitionClient requests;
   private final RingSchedules schedules;
 
   private final AttemptCounts attempts = new AttemptCounts();
@@ -66,61 +66,61 @@ public final class Tasks implements TaskQueues {
   /** What this node works on, until nothing is left of it. */
   private final List<QueueWorker> work = new ArrayList<>();
 
-  /** The shards that this node leads, as far as any node has asked about them. */
-  private final LedCollections<QueueShard> shards;
+  /** The leaders that this node leads, as far as any node has asked about them. */
+  private final LedCollections<PartitionLeader> leaders;
 
   /** The task queues of the node that {@code ring} speaks for. */
   public Tasks(World world, Codec codec, RingView ring, ItemCollections collections) {
     this.node = new CollectionContext(world, codec, ring, collections);
-    this.requests = new ShardClient(node);
-    this.enqueuing = new Producer(node, requests);
+    this.requests = new PartitionClient(node);
+    this.producer = new Producer(node, requests);
     this.schedules = new RingSchedules(node, requests);
 
-    ShardClocks clocks = new ShardClocks(collections);
-    this.shards =
+    PartitionClocks clocks = new PartitionClocks(collections);
+    this.leaders =
         new LedCollections<>(
             node,
-            (collection, term) -> new QueueShard(node, collection, term, clocks, this::evict));
-    collections.register(Shards.KIND, new Leader());
+            (collection, term) -> new PartitionLeader(node, collection, term, clocks, this::evict));
+    collections.register(Partitions.KIND, new Leader());
   }
 
-  private void evict(QueueShard shard) {
-    shards.evict(shard);
+  private void evict(PartitionLeader leader) {
+    leaders.evict(leader);
   }
 
-  /** Answers for the shards that are led here. */
+  /** Answers for the leaders that are led here. */
   private final class Leader implements ItemCollections.Handler {
     @Override
-    public void onRequest(Id collection, Message request, Consumer<Message> answer) {
+    public void onRequest(Id collection, Message request, Consumer<Message> reply) {
       Optional<ItemCollections.LeaderTerm> term = node.collections().term(collection);
       if (term.isPresent() && request instanceof TaskMessage ofTasks) {
-        shards.of(collection, term.get()).asked(ofTasks, answer);
+        leaders.of(collection, term.get()).onRequest(ofTasks, reply);
       }
     }
 
     @Override
     public void onLeadershipChanged() {
-      shards.changed();
+      leaders.changed();
     }
 
     @Override
     public boolean hasDeadline(Arc range) {
-      return shards.hasDeadline(range);
+      return leaders.hasDeadline(range);
     }
 
     @Override
     public void onItemsFound(Id collection) {
-      node.collections().term(collection).ifPresent(term -> shards.of(collection, term).found());
+      node.collections().term(collection).ifPresent(term -> leaders.of(collection, term).cleanUp());
     }
   }
 
   @Override
   public void create(String queue, int partitions, Consumer<Result<Boolean>> done) {
     if (!Names.isName(queue)) {
-      later(done, wrong(queue));
+      later(done, invalid(queue));
       return;
     }
-    requests.one(
+    requests.request(
         queue,
         0,
         new TaskMessage.CreateQueue(queue, partitions),
@@ -143,12 +143,12 @@ public final class Tasks implements TaskQueues {
   public void enqueue(
       String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done) {
     if (!Names.isName(queue)) {
-      later(done, wrong(queue));
+      later(done, invalid(queue));
     } else {
       Producer.checkSize(body)
           .ifPresentOrElse(
               tooLarge -> later(done, Result.failed(tooLarge)),
-              () -> enqueuing.add(queue, body, options, done));
+              () -> producer.add(queue, body, options, done));
     }
   }
 
@@ -158,13 +158,13 @@ public final class Tasks implements TaskQueues {
       List<TaskRequest<Bytes>> tasks,
       Consumer<Result<List<Result<EnqueuedTask>>>> done) {
     if (!Names.isName(queue)) {
-      later(done, wrong(queue));
+      later(done, invalid(queue));
     } else {
-      enqueuing.addAll(queue, tasks, done);
+      producer.addAll(queue, tasks, done);
     }
   }
 
-  private static <T> Result<T> wrong(String queue) {
+  private static <T> Result<T> invalid(String queue) {
     return Result.failed(
         Failure.Kind.INVALID, "the name of a queue " + Names.validate(queue).orElse("is a name"));
   }
@@ -195,7 +195,7 @@ public final class Tasks implements TaskQueues {
    */
   public void stop(Runnable done) {
     work.forEach(QueueWorker::stop);
-    awaitEnd(node.world().now() + FAREWELL.toNanos(), done);
+    awaitEnd(node.world().now() + STOP_TIMEOUT.toNanos(), done);
   }
 
   private void awaitEnd(long until, Runnable done) {
@@ -211,8 +211,8 @@ public final class Tasks implements TaskQueues {
     ask(
         queue,
         id,
-        TaskMessage.Find::new,
-        TaskMessage.Found.class,
+        TaskMessage.FindTask::new,
+        TaskMessage.FindTaskResponse.class,
         found -> found.task().map(task -> TaskLister.status(id, task)),
         Optional.empty(),
         done);
@@ -222,11 +222,11 @@ public final class Tasks implements TaskQueues {
   public void list(
       String queue, TaskFilter kind, String after, int max, Consumer<Result<List<Status>>> done) {
     if (!Names.isName(queue)) {
-      later(done, wrong(queue));
-    } else if (!after.isEmpty() && Shards.of(after) < 0) {
+      later(done, invalid(queue));
+    } else if (!after.isEmpty() && Partitions.ofTaskId(after) < 0) {
       later(done, Result.failed(Failure.Kind.INVALID, "no task has the id " + after));
     } else {
-      new TaskLister(requests, queue, kind, max, done).goOn(after);
+      new TaskLister(requests, queue, kind, max, done).start(after);
     }
   }
 
@@ -246,8 +246,8 @@ public final class Tasks implements TaskQueues {
         queue,
         id,
         TaskMessage.RemoveDead::new,
-        TaskMessage.Managed.class,
-        TaskMessage.Managed::isDone,
+        TaskMessage.Ack.class,
+        TaskMessage.Ack::isApplied,
         false,
         done);
   }
@@ -255,7 +255,7 @@ public final class Tasks implements TaskQueues {
   @Override
   public void bulk(String queue, BulkAction action, Consumer<Result<Long>> done) {
     if (!Names.isName(queue)) {
-      later(done, wrong(queue));
+      later(done, invalid(queue));
     } else {
       new BulkCall(node, requests, queue, action, done).start();
     }
@@ -265,14 +265,14 @@ public final class Tasks implements TaskQueues {
     ask(
         queue,
         id,
-        inner -> new TaskMessage.Manage(inner, retries),
-        TaskMessage.Managed.class,
-        TaskMessage.Managed::isDone,
+        inner -> new TaskMessage.CancelOrRetry(inner, retries),
+        TaskMessage.Ack.class,
+        TaskMessage.Ack::isApplied,
         false,
         done);
   }
 
-  /** Asks the shard of a task; for what can be no task's id, the answer is {@code none}. */
+  /** Asks the leader of a task; for what can be no task's id, the reply is {@code none}. */
   private <R extends TaskMessage, T> void ask(
       String queue,
       String id,
@@ -281,16 +281,16 @@ public final class Tasks implements TaskQueues {
       Function<R, T> value,
       T none,
       Consumer<Result<T>> done) {
-    int shard = Shards.of(id);
+    int partition = Partitions.ofTaskId(id);
     if (!Names.isName(queue)) {
-      later(done, wrong(queue));
-    } else if (shard < 0) {
+      later(done, invalid(queue));
+    } else if (partition < 0) {
       later(done, Result.ok(none));
     } else {
-      requests.one(
+      requests.request(
           queue,
-          shard,
-          request.apply(Shards.inner(id)),
+          partition,
+          request.apply(Partitions.localId(id)),
           type,
           result -> done.accept(result.map(value)));
     }
@@ -299,40 +299,40 @@ public final class Tasks implements TaskQueues {
   @Override
   public void status(String queue, Consumer<Result<QueueStatus>> done) {
     if (!Names.isName(queue)) {
-      later(done, wrong(queue));
+      later(done, invalid(queue));
       return;
     }
-    requests.all(
+    requests.requestAll(
         queue,
         new TaskMessage.CountTasks(),
         TaskMessage.TaskCounts.class,
-        result -> done.accept(result.map(shards -> QueueStats.sum(queue, shards))));
+        result -> done.accept(result.map(leaders -> QueueStats.sum(queue, leaders))));
   }
 
   @Override
   public void pause(String queue, boolean pauses, Consumer<Result<Boolean>> done) {
     if (!Names.isName(queue)) {
-      later(done, wrong(queue));
+      later(done, invalid(queue));
       return;
     }
-    requests.all(
+    requests.requestAll(
         queue,
-        new TaskMessage.Pause(queue, pauses),
-        TaskMessage.Managed.class,
-        result -> done.accept(result.map(shards -> true)));
+        new TaskMessage.SetPaused(queue, pauses),
+        TaskMessage.Ack.class,
+        result -> done.accept(result.map(leaders -> true)));
   }
 
   @Override
   public void limit(String queue, QueueLimits limits, Consumer<Result<Boolean>> done) {
     if (!Names.isName(queue)) {
-      later(done, wrong(queue));
+      later(done, invalid(queue));
       return;
     }
-    requests.all(
+    requests.requestAll(
         queue,
-        new TaskMessage.Limit(queue, QueueLimitsConverter.inner(limits)),
-        TaskMessage.Managed.class,
-        result -> done.accept(result.map(shards -> true)));
+        new TaskMessage.SetLimits(queue, QueueLimitsConverter.toItem(limits)),
+        TaskMessage.Ack.class,
+        result -> done.accept(result.map(leaders -> true)));
   }
 
   @Override
@@ -342,17 +342,17 @@ public final class Tasks implements TaskQueues {
 
   @Override
   public TasksStats stats() {
-    return QueueStats.stats(shards.all(), attempts);
+    return QueueStats.stats(leaders.all(), attempts);
   }
 
   @Override
   public List<String> led() {
-    return shards.all().stream()
-        .map(QueueShard::queue)
+    return leaders.all().stream()
+        .map(PartitionLeader::queue)
         .filter(queue -> !queue.isEmpty())
         .distinct()
         .sorted()
-        .limit(MAX_NAMED)
+        .limit(MAX_LISTED_QUEUES)
         .toList();
   }
 }

@@ -17,12 +17,12 @@ class TaskWireNumbersTest {
       List.of(
           TaskMessage.NewTask.class,
           TaskMessage.Accepted.class,
-          TaskMessage.Handed.class,
-          TaskMessage.Finished.class,
-          TaskMessage.Described.class,
-          TaskMessage.KnownSchedule.class,
+          TaskMessage.Assignment.class,
+          TaskMessage.AttemptResult.class,
+          TaskMessage.TaskInfo.class,
+          TaskMessage.ScheduleInfo.class,
           TaskItem.Starts.class,
-          IdempotencyMessage.Given.class);
+          IdempotencyMessage.Response.class);
 
   @Test
   void everyMessageHasANumberOfThisLayer() {

@@ -144,7 +144,7 @@ class BulkActionsTest {
 
     assertThat(bulkUnderFaults(BulkAction.PURGE)).isEqualTo(2_500);
     assertThat(storedTypes())
-        .containsOnly(TaskItem.Tally.class, TaskItem.Job.class, TaskItem.Session.class);
+        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, TaskItem.Session.class);
 
     assertThat(add(10, BulkActionsTest::mixed)).allMatch(EnqueuedTask::isNew);
     story.cluster.run(Duration.ofSeconds(1)); // Late duplicates of the purge arrive.
@@ -200,7 +200,7 @@ class BulkActionsTest {
     assertThat(bulkUnderFaults(BulkAction.REMOVE_DEAD)).isEqualTo(699);
     assertThat(status().dead()).isZero();
     assertThat(storedTypes())
-        .containsOnly(TaskItem.Tally.class, TaskItem.Job.class, TaskItem.Session.class);
+        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, TaskItem.Session.class);
   }
 
   @Test
@@ -242,7 +242,7 @@ class BulkActionsTest {
     story.cluster.run(Duration.ofSeconds(5));
     assertThat(story.revoked).hasSize(2);
     assertThat(storedTypes())
-        .containsOnly(TaskItem.Tally.class, TaskItem.Job.class, TaskItem.Session.class);
+        .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, TaskItem.Session.class);
     assertThat(story.cluster.nodes).allSatisfy(node -> assertThat(node.tasks.led()).isEmpty());
     assertThat(bulk(BulkAction.DELETE)).isZero();
 
@@ -267,7 +267,7 @@ class BulkActionsTest {
     story.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueFixture.LONG);
     story.cluster.nodes.forEach(Cluster.Node::kill);
     story.cluster.nodes.forEach(Cluster.Node::start);
-    assertThat(storedTypes()).contains(TaskItem.Waiting.class);
+    assertThat(storedTypes()).contains(TaskItem.OpenTask.class);
 
     for (int i = 0; i < 12; i++) {
       story.cluster.collections.findAll();
@@ -277,6 +277,6 @@ class BulkActionsTest {
     story.cluster.collections.findAll();
     story.cluster.run(Duration.ofSeconds(1));
 
-    assertThat(storedTypes()).containsOnly(TaskItem.Tally.class, TaskItem.Job.class);
+    assertThat(storedTypes()).containsOnly(TaskItem.Metadata.class, TaskItem.Job.class);
   }
 }

@@ -10,7 +10,7 @@ import io.kringle.TaskOptions;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.internal.Shards;
+import io.kringle.tasks.internal.Partitions;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -74,7 +74,7 @@ final class PartitionsTest {
     story.awaitRuns(5 * PARTITIONS);
     for (int round = 0; round < 5; round++) {
       assertThat(story.runs.subList(round * PARTITIONS, (round + 1) * PARTITIONS))
-          .map(run -> Shards.of(run.id()))
+          .map(run -> Partitions.ofTaskId(run.id()))
           .doesNotHaveDuplicates();
     }
   }

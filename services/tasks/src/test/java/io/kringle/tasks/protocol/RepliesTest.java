@@ -226,8 +226,8 @@ final class RepliesTest {
     Cluster.Node node = cluster.nodes.get(0);
     cluster.await(node.enqueue("task", TaskOptions.DEFAULT));
     IdempotencyStore.Memory brief = new IdempotencyStore.Memory(MINUTE, false, MINUTE);
-    for (int shard = 0; shard < 2; shard++) {
-      String key = "queue/" + shard + "/" + Cluster.QUEUE;
+    for (int partition = 0; partition < 2; partition++) {
+      String key = "queue/" + partition + "/" + Cluster.QUEUE;
       Consumer<Consumer<Result<Bytes>>> handler = give -> give.accept(Result.ok(Bytes.utf8("x")));
       cluster.await(node.<Bytes>call(done -> node.replies.once(key, "a", brief, handler, done)));
     }

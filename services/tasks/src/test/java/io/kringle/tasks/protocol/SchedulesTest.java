@@ -346,7 +346,7 @@ final class SchedulesTest {
             cluster.await(
                 node()
                     .<List<ScheduleStatus>>call(
-                        done -> node().tasks.schedules().all(Cluster.QUEUE, done))))
+                        done -> node().tasks.schedules().list(Cluster.QUEUE, done))))
         .isEmpty();
   }
 

@@ -44,12 +44,14 @@ final class ClaimChecker extends ForwardingCollections {
 
   @Override
   protected void pass(Handler handler, Id collection, Message request, Consumer<Message> answer) {
-    if (request instanceof TaskMessage.Take take) {
+    if (request instanceof TaskMessage.PollRequest take) {
       heard
           .computeIfAbsent(new Worker(collection, take.node()), none -> new HashMap<>())
           .put(take.session(), world.now());
     }
-    isFinishing = request instanceof TaskMessage.Finish || request instanceof TaskMessage.Manage;
+    isFinishing =
+        request instanceof TaskMessage.ReportResults
+            || request instanceof TaskMessage.CancelOrRetry;
     super.pass(handler, collection, request, answer);
     isFinishing = false;
   }

@@ -83,7 +83,7 @@ final class MixedVersionChecker extends ForwardingCollections {
     change.removed().forEach(key -> replaced.add(new ItemKey(collection, key)));
     for (Item put : change.puts()) {
       Message item = codec.decode(put.value().array());
-      if (isDefining && item instanceof TaskItem.Recurring) {
+      if (isDefining && item instanceof TaskItem.ScheduleState) {
         replaced.add(new ItemKey(collection, put.key()));
       }
       if (!isNew(item)
@@ -95,10 +95,10 @@ final class MixedVersionChecker extends ForwardingCollections {
 
   /** What an item was before a change. A task may have lain at another place. */
   private Stream<Message> earlier(Id collection, Change change, String key, Message item) {
-    if (item instanceof TaskItem.Waiting task) {
+    if (item instanceof TaskItem.OpenTask task) {
       return change.removed().stream()
           .flatMap(place -> stored(collection, place))
-          .filter(old -> old instanceof TaskItem.Waiting same && same.id().equals(task.id()));
+          .filter(old -> old instanceof TaskItem.OpenTask same && same.id().equals(task.id()));
     }
     return replaced.contains(new ItemKey(collection, key))
         ? Stream.empty()
@@ -119,7 +119,7 @@ final class MixedVersionChecker extends ForwardingCollections {
     for (Item put : change.puts()) {
       Message item = codec.decode(put.value().array());
       puts.add(new Item(put.key(), Bytes.of(codec.encode((Message) with(NEW_FIELD, item)))));
-      hasTask |= item instanceof TaskItem.Waiting;
+      hasTask |= item instanceof TaskItem.OpenTask;
     }
     if (hasTask) {
       puts.add(new Item(NEW_KEY, NEW_ITEM));

@@ -4,7 +4,7 @@ import io.kringle.RecoveryConsent;
 import io.kringle.calls.IdempotencyStore;
 import io.kringle.node.NodeStack;
 import io.kringle.node.StackConfig;
-import io.kringle.pubsub.Broadcasting;
+import io.kringle.pubsub.BroadcastOperations;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.replication.ArcStatus;
@@ -73,7 +73,7 @@ public final class StackNode implements NodeUnderTest {
   }
 
   /** Its messages to all nodes. */
-  public Broadcasting broadcasts() {
+  public BroadcastOperations broadcasts() {
     return stack.broadcasts();
   }
 

@@ -3,7 +3,7 @@ package io.kringle.sim.topics;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.kringle.BroadcastReach;
-import io.kringle.pubsub.Broadcasting.Heard;
+import io.kringle.pubsub.BroadcastOperations.Received;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Result;
 import io.kringle.sim.RunContext;
@@ -58,7 +58,7 @@ final class TopicsBroadcasts {
     node.broadcasts().listen(message -> heard(node, message));
   }
 
-  private void heard(StackNode node, Heard message) {
+  private void heard(StackNode node, Received message) {
     String text = new String(message.payload().array(), UTF_8);
     if (!heard.computeIfAbsent(text, any -> new HashSet<>()).add(node)) {
       checker.violation("a node has heard '" + text + "' twice");

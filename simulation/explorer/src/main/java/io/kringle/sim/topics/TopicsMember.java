@@ -128,7 +128,7 @@ final class TopicsMember {
     }
 
     @Override
-    public void handed(Event event, Consumer<Boolean> handled) {
+    public void deliver(Event event, Consumer<Boolean> handled) {
       if (over || membership.isEmpty()) {
         checker.violation(
             "number %d came to %s outside of a membership".formatted(event.sequence(), group));

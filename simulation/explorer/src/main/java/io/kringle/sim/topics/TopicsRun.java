@@ -126,7 +126,7 @@ final class TopicsRun {
       if (TopicConsumers.isLimited(topic)) {
         pick()
             .topics()
-            .retain(
+            .setRetention(
                 topics.get(topic),
                 settings.limited(),
                 (Result<Retention> done) -> {

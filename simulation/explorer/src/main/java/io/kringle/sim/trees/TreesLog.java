@@ -82,9 +82,9 @@ final class TreesLog implements Simulation.Watcher {
 
   @Override
   public void delivered(long now, Peer from, Peer to, Message message) {
-    if (message instanceof TreeMessage.Carry carry) {
+    if (message instanceof TreeMessage.MessageBatch carry) {
       carry.numbered().forEach(each -> copied(from, carry.topic(), each.sequence()));
-    } else if (message instanceof TreeMessage.Pulled pulled) {
+    } else if (message instanceof TreeMessage.FetchResponse pulled) {
       pulled.messages().forEach(each -> copied(from, pulled.topic(), each.sequence()));
     }
   }

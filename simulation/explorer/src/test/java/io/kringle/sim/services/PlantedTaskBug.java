@@ -60,25 +60,26 @@ enum PlantedTaskBug {
           super.pass(
               handler,
               collection,
-              request instanceof TaskMessage.Finish finish
+              request instanceof TaskMessage.ReportResults finish
                   ? ofPresentAttempts(collection, finish)
                   : request,
               answer);
         }
 
-        private TaskMessage ofPresentAttempts(Id collection, TaskMessage.Finish finish) {
-          return new TaskMessage.Finish(
+        private TaskMessage ofPresentAttempts(Id collection, TaskMessage.ReportResults finish) {
+          return new TaskMessage.ReportResults(
               finish.queue(),
               finish.attempts().stream().map(each -> ofPresentAttempt(collection, each)).toList());
         }
 
-        private TaskMessage.Finished ofPresentAttempt(Id collection, TaskMessage.Finished told) {
+        private TaskMessage.AttemptResult ofPresentAttempt(
+            Id collection, TaskMessage.AttemptResult told) {
           long token =
               item(collection, "c" + told.id())
                   .map(item -> (TaskItem.Claim) codec.decode(item.array()))
                   .map(TaskItem.Claim::token)
                   .orElse(told.token());
-          return new TaskMessage.Finished(
+          return new TaskMessage.AttemptResult(
               told.id(), token, told.reason(), told.result(), told.isReturned(), told.micros());
         }
       };
@@ -97,7 +98,7 @@ enum PlantedTaskBug {
   LINES_NOT_REBUILT {
     @Override
     ItemCollections around(Codec codec, World world, ItemCollections collections) {
-      return new Forgetting(codec, collections, TaskItem.Waiting.class);
+      return new Forgetting(codec, collections, TaskItem.OpenTask.class);
     }
   },
 
@@ -128,7 +129,7 @@ enum PlantedTaskBug {
         @Override
         protected void pass(
             Handler handler, Id collection, Message request, Consumer<Message> answer) {
-          if (!(request instanceof TaskMessage.Take take) || take.holding().isEmpty()) {
+          if (!(request instanceof TaskMessage.PollRequest take) || take.holding().isEmpty()) {
             super.pass(handler, collection, request, answer);
           }
         }
@@ -179,9 +180,9 @@ enum PlantedTaskBug {
           List<Item> puts = new ArrayList<>();
           for (Item put : change.puts()) {
             puts.add(
-                codec.decode(put.value().array()) instanceof TaskItem.Waiting task
+                codec.decode(put.value().array()) instanceof TaskItem.OpenTask task
                     ? new Item(
-                        put.key(), Bytes.of(codec.encode(task.after(0, "nothing is known of it"))))
+                        put.key(), Bytes.of(codec.encode(task.failed(0, "nothing is known of it"))))
                     : put);
           }
           return super.change(collection, new Change(puts, change.removed()), done);
@@ -220,8 +221,8 @@ enum PlantedTaskBug {
         @Override
         protected void pass(
             Handler handler, Id collection, Message request, Consumer<Message> answer) {
-          if (request instanceof TaskMessage.Manage) {
-            answer.accept(new TaskMessage.Managed(true));
+          if (request instanceof TaskMessage.CancelOrRetry) {
+            answer.accept(new TaskMessage.Ack(true));
           } else {
             super.pass(handler, collection, request, answer);
           }
@@ -237,13 +238,13 @@ enum PlantedTaskBug {
       return new ForwardingCollections(collections) {
         @Override
         public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
-          boolean isOfSchedule = holds(codec, change, TaskItem.Recurring.class);
+          boolean isOfSchedule = holds(codec, change, TaskItem.ScheduleState.class);
           List<Item> puts =
               change.puts().stream()
                   .filter(
                       put ->
                           !isOfSchedule
-                              || !(codec.decode(put.value().array()) instanceof TaskItem.Waiting))
+                              || !(codec.decode(put.value().array()) instanceof TaskItem.OpenTask))
                   .toList();
           return super.change(collection, new Change(puts, change.removed()), done);
         }
@@ -262,7 +263,8 @@ enum PlantedTaskBug {
               change.puts().stream()
                   .filter(
                       put ->
-                          !(codec.decode(put.value().array()) instanceof TaskItem.Recurring item)
+                          !(codec.decode(put.value().array())
+                                  instanceof TaskItem.ScheduleState item)
                               || item.added() == 0)
                   .toList();
           return super.change(collection, new Change(puts, change.removed()), done);
@@ -299,7 +301,7 @@ enum PlantedTaskBug {
         public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
           List<String> removed = new ArrayList<>(change.removed());
           for (Item put : change.puts()) {
-            if (codec.decode(put.value().array()) instanceof TaskItem.Ended ended) {
+            if (codec.decode(put.value().array()) instanceof TaskItem.TaskOutcome ended) {
               ended.unique().ifPresent(removed::add);
             }
           }

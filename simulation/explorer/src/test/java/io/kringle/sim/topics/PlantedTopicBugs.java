@@ -1,9 +1,9 @@
 package io.kringle.sim.topics;
 
 import io.kringle.pubsub.messages.MessageId;
-import io.kringle.pubsub.messages.TreeMessage.Beat;
-import io.kringle.pubsub.messages.TreeMessage.Carry;
+import io.kringle.pubsub.messages.TreeMessage.MessageBatch;
 import io.kringle.pubsub.messages.TreeMessage.Offer;
+import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
@@ -55,7 +55,7 @@ final class PlantedTopicBugs {
 
           @Override
           public boolean send(Peer to, Message message) {
-            if (!(message instanceof Carry carry)) {
+            if (!(message instanceof MessageBatch carry)) {
               return super.send(to, message);
             }
             if (++sent % ONE_LOST_OF == 0) {
@@ -63,7 +63,7 @@ final class PlantedTopicBugs {
               return true;
             }
             long first = carry.first() - skipped.getOrDefault(to.id(), 0L);
-            return super.send(to, new Carry(carry.topic(), first, carry.payloads()));
+            return super.send(to, new MessageBatch(carry.topic(), first, carry.payloads()));
           }
         };
   }
@@ -111,8 +111,8 @@ final class PlantedTopicBugs {
     return sending(
         () ->
             message ->
-                message instanceof Beat beat && !beat.path().isEmpty()
-                    ? new Beat(beat.topic(), beat.last() + 3, beat.path())
+                message instanceof ParentHeartbeat beat && !beat.path().isEmpty()
+                    ? new ParentHeartbeat(beat.topic(), beat.last() + 3, beat.path())
                     : message);
   }
 
@@ -138,8 +138,8 @@ final class PlantedTopicBugs {
             offer.topic(),
             new MessageId(id.publisher(), id.incarnation(), id.number() ^ OTHER),
             offer.number(),
-            offer.life(),
-            offer.withinMillis(),
+            offer.bootId(),
+            offer.timeoutMillis(),
             offer.payload());
     return new Hop(
         hop.sequence() ^ OTHER,

@@ -23,7 +23,7 @@ public final class BulkCall {
   private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(5);
 
   private final CollectionContext node;
-  private final ShardClient requests;
+  private final PartitionClient requests;
   private final String queue;
   private final BulkAction action;
   private final Consumer<Result<Long>> done;
@@ -43,7 +43,7 @@ public final class BulkCall {
   /** A call that has not started. */
   public BulkCall(
       CollectionContext node,
-      ShardClient requests,
+      PartitionClient requests,
       String queue,
       BulkAction action,
       Consumer<Result<Long>> done) {
@@ -71,8 +71,8 @@ public final class BulkCall {
   }
 
   private void poll() {
-    requests.one(
-        queue, partition, new TaskMessage.GetJob(), TaskMessage.JobStatus.class, this::answered);
+    requests.request(
+        queue, partition, new TaskMessage.GetJob(), TaskMessage.JobStatus.class, this::onResponse);
   }
 
   private void pollLater() {
@@ -80,7 +80,7 @@ public final class BulkCall {
     node.world().after(Duration.ofMillis(pollMillis), this::poll);
   }
 
-  private void answered(Result<TaskMessage.JobStatus> result) {
+  private void onResponse(Result<TaskMessage.JobStatus> result) {
     if (result instanceof Result.Ok<TaskMessage.JobStatus> ok) {
       proceed(ok.value());
     } else if (result instanceof Result.Failed<TaskMessage.JobStatus> failed) {
@@ -109,7 +109,7 @@ public final class BulkCall {
     } else {
       mayHaveEffect = true;
       TaskMessage start = new TaskMessage.StartJob(job.number(), id, action);
-      requests.one(queue, partition, start, TaskMessage.JobStatus.class, this::answered);
+      requests.request(queue, partition, start, TaskMessage.JobStatus.class, this::onResponse);
     }
   }
 

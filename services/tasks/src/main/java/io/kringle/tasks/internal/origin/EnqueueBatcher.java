@@ -6,7 +6,7 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
-import io.kringle.tasks.internal.Shards;
+import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.origin.QueueProducer.Pending;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
@@ -16,9 +16,9 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Tasks of this node for one shard. One question is under way at a time, and the tasks that come
- * meanwhile are the next one: so the shard knows each question by its number, and a busy node pays
- * once for many tasks.
+ * Tasks of this node for one partition. One request is under way at a time, and the tasks that come
+ * meanwhile are the next one: so the partition knows each request by its number, and a busy node
+ * pays once for many tasks.
  */
 final class EnqueueBatcher {
   /** The maximum size of the tasks in one request, unless a single task is larger. */
@@ -29,34 +29,34 @@ final class EnqueueBatcher {
   private final CollectionContext node;
   private final QueueProducer producer;
   private final String queue;
-  private final int shard;
+  private final int partition;
   private final Id collection;
   private final long session;
   private final Deque<Pending> waiting = new ArrayDeque<>();
   private long requests;
-  private boolean isAsking;
+  private boolean isInFlight;
   private boolean isDue;
 
   /** A new session of questions. */
-  EnqueueBatcher(CollectionContext node, QueueProducer producer, String queue, int shard) {
+  EnqueueBatcher(CollectionContext node, QueueProducer producer, String queue, int partition) {
     this.node = node;
     this.producer = producer;
     this.queue = queue;
-    this.shard = shard;
-    this.collection = Shards.collection(queue, shard);
+    this.partition = partition;
+    this.collection = Partitions.collection(queue, partition);
     this.session = node.world().random().nextLong();
   }
 
   void add(Pending task) {
     waiting.add(task);
-    if (!isAsking && !isDue) {
+    if (!isInFlight && !isDue) {
       isDue = true;
       node.world()
           .after(
               Duration.ZERO,
               () -> {
                 isDue = false;
-                ask();
+                send();
               });
     }
   }
@@ -66,11 +66,11 @@ final class EnqueueBatcher {
   }
 
   boolean isEmpty() {
-    return waiting.isEmpty() && !isAsking;
+    return waiting.isEmpty() && !isInFlight;
   }
 
-  private void ask() {
-    if (isAsking || waiting.isEmpty()) {
+  private void send() {
+    if (isInFlight || waiting.isEmpty()) {
       return;
     }
     List<Pending> tasks = new ArrayList<>();
@@ -81,7 +81,7 @@ final class EnqueueBatcher {
       bytes += size(waiting.element().task());
       tasks.add(waiting.remove());
     }
-    isAsking = true;
+    isInFlight = true;
     requests++;
     TaskMessage request =
         new TaskMessage.Enqueue(
@@ -90,7 +90,7 @@ final class EnqueueBatcher {
             session,
             requests,
             tasks.stream().map(Pending::task).toList());
-    node.collections().request(collection, request, TIMEOUT, result -> answered(tasks, result));
+    node.collections().request(collection, request, TIMEOUT, result -> onResponse(tasks, result));
   }
 
   /** Counts the names too: they take space in the request and in the change that it causes. */
@@ -99,8 +99,8 @@ final class EnqueueBatcher {
     return task.body().size() + 3 * names;
   }
 
-  private void answered(List<Pending> tasks, Result<Message> result) {
-    isAsking = false;
+  private void onResponse(List<Pending> tasks, Result<Message> result) {
+    isInFlight = false;
     if (result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.StaleLayout) {
       tasks.addAll(waiting);
       waiting.clear();
@@ -110,9 +110,9 @@ final class EnqueueBatcher {
     }
     List<Runnable> completions = new ArrayList<>();
     for (int i = 0; i < tasks.size(); i++) {
-      int place = i;
+      int index = i;
       Pending task = tasks.get(i);
-      Result<EnqueuedTask> own = result.then(answer -> enqueued(answer, place, tasks.size()));
+      Result<EnqueuedTask> own = result.then(reply -> enqueued(reply, index, tasks.size()));
       if (own instanceof Result.Failed<EnqueuedTask> failed) {
         task.submission().failed(failed.failure());
       }
@@ -121,7 +121,7 @@ final class EnqueueBatcher {
     if (!(result instanceof Result.Ok<Message> ok && ok.value() instanceof TaskMessage.Enqueued)) {
       dropAborted(completions);
     }
-    ask();
+    send();
     producer.requestCompleted();
     completions.forEach(Runnable::run);
   }
@@ -135,13 +135,13 @@ final class EnqueueBatcher {
     waiting.removeIf(task -> task.submission().abort().isPresent());
   }
 
-  private Result<EnqueuedTask> enqueued(Message answer, int place, int count) {
-    if (answer instanceof TaskMessage.Enqueued enqueued && enqueued.each().size() == count) {
-      TaskMessage.Accepted task = enqueued.each().get(place);
-      return Result.ok(new EnqueuedTask(Shards.outer(shard, task.id()), task.isNew()));
+  private Result<EnqueuedTask> enqueued(Message reply, int index, int count) {
+    if (reply instanceof TaskMessage.Enqueued enqueued && enqueued.tasks().size() == count) {
+      TaskMessage.Accepted task = enqueued.tasks().get(index);
+      return Result.ok(new EnqueuedTask(Partitions.externalId(partition, task.id()), task.isNew()));
     }
-    return answer instanceof TaskMessage.NotNow notNow
-        ? Result.failed(notNow.kind(), notNow.reason())
-        : Result.failed(Failure.Kind.REFUSED, "the queue answered by " + answer);
+    return reply instanceof TaskMessage.Rejected rejected
+        ? Result.failed(rejected.kind(), rejected.reason())
+        : Result.failed(Failure.Kind.REFUSED, "the queue answered by " + reply);
   }
 }

@@ -19,9 +19,9 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Adds the tasks of this node to queues; at most {@value #MAX_SIZE} at a time. */
+/** Adds the tasks of this node to queues; at most {@value #MAX_IN_FLIGHT} at a time. */
 public final class Producer {
-  private static final int MAX_SIZE = 65_536;
+  private static final int MAX_IN_FLIGHT = 65_536;
 
   /** Above this number of producers, the idle ones are dropped. */
   private static final int MAX_IDLE_PRODUCERS = 1_024;
@@ -30,12 +30,12 @@ public final class Producer {
   private static final Duration ROUNDING_UP = Duration.ofMillis(1).minusNanos(1);
 
   private final CollectionContext node;
-  private final ShardClient requests;
+  private final PartitionClient requests;
   private final Map<String, QueueProducer> producers = new HashMap<>();
   private int inFlight;
 
   /** No tasks yet. */
-  public Producer(CollectionContext node, ShardClient requests) {
+  public Producer(CollectionContext node, PartitionClient requests) {
     this.node = node;
     this.requests = requests;
   }
@@ -96,11 +96,11 @@ public final class Producer {
 
   /** Fails the call if its tasks would exceed the maximum. */
   private <T> boolean hasCapacity(int count, Consumer<Result<T>> done) {
-    if (inFlight + count <= MAX_SIZE) {
+    if (inFlight + count <= MAX_IN_FLIGHT) {
       return true;
     }
     Result<T> overloaded =
-        Result.failed(Failure.Kind.OVERLOADED, MAX_SIZE + " tasks are being enqueued here");
+        Result.failed(Failure.Kind.OVERLOADED, MAX_IN_FLIGHT + " tasks are being enqueued here");
     node.world().after(Duration.ZERO, () -> done.accept(overloaded));
     return false;
   }
@@ -126,7 +126,7 @@ public final class Producer {
         .add(new QueueProducer.Pending(task, submission, ended));
   }
 
-  /** A task as it is told to its shard. */
+  /** A task as it is response to its partition. */
   public static TaskMessage.NewTask task(Bytes body, TaskOptions options) {
     return new TaskMessage.NewTask(
         body,

@@ -4,7 +4,7 @@ import io.kringle.EnqueuedTask;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
-import io.kringle.tasks.internal.Shards;
+import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.util.ArrayList;
@@ -25,7 +25,7 @@ final class QueueProducer {
   private static final int BATCH_SIZE = 32;
 
   private final CollectionContext node;
-  private final ShardClient requests;
+  private final PartitionClient requests;
   private final String queue;
   private final List<EnqueueBatcher> partitions = new ArrayList<>();
   private final List<Pending> rejected = new ArrayList<>();
@@ -38,7 +38,7 @@ final class QueueProducer {
   record Pending(
       TaskMessage.NewTask task, Submission submission, Consumer<Result<EnqueuedTask>> done) {}
 
-  QueueProducer(CollectionContext node, ShardClient requests, String queue) {
+  QueueProducer(CollectionContext node, PartitionClient requests, String queue) {
     this.node = node;
     this.requests = requests;
     this.queue = queue;
@@ -59,7 +59,7 @@ final class QueueProducer {
     }
     Optional<String> name = task.lane().isEmpty() ? task.unique() : Optional.of(task.lane());
     if (name.isPresent()) {
-      return Shards.ofName(name.get(), count);
+      return Partitions.ofName(name.get(), count);
     }
     int unsent = partition(turn % count).unsent();
     turn = (unsent == 0 || unsent >= BATCH_SIZE ? turn + 1 : turn) % count;

@@ -48,14 +48,14 @@ final class Attempt {
   void begin() {
     state = State.RUNNING;
     begunAt = world.clock();
-    timer = world.after(run.within(), this::timeUp);
+    timer = world.after(run.timeout(), this::timeUp);
     work.performer.perform(run, this::end);
   }
 
   /** It counts as failed; what it still does is its own affair. */
   private void timeUp() {
     work.performer.revoked(run);
-    end(new TaskQueues.Outcome.Failed("it took longer than " + run.within().toMillis() + " ms"));
+    end(new TaskQueues.Outcome.Failed("it took longer than " + run.timeout().toMillis() + " ms"));
   }
 
   private void end(TaskQueues.Outcome outcome) {

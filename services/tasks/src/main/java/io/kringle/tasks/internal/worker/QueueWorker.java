@@ -32,7 +32,7 @@ public final class QueueWorker implements TaskQueues.Work {
   private final AttemptCounts counts;
 
   /** By partition. Those from {@link #partitions} on belong to a deleted queue, and only drain. */
-  private final List<ShardPoller> acceptors = new ArrayList<>();
+  private final List<PartitionPoller> pollers = new ArrayList<>();
 
   private final Deque<Attempt> waiting = new ArrayDeque<>();
   private Timer waitTimeout = () -> {};
@@ -47,7 +47,7 @@ public final class QueueWorker implements TaskQueues.Work {
   /**
    * Starts to request tasks.
    *
-   * @param session as of {@link TaskMessage.Take}
+   * @param session as of {@link TaskMessage.PollRequest}
    */
   public QueueWorker(
       CollectionContext node,
@@ -66,11 +66,11 @@ public final class QueueWorker implements TaskQueues.Work {
     poll();
   }
 
-  /** Sets the number of partitions, which the first partition reports with each response. */
+  /** Sets the number of partitions, which the first partition queries with each response. */
   void partitions(int count) {
     partitions = count;
-    while (acceptors.size() < count) {
-      acceptors.add(new ShardPoller(node, this, acceptors.size(), session));
+    while (pollers.size() < count) {
+      pollers.add(new PartitionPoller(node, this, pollers.size(), session));
     }
   }
 
@@ -85,18 +85,18 @@ public final class QueueWorker implements TaskQueues.Work {
       return;
     }
     int free = isReserving ? 0 : concurrency - running - waiting.size();
-    List<ShardPoller> candidates = new ArrayList<>();
-    for (ShardPoller acceptor : acceptors) {
-      free -= acceptor.offeredSlots();
-      if (uses(acceptor.shard) && acceptor.isReady()) {
-        if (partitions == 1 || acceptor.hasBacklog()) {
-          candidates.add(acceptor);
+    List<PartitionPoller> candidates = new ArrayList<>();
+    for (PartitionPoller poller : pollers) {
+      free -= poller.offeredSlots();
+      if (uses(poller.partition) && poller.isReady()) {
+        if (partitions == 1 || poller.hasBacklog()) {
+          candidates.add(poller);
         } else {
-          acceptor.watch();
+          poller.watch();
         }
       }
     }
-    candidates.sort(Comparator.comparingLong(ShardPoller::lastServed));
+    candidates.sort(Comparator.comparingLong(PartitionPoller::lastServed));
     for (int i = 0; i < candidates.size() && free > 0; i++) {
       int share = Math.min(TaskMessage.MAX_TASKS, 1 + (free - 1) / (candidates.size() - i));
       free -= share;
@@ -162,12 +162,12 @@ public final class QueueWorker implements TaskQueues.Work {
     if (!isStopped) {
       isStopped = true;
       returnWaiting();
-      acceptors.forEach(ShardPoller::stop);
+      pollers.forEach(PartitionPoller::stop);
     }
   }
 
   /** Whether it was stopped, and the queue knows what came of all tasks that it has handed out. */
   public boolean isOver() {
-    return isStopped && acceptors.stream().allMatch(ShardPoller::isIdle);
+    return isStopped && pollers.stream().allMatch(PartitionPoller::isIdle);
   }
 }

@@ -1,0 +1,359 @@
+package io.kringle.pubsub.internal.tree;
+
+import io.kringle.pubsub.internal.TopicsContext;
+import io.kringle.pubsub.internal.cursor.Subscribers;
+import io.kringle.pubsub.internal.cursor.TopicLog;
+import io.kringle.pubsub.internal.cursor.TopicSource;
+import io.kringle.pubsub.internal.durable.DurableSubscriptions;
+import io.kringle.pubsub.messages.NumberedMessage;
+import io.kringle.pubsub.messages.TreeMessage;
+import io.kringle.pubsub.messages.TreeMessage.FetchRequest;
+import io.kringle.pubsub.messages.TreeMessage.FetchResponse;
+import io.kringle.pubsub.messages.TreeMessage.Invite;
+import io.kringle.pubsub.messages.TreeMessage.Invited;
+import io.kringle.pubsub.messages.TreeMessage.JoinTree;
+import io.kringle.pubsub.messages.TreeMessage.Leave;
+import io.kringle.pubsub.messages.TreeMessage.NotParent;
+import io.kringle.pubsub.messages.TreeMessage.ParentHeartbeat;
+import io.kringle.pubsub.messages.TreeMessage.ProbeResponse;
+import io.kringle.pubsub.messages.TreeMessage.Refresh;
+import io.kringle.replication.Ledgers;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * One node's place in the tree of one topic: the root while the node leads the topic's ledger, and
+ * below a parent otherwise. {@link TopicFlow} is what passes through it.
+ */
+public final class TopicNode {
+  /** How often a join is handed down before it is dropped; it is tried again. */
+  private static final int MAX_DEPTH = 64;
+
+  private final TopicsContext context;
+  private final String name;
+  private final Id key;
+  private final TopicLog log;
+  private final Children children;
+  private final Subscribers subscribers;
+  private final ParentLink up;
+  private final TopicFlow flow;
+  private boolean isRoot;
+  private int turn;
+
+  TopicNode(TopicsContext context, DurableSubscriptions durables, String name) {
+    this.context = context;
+    this.name = name;
+    this.key = Id.ofKey(name);
+    this.log = new TopicLog(context, message -> flow().taken(message));
+    this.children = new Children(context);
+    this.subscribers =
+        new Subscribers(new TopicSource(context, name, key, log), durables, this::leaveIfUnneeded);
+    this.up = new ParentLink(context, name, key, this::below);
+    this.flow = new TopicFlow(context, name, key, log, children, subscribers, up);
+    this.turn = context.world().random().nextInt(1 << 16);
+  }
+
+  String name() {
+    return name;
+  }
+
+  public Subscribers subscribers() {
+    return subscribers;
+  }
+
+  public Children children() {
+    return children;
+  }
+
+  Id key() {
+    return key;
+  }
+
+  /** Whether the tree can do without this node: it has neither subscribers nor children. */
+  boolean isUnneeded() {
+    return subscribers.isEmpty() && children.isEmpty();
+  }
+
+  public boolean isConnected() {
+    return isRoot || up.isConnected();
+  }
+
+  /** How many subscribers there are on this node and below it, as far as is known. */
+  int below() {
+    return Math.min(TreeMessage.MAX_SUBSCRIBERS, subscribers.size() + children.below());
+  }
+
+  private TopicFlow flow() {
+    return flow;
+  }
+
+  /** How many nodes there are above it; 0 at the root, and where it is not connected. */
+  public int depth() {
+    return up.path().size();
+  }
+
+  /** The nodes from the root down to this one; empty while it is not connected. */
+  private List<Id> path() {
+    if (!isConnected()) {
+      return List.of();
+    }
+    List<Id> path = new ArrayList<>(up.path());
+    path.add(context.self().id());
+    return path;
+  }
+
+  // ---- the place in the tree
+
+  /**
+   * Sees to it that this node is the root exactly while it leads the ledger, and otherwise hangs
+   * below a parent or looks for one.
+   */
+  public void updateRole() {
+    if (context.ledgers().leads(key)) {
+      if (!isRoot) {
+        up.leave();
+        isRoot = true;
+        beginAsRoot();
+      }
+    } else if (isRoot) {
+      isRoot = false;
+      seekParent(false);
+    } else if (!up.isConnected() && !up.isJoining()) {
+      seekParent(false);
+    }
+  }
+
+  /** If the ledger is damaged, another node will lead it; no subscriber is confirmed before. */
+  private void beginAsRoot() {
+    if (!flow.readLedger()) {
+      isRoot = false;
+    } else if (isRoot) {
+      nowConnected();
+    }
+  }
+
+  /** As the root: items of the ledger were decided; how many will hear of them. */
+  int appended(List<Ledgers.Item> items) {
+    updateRole();
+    if (isRoot) {
+      flow.appended(items);
+    }
+    return below();
+  }
+
+  private void seekParent(boolean rootOnly) {
+    if (isUnneeded()) {
+      up.forget();
+    } else {
+      if (up.isConnected()) {
+        context.counters().rejoined++;
+      }
+      up.join(rootOnly);
+    }
+  }
+
+  private void leaveIfUnneeded() {
+    if (isUnneeded() && !isRoot) {
+      up.leave();
+    }
+  }
+
+  private void nowConnected() {
+    confirm();
+    children.peers().forEach(this::beatTo);
+  }
+
+  /** Subscribers that wait to be confirmed get what comes after all that is known of. */
+  public void confirm() {
+    subscribers.connected(Math.max(log.last(), flow.target()));
+  }
+
+  private void beatTo(Peer child) {
+    context.world().send(child, new ParentHeartbeat(name, Math.max(0, log.last()), path()));
+  }
+
+  /** Whether {@code peer} may not become a child, because this node hangs below it. */
+  boolean hangsBelow(Peer peer) {
+    return up.isParent(peer) || up.path().contains(peer.id());
+  }
+
+  /**
+   * Takes a child in, or hands it down: all children invite it, and it goes to the one of which it
+   * hears first. That is the nearest by way of this node, measured by the way that messages take.
+   */
+  void adopt(JoinTree join, int depth) {
+    Peer child = join.child();
+    if (!children.contains(child.id()) && children.isFull()) {
+      if (depth < MAX_DEPTH) {
+        Invite invite = new Invite(join, depth + 1);
+        children.peers().forEach(peer -> context.world().send(peer, invite));
+      }
+      return;
+    }
+    children.heard(child, join.below());
+    if (isConnected()) {
+      beatTo(child);
+    }
+  }
+
+  /** The parent is full. */
+  public void invite(Invite invite) {
+    Peer child = invite.join().child();
+    if (!isUnneeded() && !context.isSelf(child.id()) && !hangsBelow(child)) {
+      context.world().send(child, new Invited(name, invite.depth()));
+    }
+  }
+
+  public void invited(Peer by, Invited invited) {
+    if (!children.contains(by.id())) {
+      up.invited(by, invited.depth());
+    }
+  }
+
+  public void beat(Peer from, ParentHeartbeat beat) {
+    boolean tooLong = beat.path().size() >= TreeMessage.MAX_PATH;
+    boolean cycle = tooLong || beat.path().contains(context.self().id());
+    boolean other = up.isConnected() && !up.isParent(from);
+    if (isRoot || cycle || other || isUnneeded()) {
+      context.world().send(from, new Leave(name));
+      if (cycle && up.isParent(from)) {
+        seekParent(true);
+      }
+    } else if (beat.path().isEmpty()) {
+      up.heard(from);
+    } else if (!context.ring().isFailed(from.id())) {
+      connected(from, beat);
+    }
+  }
+
+  private void connected(Peer parent, ParentHeartbeat beat) {
+    children.remove(parent.id());
+    boolean changed = up.connected(parent, beat.path());
+    flow.setTarget(beat.last(), changed);
+    confirm();
+    if (changed) {
+      children.peers().forEach(this::beatTo);
+    }
+    flow.pullIfBehind();
+  }
+
+  public void refreshed(Peer from, Refresh refresh) {
+    if (children.contains(from.id())) {
+      children.heard(from, refresh.below());
+      beatTo(from);
+    } else {
+      context.world().send(from, new NotParent(name));
+    }
+  }
+
+  public void notParent(Peer from) {
+    if (up.isParent(from)) {
+      seekParent(false);
+    }
+  }
+
+  public void left(Peer child) {
+    children.remove(child.id());
+    leaveIfUnneeded();
+  }
+
+  public void unreachable(Peer peer) {
+    children.unreachable(peer.id());
+    if (children.contains(peer.id())) {
+      flow.used();
+    }
+    if (up.isParent(peer)) {
+      seekParent(false);
+    }
+    leaveIfUnneeded();
+  }
+
+  /** A neighbour has died or left. */
+  void departed(Peer peer) {
+    children.remove(peer.id());
+    if (up.isParent(peer)) {
+      seekParent(false);
+    }
+    leaveIfUnneeded();
+  }
+
+  /** Looks at everything that may be overdue. */
+  void tick() {
+    log.history().age();
+    children.dropLost();
+    if (!isRoot && isUnneeded()) {
+      up.leave();
+      return;
+    }
+    if (up.isLost()) {
+      seekParent(false);
+    }
+    updateRole();
+    up.refreshIfDue();
+    if (isConnected() && flow.isBusy()) {
+      children.peers().forEach(this::beatTo);
+    }
+    flow.pullIfBehind();
+  }
+
+  /** The node goes: nothing is to be heard of it any more. */
+  void end() {
+    up.leave();
+  }
+
+  // ---- messages
+
+  public void carried(Peer from, List<NumberedMessage> messages) {
+    if (isRoot || isUnneeded() || up.isConnected() && !up.isParent(from)) {
+      context.world().send(from, new Leave(name));
+    }
+    if (!isRoot && !isUnneeded()) {
+      up.heard(from);
+      flow.carried(messages);
+    }
+  }
+
+  public void pulled(FetchRequest pull) {
+    flow.pulled(pull, isRoot);
+  }
+
+  public void caughtUp(FetchResponse pulled) {
+    if (!isRoot) {
+      flow.caughtUp(pulled);
+    }
+  }
+
+  /**
+   * The subscribers here and below, for an anycast.
+   *
+   * @param bootId of this node
+   */
+  public ProbeResponse probe(long bootId) {
+    int active = 0;
+    int inFlight = 0;
+    for (Subscribers.Local local : subscribers.active()) {
+      active++;
+      inFlight += local.inFlight();
+    }
+    long rootMillis = context.ledgers().ledFor(key).toMillis();
+    return new ProbeResponse(
+        name, context.self(), bootId, active, inFlight, turn++, rootMillis, children.branches());
+  }
+
+  void checkInvariants() {
+    log.checkInvariants();
+    children.checkInvariants();
+    subscribers.checkInvariants();
+    up.checkInvariants();
+    flow.checkInvariants();
+    if (isRoot && (up.isConnected() || up.isJoining())) {
+      throw new IllegalStateException(name + ": a root with a parent");
+    }
+    Peer parent = up.parent();
+    if (parent != null && children.contains(parent.id())) {
+      throw new IllegalStateException(name + ": " + parent + " is parent and child");
+    }
+  }
+}

@@ -1,0 +1,108 @@
+package io.kringle.tasks.internal.origin;
+
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Message;
+import io.kringle.ring.Result;
+import io.kringle.tasks.internal.Partitions;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/** Asks the leaders of a queue, of one partition or of all. */
+public final class PartitionClient {
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final CollectionContext node;
+
+  public PartitionClient(CollectionContext node) {
+    this.node = node;
+  }
+
+  /**
+   * Asks the leader of one partition.
+   *
+   * @param type of the reply
+   */
+  public <R extends TaskMessage> void request(
+      String queue, int partition, TaskMessage request, Class<R> type, Consumer<Result<R>> done) {
+    node.collections()
+        .request(
+            Partitions.collection(queue, partition),
+            request,
+            TIMEOUT,
+            result -> done.accept(result.then(reply -> as(type, reply))));
+  }
+
+  private static <R extends TaskMessage> Result<R> as(Class<R> type, Message reply) {
+    if (type.isInstance(reply)) {
+      return Result.ok(type.cast(reply));
+    }
+    return reply instanceof TaskMessage.Rejected rejected
+        ? Result.failed(rejected.kind(), rejected.reason())
+        : Result.failed(Failure.Kind.REFUSED, "the queue answered by " + reply);
+  }
+
+  /** Reads the layout of a queue from its first partition. */
+  public void layout(String queue, Consumer<Result<TaskItem.Layout>> done) {
+    request(
+        queue,
+        0,
+        new TaskMessage.GetLayout(),
+        TaskMessage.CurrentLayout.class,
+        result -> done.accept(result.map(TaskMessage.CurrentLayout::layout)));
+  }
+
+  /**
+   * Asks the leaders of all partitions; fails if one of them does not reply. The layout is read
+   * after the first partition has onResponse, so a request that creates the queue has fixed it.
+   */
+  public <R extends TaskMessage> void requestAll(
+      String queue, TaskMessage request, Class<R> type, Consumer<Result<List<R>>> done) {
+    request(
+        queue,
+        0,
+        request,
+        type,
+        first -> {
+          if (first instanceof Result.Ok<R> reply) {
+            layout(
+                queue,
+                layout -> {
+                  if (layout instanceof Result.Ok<TaskItem.Layout> ok) {
+                    others(queue, ok.value().partitions(), request, type, reply, done);
+                  } else {
+                    done.accept(layout.map(none -> List.of()));
+                  }
+                });
+          } else {
+            done.accept(first.map(List::of));
+          }
+        });
+  }
+
+  private <R extends TaskMessage> void others(
+      String queue,
+      int partitions,
+      TaskMessage request,
+      Class<R> type,
+      Result<R> first,
+      Consumer<Result<List<R>>> done) {
+    List<R> replies = new ArrayList<>();
+    List<Failure> failures = new ArrayList<>();
+    Consumer<Result<R>> collect =
+        result -> {
+          result.fold(replies::add, failures::add);
+          if (replies.size() + failures.size() == partitions) {
+            done.accept(failures.isEmpty() ? Result.ok(replies) : Result.failed(failures.get(0)));
+          }
+        };
+    collect.accept(first);
+    for (int partition = 1; partition < partitions; partition++) {
+      request(queue, partition, request, type, collect);
+    }
+  }
+}

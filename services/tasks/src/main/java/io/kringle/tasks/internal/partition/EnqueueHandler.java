@@ -1,0 +1,179 @@
+package io.kringle.tasks.internal.partition;
+
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Message;
+import io.kringle.ring.UnknownFields;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Takes new tasks in, each once: a node asks one pending after the other, and what it was accepted
+ * last is remembered. So the same pending is recognised, also by the next leader.
+ */
+final class EnqueueHandler {
+  /** After so long no copy of a pending is on its way any more. */
+  private static final long SESSION_MILLIS = Duration.ofMinutes(10).toMillis();
+
+  private final PartitionState partition;
+  private final TaskCompleter completer;
+
+  /** The items of sessions, and when each was used last; the one that was not for longest first. */
+  private final Map<String, Long> sessions = new LinkedHashMap<>(16, 0.75f, true);
+
+  /** Questions under way, by the sessions that ask them. */
+  private final Map<Long, PendingRequest> inFlight = new HashMap<>();
+
+  private record PendingRequest(long number, List<Consumer<Message>> replies) {}
+
+  EnqueueHandler(PartitionState partition, TaskCompleter completer) {
+    this.partition = partition;
+    this.completer = completer;
+    partition
+        .items
+        .from(
+            TaskItem.Session.class, PartitionKeys.SESSION, PartitionKeys.SESSION, Integer.MAX_VALUE)
+        .stream()
+        .sorted(Comparator.comparingLong(found -> found.item().at()))
+        .forEach(found -> sessions.put(found.key(), found.item().at()));
+  }
+
+  /** Adds tasks. */
+  void add(TaskMessage.Enqueue request, Consumer<Message> reply) {
+    PendingRequest current = inFlight.get(request.session());
+    if (current != null && current.number() == request.number()) {
+      current.replies().add(reply);
+      return;
+    }
+    String key = PartitionKeys.SESSION + Long.toHexString(request.session());
+    Optional<TaskItem.Session> known = partition.items.find(TaskItem.Session.class, key);
+    if (known.filter(last -> last.number() >= request.number()).isPresent()) {
+      // To a pending before that one a caller has its reply: this copy comes late.
+      reply.accept(
+          known
+              .filter(last -> last.number() == request.number())
+              .<Message>map(last -> new TaskMessage.Enqueued(last.accepted()))
+              .orElseGet(
+                  () ->
+                      new TaskMessage.Rejected(Failure.Kind.CLOSED, "this question was answered")));
+      return;
+    }
+    if (partition.isDeleting()) {
+      reply.accept(partition.busy());
+      return;
+    }
+    if (request.generation() < partition.metadata().layout().generation()) {
+      partition.items.whenDecided(() -> reply.accept(new TaskMessage.StaleLayout()));
+      return;
+    }
+    partition.named(request.queue());
+    take(request, key, known.map(TaskItem.Session::unknown).orElse(UnknownFields.NONE), reply);
+  }
+
+  private void take(
+      TaskMessage.Enqueue request, String key, UnknownFields unknown, Consumer<Message> reply) {
+    long now = partition.now();
+    request.tasks().forEach(this::expireRival);
+    CollectionView.WriteBatch draft = partition.items.draft();
+    draft.markAddsData();
+    Map<String, TaskItem.OpenTask> waiting = new LinkedHashMap<>();
+    List<TaskMessage.Accepted> accepted =
+        request.tasks().stream().map(task -> accept(task, now, draft, waiting)).toList();
+    List<String> old = oldSessions(now);
+    old.forEach(draft::remove);
+    draft.put(key, new TaskItem.Session(request.number(), accepted, now, unknown));
+    PendingRequest pending = new PendingRequest(request.number(), new ArrayList<>(List.of(reply)));
+    int fresh = (int) accepted.stream().filter(TaskMessage.Accepted::isNew).count();
+    Optional<Failure> refusal = partition.change(draft, fresh);
+    if (refusal.isPresent()) {
+      reply.accept(new TaskMessage.Rejected(refusal.get().kind(), refusal.get().message()));
+    } else {
+      inFlight.put(request.session(), pending);
+      partition.items.whenDecided(() -> decided(request, pending, accepted));
+      old.forEach(sessions::remove);
+      sessions.put(key, now);
+      waiting.forEach(partition.fairQueue::add);
+    }
+  }
+
+  /** A task that did not begin in time keeps its unique key from no other, also without workers. */
+  private void expireRival(TaskMessage.NewTask task) {
+    PartitionKeys.unique(task)
+        .flatMap(key -> partition.items.find(TaskItem.Pointer.class, key))
+        .map(TaskItem.Pointer::to)
+        .filter(id -> !partition.attempts.containsKey(id))
+        .filter(
+            id ->
+                partition
+                    .waiting(id)
+                    .filter(rival -> partition.isLate(partition.positionOf(id).orElse(id), rival))
+                    .isPresent())
+        .ifPresent(id -> completer.expired(List.of(id)));
+  }
+
+  /**
+   * Puts a task on the collection, unless there is one with its unique key.
+   *
+   * @param waiting takes it if it may wait in the lines
+   */
+  private TaskMessage.Accepted accept(
+      TaskMessage.NewTask task,
+      long now,
+      CollectionView.WriteBatch draft,
+      Map<String, TaskItem.OpenTask> waiting) {
+    Optional<String> unique = PartitionKeys.unique(task);
+    Optional<String> earlier =
+        unique
+            .flatMap(key -> partition.items.find(TaskItem.Pointer.class, key, draft))
+            .map(TaskItem.Pointer::to);
+    if (earlier.isPresent()) {
+      return new TaskMessage.Accepted(earlier.get(), false);
+    }
+    String position = partition.firstPosition(task);
+    long due = now + Math.max(0, partition.untilDue(position));
+    long expires = task.expireAfter() == 0 ? 0 : due + task.expireAfter();
+    TaskItem.OpenTask fresh = TaskItem.OpenTask.fresh(position, task, expires);
+    unique.ifPresent(key -> draft.put(key, new TaskItem.Pointer(position)));
+    if (partition.lanes.enter(draft, fresh)) {
+      draft.put(PartitionKeys.TASK + position, fresh);
+      waiting.put(position, fresh);
+    }
+    return new TaskMessage.Accepted(position, true);
+  }
+
+  /** Removes expired sessions without waiting for the next task, which may never come. */
+  void removeOldSessions() {
+    List<String> old = oldSessions(partition.now()).stream().limit(TaskMessage.MAX_TASKS).toList();
+    CollectionView.WriteBatch draft = partition.items.draft();
+    old.forEach(draft::remove);
+    if (!old.isEmpty() && partition.change(draft, 0).isEmpty()) {
+      old.forEach(sessions::remove);
+    }
+  }
+
+  private List<String> oldSessions(long now) {
+    List<String> old = new ArrayList<>();
+    for (Map.Entry<String, Long> session : sessions.entrySet()) {
+      if (now - session.getValue() <= SESSION_MILLIS) {
+        return old;
+      }
+      old.add(session.getKey());
+    }
+    return old;
+  }
+
+  private void decided(
+      TaskMessage.Enqueue request, PendingRequest pending, List<TaskMessage.Accepted> accepted) {
+    inFlight.remove(request.session(), pending);
+    pending.replies().forEach(replies -> replies.accept(new TaskMessage.Enqueued(accepted)));
+  }
+}

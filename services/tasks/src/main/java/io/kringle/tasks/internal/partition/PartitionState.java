@@ -1,0 +1,303 @@
+package io.kringle.tasks.internal.partition;
+
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.tasks.BulkAction;
+import io.kringle.tasks.internal.Partitions;
+import io.kringle.tasks.internal.RunTimeEstimate;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What is known of a partition in one term: its items, the tasks that wait, and those that are
+ * being run. It decides nothing: {@link EnqueueHandler}, {@link TaskDispatcher} and {@link
+ * TaskCompleter} do, and change it.
+ *
+ * <p>Invariants: a task without an outcome lies at its position; it is among the {@link #attempts},
+ * or waits in a line, and never both. Only one that followerKey behind another in its lane does
+ * neither.
+ */
+final class PartitionState implements TenantQueue.Source {
+  /**
+   * Beyond this number of queueCount in memory, further tenants share queueCount and so their
+   * turns.
+   */
+  private static final int MAX_TENANT_QUEUES = 16_384;
+
+  final CollectionContext node;
+  final Id collection;
+  final CollectionView items;
+  final FairQueue fairQueue = new FairQueue(this);
+  final RunTimeEstimate runTime = new RunTimeEstimate();
+  final Lanes lanes;
+
+  /** Attempts that have not ended, by the ids of their tasks. */
+  final Map<String, Attempt> attempts = new LinkedHashMap<>();
+
+  private final Set<String> claimed = new TreeSet<>();
+
+  /** Counts the changes that put an existing task into a line; a {@link PurgeJob} watches it. */
+  long requeues;
+
+  private TaskItem.Job job = TaskItem.Job.NONE;
+
+  /** Stays set after the deletion: this state is discarded then. */
+  private boolean isDeleting;
+
+  private long sequence;
+  private TaskItem.Metadata metadata;
+
+  private final PartitionClocks.Clock clock;
+
+  /** A task that is being run, and by which node. */
+  record Attempt(TaskItem.OpenTask task, TaskItem.Claim claim) {
+    String position() {
+      return claim.position();
+    }
+  }
+
+  /** Reads what is being run, and finds the queueCount. */
+  PartitionState(CollectionContext node, Id collection, PartitionClocks clocks) {
+    this.node = node;
+    this.collection = collection;
+    this.items = new CollectionView(node, collection);
+    this.lanes = new Lanes(items);
+
+    for (CollectionView.Found<TaskItem.Claim> found :
+        items.from(
+            TaskItem.Claim.class, PartitionKeys.CLAIM, PartitionKeys.CLAIM, Integer.MAX_VALUE)) {
+      TaskItem.Claim claim = found.item();
+      items
+          .find(TaskItem.OpenTask.class, PartitionKeys.TASK + claim.position())
+          .ifPresent(task -> begun(new Attempt(task, claim)));
+    }
+    this.metadata =
+        items.find(TaskItem.Metadata.class, PartitionKeys.METADATA).orElse(TaskItem.Metadata.NONE);
+    discoverQueues();
+    this.sequence = metadata.sequence();
+    this.clock = clocks.begin(collection, metadata);
+  }
+
+  private void discoverQueues() {
+    if (metadata.open() == 0) {
+      return; // Avoids a scan across the deleted rows of a backlog.
+    }
+    String from = PartitionKeys.TASK;
+    List<CollectionView.Found<TaskItem.OpenTask>> first = waiting(from, 1);
+    while (!first.isEmpty()) {
+      String position = first.get(0).key().substring(1);
+      fairQueue.discovered(position);
+      first = waiting(PartitionKeys.TASK + PartitionKeys.tenantQueue(position) + "~", 1);
+    }
+  }
+
+  private List<CollectionView.Found<TaskItem.OpenTask>> waiting(String from, int max) {
+    return items.from(TaskItem.OpenTask.class, PartitionKeys.TASK, from, max);
+  }
+
+  @Override
+  public List<CollectionView.Found<TaskItem.OpenTask>> read(String from, int max) {
+    return items
+        .from(
+            TaskItem.OpenTask.class,
+            PartitionKeys.TASK + PartitionKeys.tenantQueue(from),
+            PartitionKeys.TASK + from,
+            max)
+        .stream()
+        .map(found -> new CollectionView.Found<>(found.key().substring(1), found.item()))
+        .toList();
+  }
+
+  @Override
+  public boolean isClaimed(String position) {
+    return claimed.contains(position);
+  }
+
+  @Override
+  public long untilDue(String position) {
+    long now = PartitionKeys.isByDate(position) ? node.world().wallClock() : now();
+    return PartitionKeys.due(position) - now;
+  }
+
+  @Override
+  public int queueCount() {
+    return fairQueue.size();
+  }
+
+  /** What holds for all of it. */
+  TaskItem.Metadata metadata() {
+    return metadata;
+  }
+
+  /**
+   * Changes items; {@link #metadata} goes along.
+   *
+   * @param more how many tasks without an outcome there are more; less than 0: fewer
+   * @return why it was refused
+   */
+  Optional<Failure> change(CollectionView.WriteBatch draft, int more) {
+    return change(draft, metadata.plusOpen(more));
+  }
+
+  /** The same, with another metadata. */
+  Optional<Failure> change(CollectionView.WriteBatch draft, TaskItem.Metadata changed) {
+    TaskItem.Metadata next = clock.stamp(changed.withSequence(sequence));
+    if (!next.equals(clock.stored())) {
+      draft.put(PartitionKeys.METADATA, next);
+    }
+    Optional<Failure> refusal = items.change(draft);
+    if (refusal.isEmpty()) {
+      metadata = next;
+      clock.store(next);
+    }
+    return refusal;
+  }
+
+  /** A node calls the queue by its name, which an item collection does not tell. */
+  void named(String queue) {
+    metadata = metadata.named(queue);
+  }
+
+  /** The time of the partition, in milliseconds. */
+  long now() {
+    return clock.now();
+  }
+
+  /** Writes down that the clock of the arc went back, so that the next leader knows. */
+  void persistClock() {
+    if (!metadata.queue().isEmpty() && clock.stamp(metadata).ahead() != metadata.ahead()) {
+      // If that is refused, the next tick tries again.
+      change(items.draft(), 0);
+    }
+  }
+
+  /** A position that no other task has had, due by the clock of the arc. */
+  String newPosition(TaskMessage.NewTask task, long due) {
+    return position(task, false, due);
+  }
+
+  private String position(TaskMessage.NewTask task, boolean isByDate, long due) {
+    String own = PartitionKeys.tenantQueue(task, isByDate, false);
+    boolean overflows = fairQueue.size() >= MAX_TENANT_QUEUES && !fairQueue.contains(own);
+    return PartitionKeys.of(
+        overflows ? PartitionKeys.tenantQueue(task, isByDate, true) : own, due, sequence++);
+  }
+
+  /** Returns the id by which callers know a task of this partition. */
+  String externalId(String id) {
+    return Partitions.externalId(Partitions.ofCollection(metadata.queue(), collection), id);
+  }
+
+  /**
+   * The same, for the first attempt. A task for a time of day lies by that time, though it be long
+   * over: the clock that says so may be ahead, and the next leader's is not. A delay counts from
+   * the end of the present millisecond.
+   */
+  String firstPosition(TaskMessage.NewTask task) {
+    return task.at() == 0
+        ? newPosition(task, now() + task.delay() + Long.signum(task.delay()))
+        : position(task, true, task.at());
+  }
+
+  /** Whether a task has not begun in time, by the clock that it is due by. */
+  boolean isLate(String position, TaskItem.OpenTask task) {
+    return untilExpiry(position, task).filter(millis -> millis <= 0).isPresent();
+  }
+
+  /** Returns the milliseconds left for a task to begin; empty if there is no such limit. */
+  Optional<Long> untilExpiry(String position, TaskItem.OpenTask task) {
+    if (task.expires() == 0 || task.attempt() != 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        PartitionKeys.isByDate(position)
+            ? untilDue(position) + task.task().expireAfter()
+            : task.expires() - now());
+  }
+
+  /** An attempt was decided, or is about to be. */
+  void begun(Attempt attempt) {
+    attempts.put(attempt.task().id(), attempt);
+    claimed.add(attempt.position());
+  }
+
+  /** An attempt is over. */
+  void ended(String id) {
+    Attempt attempt = attempts.remove(id);
+    if (attempt != null) {
+      claimed.remove(attempt.position());
+    }
+  }
+
+  /** The task with an id, if it has no outcome; also one that followerKey behind another. */
+  Optional<TaskItem.OpenTask> waiting(String id) {
+    return positionOf(id)
+        .flatMap(position -> items.find(TaskItem.OpenTask.class, PartitionKeys.TASK + position))
+        .or(() -> lanes.behind(id).map(CollectionView.Found::item));
+  }
+
+  /** Where the task with an id lies, if it has no outcome. */
+  Optional<String> positionOf(String id) {
+    String position =
+        items
+            .find(TaskItem.Pointer.class, PartitionKeys.MOVED + id)
+            .map(TaskItem.Pointer::to)
+            .orElse(id);
+    return items.find(TaskItem.OpenTask.class, PartitionKeys.TASK + position).map(task -> position);
+  }
+
+  long sequence() {
+    return sequence;
+  }
+
+  /** Replaces the queueCount by those on the collection, after many tasks were removed. */
+  void reloadQueues() {
+    fairQueue.clear();
+    discoverQueues();
+  }
+
+  /** Returns the latest bulk job. */
+  TaskItem.Job job() {
+    return job;
+  }
+
+  /** Reads the job, after a change that may have included it. */
+  void reloadJob() {
+    job = items.find(TaskItem.Job.class, PartitionKeys.JOB).orElse(TaskItem.Job.NONE);
+    if (!isDeleting && isRunning(BulkAction.DELETE)) {
+      isDeleting = true;
+      // Workers learn from their next response that these attempts are revoked.
+      attempts.clear();
+      claimed.clear();
+      fairQueue.clear();
+    }
+  }
+
+  boolean isRunning(BulkAction action) {
+    return !job.isDone() && job.action() == action;
+  }
+
+  boolean isDeleting() {
+    return isDeleting;
+  }
+
+  /** Returns whether no attempt may start now. */
+  boolean isSuspended() {
+    return metadata.isPaused() || isDeleting || isRunning(BulkAction.PURGE);
+  }
+
+  /** Returns the response to a request that conflicts with a purge or a deletion. */
+  TaskMessage.Rejected busy() {
+    String state = isDeleting ? "deleted" : "purged";
+    return new TaskMessage.Rejected(
+        Failure.Kind.UNAVAILABLE, "the queue is being " + state + "; try again");
+  }
+}

@@ -1,0 +1,369 @@
+package io.kringle.tasks.internal.partition;
+
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Result;
+import io.kringle.ring.UnknownFields;
+import io.kringle.tasks.internal.Recurrence;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Adds tasks when it is time for them. That a task is there, and that its schedule waits for the
+ * next time, is decided together: so no time is lost, and none comes twice, whatever dies.
+ */
+final class Scheduler {
+  private static final int MAX_SCHEDULES = 4_000;
+
+  /** A page of this many schedules with the longest names fits one message. */
+  private static final int PAGE_SIZE = 200;
+
+  /** A time is missed if it was noticed so much later. */
+  private static final long MISSED_AFTER_MILLIS = Duration.ofMinutes(1).toMillis();
+
+  /**
+   * So many times of day that are left out are counted one by one, and no more: that takes time.
+   */
+  private static final int MAX_COUNTED = 200;
+
+  private final PartitionState partition;
+  private final TaskQueries queries;
+  private final TaskCompleter completer;
+  private final NavigableMap<String, Entry> byName = new TreeMap<>();
+
+  /** The schedules that are due, and wait for their previous tasks, as of the last tick. */
+  private final Set<String> held = new TreeSet<>();
+
+  private record Entry(TaskItem.ScheduleState item, Recurrence times) {}
+
+  Scheduler(PartitionState partition, TaskQueries queries, TaskCompleter completer) {
+    this.completer = completer;
+    this.partition = partition;
+    this.queries = queries;
+    partition
+        .items
+        .from(
+            TaskItem.ScheduleState.class,
+            PartitionKeys.SCHEDULE,
+            PartitionKeys.SCHEDULE,
+            Integer.MAX_VALUE)
+        .forEach(found -> register(found.item()));
+  }
+
+  /** One that this build cannot read is left alone. */
+  private void register(TaskItem.ScheduleState item) {
+    if (Recurrence.parse(item.times()) instanceof Result.Ok<Recurrence> times) {
+      byName.put(item.name(), new Entry(item, times.value()));
+    }
+  }
+
+  boolean isEmpty() {
+    return byName.isEmpty();
+  }
+
+  /** Whether a schedule is running by the arc's clock. */
+  boolean hasPeriod() {
+    return byName.values().stream()
+        .anyMatch(known -> !known.item().isPaused() && !known.times().isByDate());
+  }
+
+  private long now(Recurrence times) {
+    return times.isByDate() ? partition.node.world().wallClock() : partition.now();
+  }
+
+  /** In how many milliseconds the next task is to be added; empty: none is. */
+  Optional<Long> untilDue() {
+    return byName.values().stream()
+        .filter(known -> !known.item().isPaused() && known.item().next() != 0)
+        .filter(known -> !held.contains(known.item().name()))
+        .map(known -> known.item().next() - now(known.times()))
+        .min(Long::compare);
+  }
+
+  /** Adds the tasks that are due. */
+  void tick() {
+    held.clear();
+    for (Entry known : List.copyOf(byName.values())) {
+      TaskItem.ScheduleState item = known.item();
+      boolean isDue = !item.isPaused() && item.next() != 0 && item.next() <= now(known.times());
+      if (isDue && expireIfLate(item.lastTask())) {
+        new Firing(known).make();
+      }
+    }
+  }
+
+  /**
+   * Ends a task that can no longer start. Without a worker it would stay open, and block its
+   * schedule.
+   *
+   * @return false if the change is refused; the next tick retries
+   */
+  private boolean expireIfLate(String task) {
+    return untilExpiry(task).filter(millis -> millis <= 0).isEmpty()
+        || completer.expired(List.of(task));
+  }
+
+  /** Returns the milliseconds until a task expires; empty if it has started, or cannot expire. */
+  private Optional<Long> untilExpiry(String id) {
+    return partition
+        .positionOf(id)
+        .filter(position -> !partition.isClaimed(position))
+        .flatMap(
+            position ->
+                partition.waiting(id).flatMap(task -> partition.untilExpiry(position, task)));
+  }
+
+  /** What one schedule adds now; if that is more than fits a change, the next turn goes on. */
+  private final class Firing {
+    private final TaskItem.ScheduleState item;
+    private final Recurrence times;
+    private final long now;
+    private final CollectionView.WriteBatch draft = partition.items.draft();
+    private final Map<String, TaskItem.OpenTask> fresh = new TreeMap<>();
+    private long time;
+    private long last;
+    private String lastTask;
+    private long skipped;
+
+    /** The number of missed times in a row that got a task; positive while catching up. */
+    private int caughtUp;
+
+    Firing(Entry known) {
+      this.item = known.item();
+      this.times = known.times();
+      this.now = now(times);
+      this.time = item.next();
+      this.last = item.last();
+      this.lastTask = item.lastTask();
+      this.caughtUp = item.caughtUp();
+    }
+
+    void make() {
+      while (isDue() && draft.hasRoom() && !held.contains(item.name())) {
+        long expireAfter = item.task().expireAfter();
+        if (times.isByDate() && expireAfter != 0 && now - time >= expireAfter) {
+          skipThrough(now - expireAfter);
+        } else if (isMissed() && caughtUp >= item.missed()) {
+          skipThrough(now - MISSED_AFTER_MILLIS - 1);
+        } else if (item.overlaps() || !isLastOpen()) {
+          add();
+        } else if (waitsForLast()) {
+          held.add(item.name());
+        } else {
+          skipThrough(time);
+        }
+      }
+      if (time != item.next()) {
+        caughtUp = isDue() ? caughtUp : 0;
+        change();
+      }
+    }
+
+    private boolean isDue() {
+      return time != 0 && time <= now;
+    }
+
+    private boolean isMissed() {
+      return now - time > MISSED_AFTER_MILLIS;
+    }
+
+    private boolean isLastOpen() {
+      return fresh.containsKey(lastTask) || partition.positionOf(lastTask).isPresent();
+    }
+
+    /**
+     * Whether this time waits for the previous task instead of being left out. It does while the
+     * schedule catches up, and if the previous task may expire before a later time can take over.
+     */
+    private boolean waitsForLast() {
+      long untilLater = times.next(time) - now;
+      return isMissed()
+          || caughtUp > 0
+          || untilExpiry(lastTask).filter(millis -> millis < untilLater).isPresent();
+    }
+
+    /** Leaves out all times up to and including the limit. Periods keep their phase. */
+    private void skipThrough(long limit) {
+      if (times instanceof Recurrence.Every every) {
+        long count = (limit - time) / every.period() + 1;
+        skipped += count;
+        time += count * every.period();
+      } else {
+        for (int count = 0; time != 0 && time <= limit && count < MAX_COUNTED; count++) {
+          skipped++;
+          time = times.next(time);
+        }
+        time = time != 0 && time <= limit ? times.next(limit) : time;
+      }
+    }
+
+    private void add() {
+      TaskMessage.NewTask task = item.task().at(times.isByDate() ? time : 0);
+      String position = partition.firstPosition(task);
+      long expires = task.expireAfter() == 0 ? 0 : partition.now() + task.expireAfter();
+      TaskItem.OpenTask added = TaskItem.OpenTask.fresh(position, task, expires);
+      fresh.put(position, added);
+      draft.put(PartitionKeys.TASK + position, added);
+      last = times.isByDate() ? time : partition.node.world().wallClock();
+      lastTask = position;
+      caughtUp = isMissed() ? caughtUp + 1 : 0;
+      time = times.next(time);
+    }
+
+    /** If it is refused, the next tick tries again. */
+    private void change() {
+      TaskItem.ScheduleState later =
+          item.advanced(time, last, lastTask, fresh.size(), skipped, caughtUp);
+      draft.put(key(item.name()), later);
+      draft.markAddsData();
+      if (partition.change(draft, fresh.size()).isEmpty()) {
+        byName.put(item.name(), new Entry(later, times));
+        fresh.forEach(partition.fairQueue::add);
+      }
+    }
+  }
+
+  private static String key(String name) {
+    return PartitionKeys.SCHEDULE + Id.ofKey(name);
+  }
+
+  /**
+   * Defines a schedule. With the same times it goes on where it was: the request may come again.
+   */
+  void put(TaskMessage.PutSchedule request, Consumer<Message> reply) {
+    if (!(Recurrence.parse(request.times()) instanceof Result.Ok<Recurrence> read)) {
+      reply.accept(
+          new TaskMessage.Rejected(
+              Failure.Kind.INVALID, "there are no times '" + request.times() + "'"));
+      return;
+    }
+    Recurrence times = read.value();
+    Optional<Entry> before = Optional.ofNullable(byName.get(request.name()));
+    Optional<TaskItem.ScheduleState> same =
+        before.map(Entry::item).filter(item -> item.times().equals(request.times()));
+    if (same.isEmpty() && times.next(now(times)) == 0) {
+      reply.accept(
+          new TaskMessage.Rejected(
+              Failure.Kind.INVALID, "the time '" + request.times() + "' never comes, or is over"));
+      return;
+    }
+
+    if (before.isEmpty() && byName.size() >= MAX_SCHEDULES) {
+      reply.accept(
+          new TaskMessage.Rejected(
+              Failure.Kind.OVERLOADED,
+              "the queue already has the maximum of " + MAX_SCHEDULES + " schedules"));
+      return;
+    }
+
+    TaskItem.ScheduleState item =
+        new TaskItem.ScheduleState(
+            request.name(),
+            request.times(),
+            request.missed(),
+            request.overlaps() || times instanceof Recurrence.Once,
+            request.task(),
+            same.map(TaskItem.ScheduleState::isPaused).orElse(false),
+            same.map(TaskItem.ScheduleState::next).orElseGet(() -> times.next(now(times))),
+            before.map(known -> known.item().last()).orElse(0L),
+            before.map(known -> known.item().lastTask()).orElse(""),
+            before.map(known -> known.item().added()).orElse(0L),
+            before.map(known -> known.item().skipped()).orElse(0L),
+            same.map(TaskItem.ScheduleState::caughtUp).orElse(0),
+            before.map(known -> known.item().unknown()).orElse(UnknownFields.NONE));
+    change(item, times, () -> new TaskMessage.SchedulePage(List.of(info(item, times))), reply);
+  }
+
+  /** Has one end, pause or go on. */
+  void update(TaskMessage.UpdateSchedule request, Consumer<Message> reply) {
+    Optional<Entry> known = Optional.ofNullable(byName.get(request.name()));
+    Message response = new TaskMessage.Ack(known.isPresent());
+    if (known.isEmpty()) {
+      partition.items.whenDecided(() -> reply.accept(response));
+    } else if (request.ends()) {
+      CollectionView.WriteBatch draft = partition.items.draft();
+      draft.remove(key(request.name()));
+      reply(partition.change(draft, 0), () -> byName.remove(request.name()), () -> response, reply);
+    } else {
+      TaskItem.ScheduleState item = known.get().item();
+      Recurrence times = known.get().times();
+      boolean resumes = item.isPaused() && !request.isPaused() && item.next() != 0;
+      long next = resumes ? Math.max(item.next(), times.next(now(times))) : item.next();
+      TaskItem.ScheduleState changed = item.withPaused(request.isPaused(), next);
+      change(changed, times, () -> response, reply);
+    }
+  }
+
+  private void change(
+      TaskItem.ScheduleState item,
+      Recurrence times,
+      Supplier<Message> response,
+      Consumer<Message> reply) {
+    CollectionView.WriteBatch draft = partition.items.draft();
+    draft.put(key(item.name()), item);
+    Entry stored = byName.get(item.name());
+    if (stored == null || !stored.item().task().equals(item.task())) {
+      draft.markAddsData();
+    }
+    reply(
+        partition.change(draft, 0),
+        () -> byName.put(item.name(), new Entry(item, times)),
+        response,
+        reply);
+  }
+
+  private void reply(
+      Optional<Failure> refusal,
+      Runnable changed,
+      Supplier<Message> response,
+      Consumer<Message> reply) {
+    if (refusal.isPresent()) {
+      reply.accept(new TaskMessage.Rejected(refusal.get().kind(), refusal.get().message()));
+    } else {
+      changed.run();
+      partition.items.whenDecided(() -> reply.accept(response.get()));
+    }
+  }
+
+  void find(TaskMessage.FindSchedule request, Consumer<Message> reply) {
+    describe(Stream.ofNullable(byName.get(request.name())), reply);
+  }
+
+  void list(TaskMessage.ListSchedules request, Consumer<Message> reply) {
+    describe(byName.tailMap(request.after(), false).values().stream().limit(PAGE_SIZE), reply);
+  }
+
+  private void describe(Stream<Entry> schedules, Consumer<Message> reply) {
+    Message response =
+        new TaskMessage.SchedulePage(
+            schedules.map(known -> info(known.item(), known.times())).toList());
+    partition.items.whenDecided(() -> reply.accept(response));
+  }
+
+  private TaskMessage.ScheduleInfo info(TaskItem.ScheduleState item, Recurrence times) {
+    long wait = item.next() - now(times);
+    return new TaskMessage.ScheduleInfo(
+        item.name(),
+        item.times(),
+        item.isPaused(),
+        item.next() == 0 ? 0 : partition.node.world().wallClock() + wait,
+        item.last(),
+        item.lastTask(),
+        item.added(),
+        item.skipped(),
+        queries.waitReason(item, wait));
+  }
+}

@@ -1,5 +1,0 @@
-/** The leader of a part of a queue: it hands tasks out, and decides what becomes of them. */
-@NullMarked
-package io.kringle.tasks.internal.shard;
-
-import org.jspecify.annotations.NullMarked;
