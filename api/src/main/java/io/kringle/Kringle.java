@@ -69,20 +69,37 @@ public interface Kringle extends AutoCloseable {
    */
   Optional<String> httpEndpoint();
 
+  /**
+   * Returns the API of a feature. Methods such as {@link #store} are shortcuts for this one.
+   *
+   * @throws IllegalStateException if the module that provides the API is not on the class path
+   */
+  <T> T feature(Class<T> api);
+
   /** Returns the replicated key-value store. */
-  KringleStore store();
+  default KringleStore store() {
+    return feature(KringleStore.class);
+  }
 
   /** Returns the API for topics: publish, subscribe, consumer groups and anycast. */
-  KringleTopics topics();
+  default KringleTopics topics() {
+    return feature(KringleTopics.class);
+  }
 
   /** Returns the API for broadcasts, which send a message to every node of the ring. */
-  KringleBroadcasts broadcasts();
+  default KringleBroadcasts broadcasts() {
+    return feature(KringleBroadcasts.class);
+  }
 
   /** Returns the API for services, which handle requests on the node that owns a key. */
-  KringleServices services();
+  default KringleServices services() {
+    return feature(KringleServices.class);
+  }
 
   /** Returns the API for durable task queues. */
-  KringleTasks tasks();
+  default KringleTasks tasks() {
+    return feature(KringleTasks.class);
+  }
 
   /**
    * Returns an adapter that exposes topics and services to the actors of the given actor system.

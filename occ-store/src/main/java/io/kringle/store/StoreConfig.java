@@ -3,6 +3,7 @@ package io.kringle.store;
 import static io.kringle.ring.SettingRules.require;
 import static io.kringle.ring.SettingRules.requireTime;
 
+import io.kringle.node.RequestLimits;
 import java.time.Duration;
 
 /**
@@ -11,9 +12,7 @@ import java.time.Duration;
  * @param maxValueBytes the largest value; 1 to {@link #MAX_VALUE_BYTES}
  * @param timeout until an operation is given up; 1 ms to 365 d
  */
-public record StoreConfig(int maxValueBytes, Duration timeout) {
-  /** The largest that {@code maxValueBytes} may be: it fits a frame of 1 MiB with its envelope. */
-  public static final int MAX_VALUE_BYTES = 900 * 1024;
+public record StoreConfig(int maxValueBytes, Duration timeout) implements RequestLimits {
 
   /** As in {@code reference.conf}. */
   public static final StoreConfig DEFAULT = new StoreConfig(MAX_VALUE_BYTES, Duration.ofSeconds(5));

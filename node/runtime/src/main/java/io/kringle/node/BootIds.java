@@ -31,7 +31,7 @@ final class BootIds {
     return lives.find(node.id()).orElse(UNKNOWN);
   }
 
-  void learn(NodeMessage.Misdirected answer) {
+  void learn(CallMessage.Misdirected answer) {
     lives.putNewest(answer.reached().id(), answer.life());
   }
 }

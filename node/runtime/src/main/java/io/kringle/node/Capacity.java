@@ -10,7 +10,7 @@ record Capacity(Map<String, Double> declared) {
   private static final double PERCENT = 100;
 
   /** Reads the settings, for this process. */
-  static Capacity of(NodeConfig.Capacities settings) {
+  static Capacity of(Capacity.Settings settings) {
     Runtime process = Runtime.getRuntime();
     return of(settings, process.availableProcessors(), process.maxMemory());
   }
@@ -22,7 +22,7 @@ record Capacity(Map<String, Double> declared) {
    * @param heap its largest size in bytes
    * @throws IllegalArgumentException naming the setting that is wrong
    */
-  static Capacity of(NodeConfig.Capacities settings, int processors, long heap) {
+  static Capacity of(Capacity.Settings settings, int processors, long heap) {
     Map<String, Double> declared = new LinkedHashMap<>();
     declared.put(
         "cpu",
@@ -69,4 +69,13 @@ record Capacity(Map<String, Double> declared) {
     return new IllegalArgumentException(
         "kringle.capacity." + setting + " is " + right + ", not '" + text + "'");
   }
+
+  /**
+   * The resources that handlers with declared needs may use together.
+   *
+   * @param cpu the number of processors; empty for all
+   * @param memory a size or a share of the heap; empty for the whole heap
+   * @param other amounts of other resources, by name
+   */
+  public record Settings(Optional<String> cpu, Optional<String> memory, Optional<String> other) {}
 }

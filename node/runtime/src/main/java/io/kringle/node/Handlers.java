@@ -8,7 +8,7 @@ import java.util.function.Consumer;
  * broadcasts, and changes of an update. May be used from any thread. Exceptions are logged.
  *
  * <p>This queue has no limit of its own. The callers limit what waits: subscriptions by their
- * options, services by {@link ServiceDispatcher}, updates by {@link CallQueue}.
+ * options, services by their settings, updates by {@link CallQueue}.
  */
 public interface Handlers {
 

@@ -49,10 +49,10 @@ final class HealthCheck implements RingListener {
     return new Health(false, false, List.of(reason), List.of());
   }
 
-  /** Adds a warning. */
-  static Health warned(Health health, String warning) {
+  /** Returns a copy of {@code health} with more warnings. */
+  static Health warned(Health health, List<String> warnings) {
     List<String> more = new ArrayList<>(health.warnings());
-    more.add(warning);
+    more.addAll(warnings);
     return new Health(health.isLive(), health.isReady(), health.problems(), more);
   }
 

@@ -1,8 +1,8 @@
 package io.kringle.node;
 
 import com.typesafe.config.Config;
-import com.typesafe.config.ConfigFactory;
 import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
@@ -12,10 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 /** The settings that there are: those of {@code reference.conf}, with their defaults. */
 final class KnownSettings {
-  static final String ROOT = "kringle";
+  static final String ROOT = SettingsReader.ROOT;
 
   private final Config reference;
   private final Map<String, ConfigValue> leaves = new TreeMap<>();
@@ -28,14 +29,8 @@ final class KnownSettings {
     collect("", reference.root());
   }
 
-  /**
-   * Reads them. Not by {@code defaultReference()}, which lays the system properties over what the
-   * file says.
-   */
   static KnownSettings read() {
-    return new KnownSettings(
-        ConfigFactory.defaultReferenceUnresolved(KnownSettings.class.getClassLoader())
-            .getConfig(ROOT));
+    return new KnownSettings(SettingsReader.reference());
   }
 
   private void collect(String prefix, ConfigObject object) {
@@ -56,11 +51,19 @@ final class KnownSettings {
     return reference;
   }
 
-  /** The names below {@code kringle}, in the order of {@code reference.conf}. */
+  /**
+   * Returns the names of all settings: top-level ones first, then each object in alphabetical
+   * order. Settings of one file keep their order, and the node's own file comes first.
+   */
   List<String> names() {
-    return leaves.entrySet().stream()
-        .sorted(Comparator.comparingInt(entry -> entry.getValue().origin().lineNumber()))
-        .map(Map.Entry::getKey)
+    String ownFile = reference.getValue("listen").origin().withLineNumber(-1).description();
+    Function<String, ConfigOrigin> origin = name -> reference.getValue(name).origin();
+    return leaves.keySet().stream()
+        .sorted(
+            Comparator.comparing((String name) -> name.substring(0, name.indexOf('.') + 1))
+                .thenComparing(
+                    name -> !origin.apply(name).withLineNumber(-1).description().equals(ownFile))
+                .thenComparingInt(name -> origin.apply(name).lineNumber()))
         .toList();
   }
 

@@ -74,18 +74,19 @@ final class LiveBroadcasts implements KringleBroadcasts {
     Bytes bytes = Bytes.of(Checks.bytes(payload));
     Checks.timeout(timeout);
     return calls.ask(
-        "broadcast", (stack, done) -> stack.broadcasts().broadcast(bytes, timeout, done));
+        "broadcast",
+        (stack, done) -> TopicsLayer.broadcasts(stack).broadcast(bytes, timeout, done));
   }
 
   @Override
   public CompletionStage<Integer> flood(byte[] payload, int hops) {
     Bytes bytes = Bytes.of(Checks.bytes(payload));
-    return calls.ask((stack, done) -> stack.broadcasts().flood(bytes, hops, done));
+    return calls.ask((stack, done) -> TopicsLayer.broadcasts(stack).flood(bytes, hops, done));
   }
 
   /** Takes the broadcasts that arrive at a stack. */
   void attach(ProtocolStack stack) {
-    stack.broadcasts().listen(this::heard);
+    TopicsLayer.broadcasts(stack).listen(this::heard);
   }
 
   private void heard(BroadcastOperations.Received heard) {

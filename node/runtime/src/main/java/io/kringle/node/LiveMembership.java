@@ -65,7 +65,8 @@ final class LiveMembership implements GroupMembership {
   CompletionStage<GroupMembership> open() {
     return calls
         .<TopicOperations.Membership>ask(
-            (stack, done) -> stack.topics().join(topic, group, member(stack), options, done))
+            (stack, done) ->
+                TopicsLayer.topics(stack).join(topic, group, member(stack), options, done))
         .thenApply(this::opened);
   }
 

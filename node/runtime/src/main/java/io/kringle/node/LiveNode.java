@@ -4,13 +4,8 @@ import io.kringle.ArcRecovery;
 import io.kringle.Health;
 import io.kringle.KeyLocation;
 import io.kringle.Kringle;
-import io.kringle.KringleBroadcasts;
 import io.kringle.KringleClock;
 import io.kringle.KringleException;
-import io.kringle.KringleServices;
-import io.kringle.KringleStore;
-import io.kringle.KringleTasks;
-import io.kringle.KringleTopics;
 import io.kringle.LeaveProgress;
 import io.kringle.NodeInfo;
 import io.kringle.RecoveryConsent;
@@ -24,6 +19,8 @@ import io.kringle.routing.AskOptions;
 import io.kringle.spi.Frontend;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -41,8 +38,6 @@ import org.slf4j.LoggerFactory;
 public final class LiveNode implements Kringle {
   private static final Logger LOG = LoggerFactory.getLogger(LiveNode.class);
 
-  private static final Duration LOOK_AROUND = Duration.ofSeconds(5);
-
   private static final AskOptions HOPS =
       new AskOptions(Duration.ofSeconds(1), Duration.ofMillis(500));
 
@@ -52,12 +47,9 @@ public final class LiveNode implements Kringle {
 
   private final Meters meters = new Meters();
 
-  private final KringleStore store;
-  private final LiveTopics topics;
-  private final LiveBroadcasts broadcasts;
-  private final LiveTasks tasks;
-  private final LiveServices services;
-  private final ServiceDispatcher dispatcher;
+  private final Duration locateTimeout;
+  private final List<FeatureRuntime> features;
+  private final Map<Class<?>, Object> apis = new HashMap<>();
   private final LeaveOperation leaving;
 
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -83,22 +75,18 @@ public final class LiveNode implements Kringle {
     AdmissionController admission =
         new AdmissionController(
             Capacity.of(config.capacity()), platform.loopClock(), meters.registry());
-    dispatcher = new ServiceDispatcher(calls, config.handlers(), admission, time::nanos);
-    StoreWatches watches = new StoreWatches(calls);
-    store =
-        new LiveStore(
-            calls, watches, ProtocolStack::store, platform.handlers(), platform.handlers());
-    topics = new LiveTopics(calls, platform.handlers());
-    broadcasts = new LiveBroadcasts(calls, platform.handlers());
-    tasks =
-        new LiveTasks(
-            calls, platform.handlers(), admission, platform.loopClock(), () -> nodes(LOOK_AROUND));
-    services =
-        new LiveServices(
+    locateTimeout = config.requestLimits().timeout();
+    NodeContext context =
+        new NodeContext(
+            this,
             calls,
-            dispatcher,
-            platform.handlers(),
-            new ServiceCalls(time::nanos, meters.registry()));
+            platform::handlers,
+            admission,
+            platform.loopClock(),
+            meters.registry(),
+            config.layers().features());
+    features = Features.all().stream().map(feature -> feature.runtime(context)).toList();
+    features.forEach(feature -> apis.putAll(feature.apis()));
     leaving = new LeaveOperation(calls, platform.clock(), this::endLeft);
     supervisor =
         platform.supervisor(
@@ -106,19 +94,14 @@ public final class LiveNode implements Kringle {
             node -> {
               node.tell(
                   stack -> {
-                    dispatcher.attach(stack);
-                    broadcasts.attach(stack);
+                    features.forEach(feature -> feature.attach(stack));
                     leaving.interrupted("the node has started again, and stays");
                   });
               runSetup();
               startFrontends();
               platform.started(this);
             },
-            () -> {
-              topics.resubscribe();
-              tasks.reopen();
-              watches.reopen();
-            });
+            () -> features.forEach(FeatureRuntime::restarted));
   }
 
   /**
@@ -205,28 +188,12 @@ public final class LiveNode implements Kringle {
   }
 
   @Override
-  public KringleStore store() {
-    return store;
-  }
-
-  @Override
-  public KringleTopics topics() {
-    return topics;
-  }
-
-  @Override
-  public KringleBroadcasts broadcasts() {
-    return broadcasts;
-  }
-
-  @Override
-  public KringleTasks tasks() {
-    return tasks;
-  }
-
-  @Override
-  public KringleServices services() {
-    return services;
+  public <T> T feature(Class<T> api) {
+    Object found = apis.get(api);
+    if (found == null) {
+      throw Features.missing(api);
+    }
+    return api.cast(found);
   }
 
   @Override
@@ -258,9 +225,10 @@ public final class LiveNode implements Kringle {
     return calls.ask(
         (stack, done) ->
             stack
-                .store()
+                .records()
                 .locate(
                     key,
+                    locateTimeout,
                     located -> {
                       if (located instanceof Result.Ok<ArcStatus> found) {
                         stack
@@ -313,13 +281,8 @@ public final class LiveNode implements Kringle {
     return calls
         .probe(
             stack -> {
-              MetricsSnapshot metrics =
-                  stack
-                      .metrics()
-                      .gauge("api.calls.waiting", calls.waiting())
-                      .gauge("api.subscriptions", topics.count())
-                      .gauge("handlers.requests", dispatcher.waiting())
-                      .counter("handlers.broadcasts.dropped", broadcasts.dropped());
+              MetricsSnapshot metrics = stack.metrics().gauge("api.calls.waiting", calls.waiting());
+              features.forEach(feature -> feature.metrics(stack, metrics));
               platform.measure(metrics);
               return metrics;
             })
@@ -382,15 +345,19 @@ public final class LiveNode implements Kringle {
   private CompletionStage<Void> finishWork() {
     return regardless("waiting for handlers", this::quiesce)
         .thenCompose(quiet -> stopFrontends())
-        .thenCompose(closed -> regardless("ending subscriptions", this::leaveTopics));
+        .thenCompose(closed -> regardless("closing the features", this::closeFeatures));
   }
 
   private CompletionStage<Void> quiesce() {
-    return platform.quiesce(services.stop().runAfterBoth(tasks.stop(), () -> {}));
+    return platform.quiesce(
+        CompletableFuture.allOf(
+            features.stream()
+                .map(feature -> feature.drain().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new)));
   }
 
-  private CompletionStage<Void> leaveTopics() {
-    return CompletableFuture.runAsync(topics::leave, Runnable::run);
+  private CompletionStage<Void> closeFeatures() {
+    return CompletableFuture.runAsync(() -> features.forEach(FeatureRuntime::close), Runnable::run);
   }
 
   private CompletionStage<Void> stopFrontends() {

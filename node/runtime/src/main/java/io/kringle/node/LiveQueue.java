@@ -58,7 +58,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
           "partitions must be between 1 and " + MAX_PARTITIONS + ", was " + partitions);
     }
     return calls
-        .<Boolean>ask((stack, done) -> stack.tasks().create(name, partitions, done))
+        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).create(name, partitions, done))
         .thenAccept(done -> {});
   }
 
@@ -66,7 +66,8 @@ final class LiveQueue<T> implements KringleQueue<T> {
   public CompletionStage<EnqueuedTask> enqueue(T task, TaskOptions options) {
     Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
     Objects.requireNonNull(options, "the options are null");
-    return calls.ask("enqueue", (stack, done) -> stack.tasks().enqueue(name, body, options, done));
+    return calls.ask(
+        "enqueue", (stack, done) -> TasksLayer.tasks(stack).enqueue(name, body, options, done));
   }
 
   @Override
@@ -80,7 +81,8 @@ final class LiveQueue<T> implements KringleQueue<T> {
             .map(each -> new TaskRequest<>(Bytes.of(types.write(each.task())), each.options()))
             .toList();
     CompletionStage<List<Result<EnqueuedTask>>> results =
-        calls.ask("enqueue", (stack, done) -> stack.tasks().enqueueAll(name, encoded, done));
+        calls.ask(
+            "enqueue", (stack, done) -> TasksLayer.tasks(stack).enqueueAll(name, encoded, done));
     return IntStream.range(0, encoded.size())
         .mapToObj(index -> results.thenApply(all -> valueOf(all.get(index))))
         .toList();
@@ -131,7 +133,8 @@ final class LiveQueue<T> implements KringleQueue<T> {
   public CompletionStage<Optional<TaskStatus>> find(String id) {
     Objects.requireNonNull(id, "the id is null");
     return calls
-        .<Optional<TaskQueues.Status>>ask((stack, done) -> stack.tasks().find(name, id, done))
+        .<Optional<TaskQueues.Status>>ask(
+            (stack, done) -> TasksLayer.tasks(stack).find(name, id, done))
         .thenApply(found -> found.map(LiveQueue::status));
   }
 
@@ -144,7 +147,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
     }
     return calls
         .<List<TaskQueues.Status>>ask(
-            (stack, done) -> stack.tasks().list(name, kind, after, max, done))
+            (stack, done) -> TasksLayer.tasks(stack).list(name, kind, after, max, done))
         .thenApply(tasks -> tasks.stream().map(LiveQueue::status).toList());
   }
 
@@ -176,7 +179,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
 
   private CompletionStage<Void> pause(boolean pauses) {
     return calls
-        .<Boolean>ask((stack, done) -> stack.tasks().pause(name, pauses, done))
+        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).pause(name, pauses, done))
         .thenAccept(done -> {});
   }
 
@@ -184,7 +187,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
   public CompletionStage<Void> limit(QueueLimits limits) {
     Objects.requireNonNull(limits, "the limits are null");
     return calls
-        .<Boolean>ask((stack, done) -> stack.tasks().limit(name, limits, done))
+        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).limit(name, limits, done))
         .thenAccept(done -> {});
   }
 
@@ -196,19 +199,19 @@ final class LiveQueue<T> implements KringleQueue<T> {
   @Override
   public CompletionStage<Boolean> cancel(String id) {
     Objects.requireNonNull(id, "the id is null");
-    return calls.ask((stack, done) -> stack.tasks().cancel(name, id, done));
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).cancel(name, id, done));
   }
 
   @Override
   public CompletionStage<Boolean> retry(String id) {
     Objects.requireNonNull(id, "the id is null");
-    return calls.ask((stack, done) -> stack.tasks().retry(name, id, done));
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).retry(name, id, done));
   }
 
   @Override
   public CompletionStage<Boolean> removeDead(String id) {
     Objects.requireNonNull(id, "the id is null");
-    return calls.ask((stack, done) -> stack.tasks().removeDead(name, id, done));
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).removeDead(name, id, done));
   }
 
   @Override
@@ -232,6 +235,6 @@ final class LiveQueue<T> implements KringleQueue<T> {
   }
 
   private CompletionStage<Long> bulk(BulkAction action) {
-    return calls.ask((stack, done) -> stack.tasks().bulk(name, action, done));
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).bulk(name, action, done));
   }
 }

@@ -30,18 +30,19 @@ final class LiveSchedules<T> implements KringleSchedules<T> {
     Objects.requireNonNull(options, "the options are null");
     Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
     return calls.ask(
-        (stack, done) -> stack.tasks().schedules().put(queue, name, schedule, body, options, done));
+        (stack, done) ->
+            TasksLayer.tasks(stack).schedules().put(queue, name, schedule, body, options, done));
   }
 
   @Override
   public CompletionStage<Optional<ScheduleStatus>> find(String name) {
     Objects.requireNonNull(name, "the name is null");
-    return calls.ask((stack, done) -> stack.tasks().schedules().find(queue, name, done));
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).schedules().find(queue, name, done));
   }
 
   @Override
   public CompletionStage<List<ScheduleStatus>> list() {
-    return calls.ask((stack, done) -> stack.tasks().schedules().list(queue, done));
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).schedules().list(queue, done));
   }
 
   @Override
@@ -56,12 +57,14 @@ final class LiveSchedules<T> implements KringleSchedules<T> {
 
   private CompletionStage<Boolean> pause(String name, boolean pauses) {
     Objects.requireNonNull(name, "the name is null");
-    return calls.ask((stack, done) -> stack.tasks().schedules().pause(queue, name, pauses, done));
+    return calls.ask(
+        (stack, done) -> TasksLayer.tasks(stack).schedules().pause(queue, name, pauses, done));
   }
 
   @Override
   public CompletionStage<Boolean> remove(String name) {
     Objects.requireNonNull(name, "the name is null");
-    return calls.ask((stack, done) -> stack.tasks().schedules().remove(queue, name, done));
+    return calls.ask(
+        (stack, done) -> TasksLayer.tasks(stack).schedules().remove(queue, name, done));
   }
 }

@@ -90,8 +90,8 @@ final class LiveServices implements KringleServices {
   }
 
   private CompletionStage<byte[]> ask(Id id, String service, byte[] request, Duration timeout) {
-    NodeMessage.ServiceRequest message =
-        new NodeMessage.ServiceRequest(
+    CallMessage.ServiceRequest message =
+        new CallMessage.ServiceRequest(
             Objects.requireNonNull(service), Bytes.of(Checks.bytes(request)));
     return ask(id, stack -> message, timeout, bytes -> bytes);
   }
@@ -106,7 +106,7 @@ final class LiveServices implements KringleServices {
     return ask(
         Id.ofKey(key),
         stack ->
-            new NodeMessage.ServiceRequest(
+            new CallMessage.ServiceRequest(
                 service,
                 Bytes.of(request),
                 key,
@@ -121,7 +121,7 @@ final class LiveServices implements KringleServices {
 
   private <A> CompletionStage<A> ask(
       Id id,
-      Function<ProtocolStack, NodeMessage.ServiceRequest> message,
+      Function<ProtocolStack, CallMessage.ServiceRequest> message,
       Duration timeout,
       Function<byte[], A> answer) {
     Duration within = Checks.timeout(timeout);
@@ -131,7 +131,7 @@ final class LiveServices implements KringleServices {
             "ask",
             details::exception,
             (stack, done) -> {
-              NodeMessage.ServiceRequest request = message.apply(stack);
+              CallMessage.ServiceRequest request = message.apply(stack);
               outgoing.call(
                   stack,
                   id,
@@ -155,7 +155,7 @@ final class LiveServices implements KringleServices {
   }
 
   private static <A> Result<A> read(Message reply, Function<byte[], A> answer) {
-    if (!(reply instanceof NodeMessage.ServiceReply given)) {
+    if (!(reply instanceof CallMessage.ServiceReply given)) {
       return Result.failed(Failure.Kind.INVALID, "a service answered with " + reply);
     }
     try {

@@ -115,7 +115,7 @@ final class LiveStore implements KringleStore {
     List<String> asked = List.copyOf(keys);
     return calls
         .<List<Result<KeyValues.Entry>>>ask(
-            "get_all", (stack, done) -> stack.store().getAll(asked, done))
+            "get_all", (stack, done) -> StoreLayer.store(stack).getAll(asked, done))
         .thenApply(
             found ->
                 IntStream.range(0, asked.size())
@@ -128,7 +128,7 @@ final class LiveStore implements KringleStore {
     List<Write> asked = writes.stream().map(LiveStore::write).toList();
     return calls
         .<List<Result<WriteOutcome>>>ask(
-            "write_all", (stack, done) -> stack.store().writeAll(asked, done))
+            "write_all", (stack, done) -> StoreLayer.store(stack).writeAll(asked, done))
         .thenApply(
             outcomes ->
                 IntStream.range(0, asked.size())

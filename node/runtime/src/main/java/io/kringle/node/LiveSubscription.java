@@ -80,8 +80,7 @@ final class LiveSubscription implements TopicSubscription {
   private void open(ProtocolStack stack, Consumer<Result<TopicOperations.Subscription>> done) {
     SubscribeOptions now =
         tracker.hasBegun() ? options.from(new Start.Resume(tracker.settled())) : options;
-    stack
-        .topics()
+    TopicsLayer.topics(stack)
         .subscribe(topic, subscriber(stack), now, result -> done.accept(result.map(this::placed)));
   }
 

@@ -1,53 +1,58 @@
 package io.kringle.node;
 
+import io.kringle.Kringle;
 import io.kringle.KringleClock;
 import io.kringle.KringleQueue;
 import io.kringle.KringleTasks;
 import io.kringle.QueueStatus;
 import io.kringle.Registration;
 import io.kringle.ResourceRequest;
-import io.kringle.RingNodes;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** The {@link KringleTasks} of a node in this process. */
-final class LiveTasks implements KringleTasks {
+final class LiveTasks implements KringleTasks, FeatureRuntime {
+  /** The timeout for collecting the names of the queues from all nodes. */
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
 
   private final CallQueue calls;
   private final Handlers handlers;
   private final AdmissionController admission;
   private final KringleClock clock;
-  private final Supplier<CompletionStage<RingNodes>> nodes;
+  private final Kringle node;
+  private final QueueMeters meters;
 
   /** Work that was closed stays until its last task has ended. */
   private final Set<LiveWork> work = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isStopping;
 
-  /**
-   * Works on nothing yet.
-   *
-   * @param nodes all nodes of the ring, which know the queues
-   */
-  LiveTasks(
-      CallQueue calls,
-      Handlers handlers,
-      AdmissionController admission,
-      KringleClock clock,
-      Supplier<CompletionStage<RingNodes>> nodes) {
-    this.calls = calls;
-    this.handlers = handlers;
-    this.admission = admission;
-    this.clock = clock;
-    this.nodes = nodes;
+  LiveTasks(NodeContext context) {
+    calls = context.calls();
+    handlers = context.handlerPools().get();
+    admission = context.admission();
+    clock = context.loopClock();
+    node = context.node();
+    meters = new QueueMeters(context.meters());
+  }
+
+  @Override
+  public Map<Class<?>, Object> apis() {
+    return Map.of(KringleTasks.class, this);
+  }
+
+  @Override
+  public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
+    meters.show(TasksLayer.tasks(stack).stats().queues());
   }
 
   @Override
@@ -62,8 +67,7 @@ final class LiveTasks implements KringleTasks {
 
   @Override
   public CompletionStage<List<QueueStatus>> queues() {
-    return nodes
-        .get()
+    return node.nodes(LIST_TIMEOUT)
         .thenCompose(
             ring -> {
               CompletionStage<List<QueueStatus>> all = CompletableFuture.completedFuture(List.of());
@@ -84,7 +88,7 @@ final class LiveTasks implements KringleTasks {
   }
 
   CompletionStage<QueueStatus> status(String queue) {
-    return calls.ask((stack, done) -> stack.tasks().status(queue, done));
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).status(queue, done));
   }
 
   /** Begins to work on a queue. */
@@ -102,17 +106,14 @@ final class LiveTasks implements KringleTasks {
     return begun;
   }
 
-  /** Goes on when the node has started again. */
-  void reopen() {
+  @Override
+  public void restarted() {
     work.forEach(LiveWork::open);
   }
 
-  /**
-   * Begins no more tasks: those that wait for a thread go back to their queues.
-   *
-   * @return completes when none is being run
-   */
-  CompletionStage<Void> stop() {
+  /** Starts no more tasks. Tasks that wait for a thread return to their queues. */
+  @Override
+  public CompletionStage<Void> drain() {
     isStopping = true;
     return CompletableFuture.allOf(
         work.stream().map(LiveWork::end).toArray(CompletableFuture<?>[]::new));

@@ -109,7 +109,8 @@ final class LiveTopics implements KringleTopics {
       String topic, Optional<String> once, byte[] payload) {
     Checks.topic(topic);
     Bytes bytes = Bytes.of(Checks.bytes(payload));
-    return calls.ask("publish", (stack, done) -> stack.topics().publish(topic, once, bytes, done));
+    return calls.ask(
+        "publish", (stack, done) -> TopicsLayer.topics(stack).publish(topic, once, bytes, done));
   }
 
   @Override
@@ -121,7 +122,8 @@ final class LiveTopics implements KringleTopics {
   public CompletionStage<List<TopicMessage>> deadLetters(String topic, String group, long after) {
     String dead = deadLetterTopic(topic, group);
     return calls
-        .<List<TopicOperations.Event>>ask((stack, done) -> stack.topics().read(dead, after, done))
+        .<List<TopicOperations.Event>>ask(
+            (stack, done) -> TopicsLayer.topics(stack).read(dead, after, done))
         .thenApply(
             found ->
                 found.stream()
@@ -158,7 +160,9 @@ final class LiveTopics implements KringleTopics {
     Objects.requireNonNull(options, "the options are null");
     Bytes bytes = Bytes.of(Checks.bytes(payload));
     return calls
-        .<Bytes>ask("anycast", (stack, done) -> stack.topics().anycast(topic, bytes, options, done))
+        .<Bytes>ask(
+            "anycast",
+            (stack, done) -> TopicsLayer.topics(stack).anycast(topic, bytes, options, done))
         .thenApply(Bytes::array);
   }
 
@@ -171,7 +175,8 @@ final class LiveTopics implements KringleTopics {
     return calls
         .<ManycastResult>ask(
             "manycast",
-            (stack, done) -> stack.topics().manycast(topic, bytes, acceptors, options, done))
+            (stack, done) ->
+                TopicsLayer.topics(stack).manycast(topic, bytes, acceptors, options, done))
         .thenApply(LiveTopics::replies);
   }
 
@@ -185,14 +190,16 @@ final class LiveTopics implements KringleTopics {
   public CompletionStage<Retention> setRetention(String topic, Retention retention) {
     Checks.topic(topic);
     Objects.requireNonNull(retention, "the retention is null");
-    return calls.ask((stack, done) -> stack.topics().setRetention(topic, retention, done));
+    return calls.ask(
+        (stack, done) -> TopicsLayer.topics(stack).setRetention(topic, retention, done));
   }
 
   @Override
   public CompletionStage<Boolean> deleteSubscription(String topic, String name) {
     Checks.topic(topic);
     Objects.requireNonNull(name, "the name is null");
-    return calls.ask((stack, done) -> stack.topics().deleteSubscription(topic, name, done));
+    return calls.ask(
+        (stack, done) -> TopicsLayer.topics(stack).deleteSubscription(topic, name, done));
   }
 
   /**

@@ -62,7 +62,7 @@ final class LiveWatch implements StoreWatch {
 
   CompletionStage<Watch> open() {
     return calls
-        .<Watch>ask((stack, done) -> done.accept(stack.store().watch(what, at(stack))))
+        .<Watch>ask((stack, done) -> done.accept(StoreLayer.store(stack).watch(what, at(stack))))
         .thenApply(this::opened);
   }
 
@@ -72,7 +72,7 @@ final class LiveWatch implements StoreWatch {
             .<Watch>ask(
                 (stack, done) -> {
                   deliver(stack, List.of(new ArcReset(Arc.CIRCLE)), () -> {});
-                  done.accept(stack.store().watch(what, at(stack)));
+                  done.accept(StoreLayer.store(stack).watch(what, at(stack)));
                 })
             .thenApply(this::opened)
             .exceptionally(

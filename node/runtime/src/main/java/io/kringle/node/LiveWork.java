@@ -76,7 +76,7 @@ final class LiveWork implements Registration {
   }
 
   private boolean open(ProtocolStack stack) {
-    TaskQueues.Work work = stack.tasks().work(queue, concurrency, new Performer(stack));
+    TaskQueues.Work work = TasksLayer.tasks(stack).work(queue, concurrency, new Performer(stack));
     if (isClosed) {
       work.stop();
     }

@@ -22,7 +22,7 @@ final class LocalCauses {
 
   /** A failed call, by the facts that both its caller and its handler know. */
   record FailedCall(Id caller, String service, String requestId, int payloadHash, String message) {
-    FailedCall(Id caller, NodeMessage.ServiceRequest request, String message) {
+    FailedCall(Id caller, CallMessage.ServiceRequest request, String message) {
       this(caller, request.service(), request.id(), request.payload().hashCode(), message);
     }
   }

@@ -8,7 +8,9 @@ import io.micrometer.core.instrument.distribution.DistributionStatisticConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.net.URL;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
@@ -30,8 +32,16 @@ final class MeterRules implements MeterFilter {
   /** Returns the help texts of Kringle's meters, by name. */
   static Map<String, String> help() {
     Properties texts = new Properties();
-    try (InputStream in = MeterRules.class.getResourceAsStream("meters.properties")) {
-      texts.load(in);
+    try {
+      for (URL file :
+          Collections.list(
+              MeterRules.class
+                  .getClassLoader()
+                  .getResources("META-INF/kringle/meters.properties"))) {
+        try (InputStream in = file.openStream()) {
+          texts.load(in);
+        }
+      }
     } catch (IOException unreadable) {
       throw new UncheckedIOException(unreadable);
     }

@@ -16,7 +16,6 @@ final class Meters {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
   private final Map<String, Double> latest = new ConcurrentHashMap<>();
-  private final QueueMeters queues = new QueueMeters(registry);
 
   Meters() {
     registry.config().meterFilter(new MeterRules());
@@ -31,7 +30,7 @@ final class Meters {
    * Thread-safe.
    */
   synchronized String scrape(MetricsSnapshot metrics) {
-    queues.show(metrics.queues());
+
     metrics
         .counters()
         .forEach(

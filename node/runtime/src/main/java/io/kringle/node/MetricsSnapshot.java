@@ -1,17 +1,14 @@
 package io.kringle.node;
 
-import io.kringle.QueueStatus;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 
 /** The metrics of a node at one moment, by name. */
 public final class MetricsSnapshot {
   private final Map<String, Double> counters = new LinkedHashMap<>();
   private final Map<String, Double> gauges = new LinkedHashMap<>();
-  private List<QueueStatus> queues = List.of();
 
   /** Adds a value that only grows. */
   MetricsSnapshot counter(String name, long value) {
@@ -29,16 +26,6 @@ public final class MetricsSnapshot {
   MetricsSnapshot gauge(String name, double value) {
     gauges.put("kringle." + name, value);
     return this;
-  }
-
-  /** Adds the queues, as far as they are led here. */
-  MetricsSnapshot queues(List<QueueStatus> led) {
-    queues = led;
-    return this;
-  }
-
-  List<QueueStatus> queues() {
-    return queues;
   }
 
   Map<String, Double> counters() {

@@ -23,7 +23,7 @@ final class NearCacheProvider implements Function<ProtocolStack, KeyValues> {
   public KeyValues apply(ProtocolStack stack) {
     if (owner.filter(stack::equals).isEmpty()) {
       owner = Optional.of(stack);
-      cache = Optional.of(stack.nearCache(options));
+      cache = Optional.of(stack.layer(StoreLayer.class).nearCache(options));
     }
     return cache.orElseThrow();
   }

@@ -15,7 +15,6 @@ import io.kringle.storage.MemoryStorageProvider;
 import io.kringle.storage.RocksMemory;
 import io.kringle.storage.RocksStorageProvider;
 import io.kringle.storage.StorageProvider;
-import io.kringle.store.StoreConfig;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -72,7 +71,7 @@ public record NodeConfig(
     int maxCalls,
     Transport transport,
     Handlers handlers,
-    Capacities capacity,
+    Capacity.Settings capacity,
     Security security,
     Storage storage,
     GatewaySettings gateway,
@@ -80,7 +79,7 @@ public record NodeConfig(
   private static final Duration MIN_ABSENCE = Duration.ofSeconds(1);
 
   /** The largest that {@code store.max-value} may be, in bytes. */
-  public static final int MAX_VALUE_BYTES = StoreConfig.MAX_VALUE_BYTES;
+  public static final int MAX_VALUE_BYTES = RequestLimits.MAX_VALUE_BYTES;
 
   /** Checks the ranges and copies the list. */
   public NodeConfig {
@@ -122,6 +121,15 @@ public record NodeConfig(
   /** Whether the records of one life are there in the next. */
   boolean remembersRecords() {
     return data.isPresent() && durability != Durability.MEMORY && storageProvider().isPersistent();
+  }
+
+  /** Returns the limits of gateway requests and key lookups: a feature's, or else the widest. */
+  public RequestLimits requestLimits() {
+    record Widest(int maxValueBytes, Duration timeout) implements RequestLimits {}
+    return layers
+        .features()
+        .find(RequestLimits.class)
+        .orElse(new Widest(MAX_VALUE_BYTES, gateway.walkTimeout()));
   }
 
   /** The storage engine. */
@@ -202,27 +210,14 @@ public record NodeConfig(
    *
    * @param threads how many run at a time where the JVM has no virtual threads; at least 1
    * @param virtualThreads how many run at a time where it has; at least 1
-   * @param requests how many requests to services may be without an answer; at least 1
-   * @param requestBytes how many bytes they may have in all; positive
    */
-  public record Handlers(int threads, int virtualThreads, int requests, long requestBytes) {
+  public record Handlers(int threads, int virtualThreads) {
     /** Checks the ranges. */
     public Handlers {
       SettingRules.requirePositive("threads", threads);
       SettingRules.requirePositive("virtual-threads", virtualThreads);
-      SettingRules.requirePositive("requests", requests);
-      SettingRules.requirePositive("request-bytes", requestBytes);
     }
   }
-
-  /**
-   * What services that say what they need may take together, as {@link Capacity} reads it.
-   *
-   * @param cpu processors; empty: as many as there are
-   * @param memory a size or a share of the heap; empty: all of the heap
-   * @param other amounts by their names
-   */
-  public record Capacities(Optional<String> cpu, Optional<String> memory, Optional<String> other) {}
 
   /**
    * Settings of a node's identity towards other nodes.
@@ -343,11 +338,11 @@ public record NodeConfig(
         config.getInt("max-calls"),
         reader.read("transport.", Transport.class),
         reader.read("handlers.", Handlers.class),
-        reader.read("capacity.", Capacities.class),
+        reader.read("capacity.", Capacity.Settings.class),
         security(config),
         reader.read("store.", Storage.class),
         reader.read("http-gateway.", GatewaySettings.class),
-        reader.read("", StackConfig.DEFAULT));
+        StackConfig.read(reader));
   }
 
   private static Security security(Config config) {

@@ -1,19 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.Health;
-import io.kringle.NearCacheOptions;
 import io.kringle.RecoveryConsent;
-import io.kringle.calls.IdempotencyStore;
-import io.kringle.calls.RingIdempotencyStore;
-import io.kringle.pubsub.BroadcastOperations;
-import io.kringle.pubsub.BroadcastStats;
-import io.kringle.pubsub.TopicOperations;
-import io.kringle.pubsub.TopicsConfig;
-import io.kringle.pubsub.TopicsStats;
-import io.kringle.pubsub.messages.RingWideMessage;
-import io.kringle.pubsub.messages.TreeMessage;
-import io.kringle.pubsub.protocol.Broadcasts;
-import io.kringle.pubsub.protocol.Topics;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
@@ -23,7 +11,6 @@ import io.kringle.replication.ReplicationStats;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import io.kringle.replication.UnavailableArc;
-import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.messages.ReplicationMessage;
 import io.kringle.replication.protocol.Replication;
 import io.kringle.ring.Codec;
@@ -43,12 +30,6 @@ import io.kringle.routing.Router;
 import io.kringle.routing.RouterStats;
 import io.kringle.routing.Routing;
 import io.kringle.routing.messages.RoutingMessage;
-import io.kringle.store.KeyValues;
-import io.kringle.store.NearCache;
-import io.kringle.store.Store;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.TasksStats;
-import io.kringle.tasks.protocol.Tasks;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -69,11 +50,7 @@ public final class NodeStack implements ProtocolStack {
   private final Ring ring;
   private final Router router;
   private final Replication replication;
-  private final Store store;
-  private final Topics topics;
-  private final Broadcasts broadcasts;
-  private final Tasks tasks;
-  private final RingIdempotencyStore replies;
+  private final List<Layer> layers;
   private final HealthCheck health;
   private final List<Consumer<MetricsSnapshot>> alsoMeasured = new ArrayList<>();
   private boolean recovered;
@@ -112,13 +89,17 @@ public final class NodeStack implements ProtocolStack {
     router = new Router(world, codec, ring, config.routing(), config.defence());
     ring.pathfinder(router::towards);
     replication = new Replication(world, codec, ring, router, config.replication(), storage);
-    store = new Store(world, replication.records(), config.store());
-    topics = new Topics(world, ring, router, replication.ledgers(), config.topics());
-    broadcasts = new Broadcasts(world, ring, router, TopicsConfig.MAX_PAYLOAD_BYTES);
-    ItemCollections collections = between.apply(replication.collections());
-    tasks = new Tasks(world, codec, ring, collections);
-    replies = new RingIdempotencyStore(new CollectionContext(world, codec, ring, collections));
-    collections.register(IdempotencyStore.KIND, replies);
+    LayerContext context =
+        new LayerContext(
+            world,
+            codec,
+            ring,
+            router,
+            replication.records(),
+            replication.ledgers(),
+            between.apply(replication.collections()),
+            config.features());
+    layers = Features.all().stream().map(feature -> feature.layer(context)).toList();
     health = new HealthCheck(ring, replication, remembered);
     ring.listen(health);
     router.onDeliver(
@@ -190,7 +171,15 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public void stop(Runnable done) {
-    tasks.stop(() -> replication.prepareRestart(() -> ring.leave(done)));
+    stopLayers(0, () -> replication.prepareRestart(() -> ring.leave(done)));
+  }
+
+  private void stopLayers(int first, Runnable done) {
+    if (first == layers.size()) {
+      done.run();
+    } else {
+      layers.get(first).stop(() -> stopLayers(first + 1, done));
+    }
   }
 
   /** Returns whether this node has neither records nor ledgers, and has voted for none. */
@@ -249,10 +238,6 @@ public final class NodeStack implements ProtocolStack {
       replication.received(from, replicated);
     } else if (message instanceof RingMessage maintained) {
       ring.received(from, maintained);
-    } else if (message instanceof TreeMessage ofTopic) {
-      topics.received(from, ofTopic);
-    } else if (message instanceof RingWideMessage ringWide) {
-      broadcasts.received(from, ringWide);
     }
   }
 
@@ -261,7 +246,7 @@ public final class NodeStack implements ProtocolStack {
     ring.unreachable(peer, reason);
     router.unreachable(peer, reason);
     replication.unreachable(peer, reason);
-    topics.unreachable(peer, reason);
+    layers.forEach(layer -> layer.unreachable(peer, reason));
   }
 
   @Override
@@ -325,38 +310,18 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
-  public KeyValues store() {
-    return store;
+  public <L extends Layer> L layer(Class<L> type) {
+    for (Layer layer : layers) {
+      if (type.isInstance(layer)) {
+        return type.cast(layer);
+      }
+    }
+    throw Features.missing(type);
   }
 
   @Override
-  public NearCache nearCache(NearCacheOptions options) {
-    return new NearCache(world, store, options);
-  }
-
-  @Override
-  public TopicOperations topics() {
-    return topics;
-  }
-
-  /** Returns the counters of the topics. */
-  public TopicsStats topicsStats() {
-    return topics.stats();
-  }
-
-  @Override
-  public TaskQueues tasks() {
-    return tasks;
-  }
-
-  @Override
-  public IdempotencyStore replies() {
-    return replies;
-  }
-
-  @Override
-  public BroadcastOperations broadcasts() {
-    return broadcasts;
+  public List<String> ledQueues() {
+    return layers.stream().flatMap(layer -> layer.ledQueues().stream()).toList();
   }
 
   /** Returns the peers that this node needs: its leaves, and the members of its replica groups. */
@@ -373,11 +338,8 @@ public final class NodeStack implements ProtocolStack {
 
   @Override
   public Health health() {
-    Health look = health.look();
-    for (String warning : tasks.stats().warnings()) {
-      look = HealthCheck.warned(look, warning);
-    }
-    return look;
+    return HealthCheck.warned(
+        health.look(), layers.stream().flatMap(layer -> layer.health().stream()).toList());
   }
 
   /** Registers a listener as {@link Replication#onOutdated} does. */
@@ -411,9 +373,7 @@ public final class NodeStack implements ProtocolStack {
     add(router.stats(), metrics);
     add(replication.stats(), metrics);
     ArcMetrics.add(replication, metrics);
-    add(topics.stats(), metrics);
-    add(broadcasts.stats(), metrics);
-    add(tasks.stats(), metrics);
+    layers.forEach(layer -> layer.metrics(metrics));
     alsoMeasured.forEach(source -> source.accept(metrics));
     return metrics;
   }
@@ -452,39 +412,6 @@ public final class NodeStack implements ProtocolStack {
     metrics.gauge("storage.memory.used.bytes", used).gauge("storage.memory.limit.bytes", limit);
   }
 
-  private static void add(TasksStats stats, MetricsSnapshot metrics) {
-    metrics
-        .counter("tasks.attempts.done", stats.done())
-        .counter("tasks.attempts.failed", stats.failed())
-        .queues(stats.queues());
-  }
-
-  private static void add(TopicsStats stats, MetricsSnapshot metrics) {
-    metrics
-        .gauge("topics.topics", stats.topics())
-        .gauge("topics.subscribers", stats.subscribers())
-        .gauge("topics.children", stats.children())
-        .gauge("topics.most.children", stats.maxChildren())
-        .gauge("topics.depth", stats.depth())
-        .counter("topics.numbered", stats.numbered())
-        .counter("topics.delivered", stats.delivered())
-        .counter("topics.forwarded", stats.forwarded())
-        .counter("topics.repeated", stats.repeated())
-        .counter("topics.pulled", stats.pulled())
-        .counter("topics.lost", stats.lost())
-        .counter("topics.skipped", stats.skipped())
-        .counter("topics.rejoined", stats.rejoined())
-        .counter("topics.failing", stats.failing());
-  }
-
-  private static void add(BroadcastStats stats, MetricsSnapshot metrics) {
-    metrics
-        .counter("broadcast.heard", stats.received())
-        .counter("broadcast.passed.on", stats.forwarded())
-        .counter("broadcast.repeated", stats.duplicates())
-        .counter("broadcast.turned.away", stats.dropped());
-  }
-
   /**
    * Checks the invariants of every layer. They hold after each step.
    *
@@ -494,7 +421,6 @@ public final class NodeStack implements ProtocolStack {
     ring.checkInvariants();
     router.checkInvariants();
     replication.checkInvariants();
-    topics.checkInvariants();
-    broadcasts.checkInvariants();
+    layers.forEach(Layer::checkInvariants);
   }
 }

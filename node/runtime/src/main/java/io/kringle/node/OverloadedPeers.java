@@ -1,7 +1,7 @@
 package io.kringle.node;
 
-import io.kringle.node.NodeMessage.ServiceRefused;
-import io.kringle.node.NodeMessage.ServiceRequest;
+import io.kringle.node.CallMessage.ServiceRefused;
+import io.kringle.node.CallMessage.ServiceRequest;
 import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;

@@ -147,16 +147,9 @@ final class ProcessPlatform implements Platform {
         TimeUnit.NANOSECONDS);
     return ofTheLayers
         .applyToEither(stuck, health -> health)
-        .thenApply(health -> warned(health, runtime.watch().warning().stream().toList()))
-        .thenApply(health -> warned(health, instances.warnings()));
-  }
-
-  private static Health warned(Health health, List<String> warnings) {
-    Health result = health;
-    for (String warning : warnings) {
-      result = HealthCheck.warned(result, warning);
-    }
-    return result;
+        .thenApply(
+            health -> HealthCheck.warned(health, runtime.watch().warning().stream().toList()))
+        .thenApply(health -> HealthCheck.warned(health, instances.warnings()));
   }
 
   @Override
@@ -188,8 +181,8 @@ final class ProcessPlatform implements Platform {
         at.host(),
         at.port(),
         names,
-        config.layers().store().maxValueBytes(),
-        config.layers().store().timeout(),
+        config.requestLimits().maxValueBytes(),
+        config.requestLimits().timeout(),
         config.gateway());
   }
 

@@ -1,11 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.Health;
-import io.kringle.NearCacheOptions;
 import io.kringle.RecoveryConsent;
-import io.kringle.calls.IdempotencyStore;
-import io.kringle.pubsub.BroadcastOperations;
-import io.kringle.pubsub.TopicOperations;
 import io.kringle.replication.Records;
 import io.kringle.replication.Recovery;
 import io.kringle.ring.Endpoint;
@@ -15,16 +11,13 @@ import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
 import io.kringle.ring.membership.Ring;
 import io.kringle.routing.Routing;
-import io.kringle.store.KeyValues;
-import io.kringle.store.NearCache;
-import io.kringle.tasks.TaskQueues;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The protocol layers of a node: ring, routing, replication, store and topics. Called in steps of
+ * The protocol layers of a node: ring, routing, replication and the features. Called in steps of
  * the node, one at a time. Callbacks are called once, in a step.
  */
 public interface ProtocolStack extends Inbound {
@@ -95,23 +88,11 @@ public interface ProtocolStack extends Inbound {
   /** Recovers an arc that has lost its majority for good: see {@link Recovery}. */
   void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done);
 
-  /** Returns the key-value store. */
-  KeyValues store();
+  /** Returns the layer of a feature, or throws if the feature is not installed. */
+  <L extends Layer> L layer(Class<L> type);
 
-  /** Makes a cache in front of the key-value store. */
-  NearCache nearCache(NearCacheOptions options);
-
-  /** Returns the topics. */
-  TopicOperations topics();
-
-  /** Returns the broadcasts. */
-  BroadcastOperations broadcasts();
-
-  /** Returns the task queues. */
-  TaskQueues tasks();
-
-  /** Returns what handles requests once. */
-  IdempotencyStore replies();
+  /** Returns the {@link Layer#ledQueues} of all layers. */
+  List<String> ledQueues();
 
   /** Returns the metrics of all layers. */
   MetricsSnapshot metrics();

@@ -1,13 +1,10 @@
 package io.kringle.node;
 
-import io.kringle.calls.CallWireNumbers;
-import io.kringle.pubsub.messages.TopicWireNumbers;
 import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingWireNumbers;
 import io.kringle.ring.wire.WireMessages;
 import io.kringle.routing.messages.RoutingWireNumbers;
-import io.kringle.tasks.messages.TaskWireNumbers;
 
 /** The messages of all layers. */
 public final class Schemas {
@@ -20,10 +17,8 @@ public final class Schemas {
     RingWireNumbers.register(schema);
     RoutingWireNumbers.register(schema);
     ReplicationWireNumbers.register(schema);
-    TopicWireNumbers.register(schema);
-    TaskWireNumbers.register(schema);
-    CallWireNumbers.register(schema);
     NodeWireNumbers.register(schema);
+    Features.all().forEach(feature -> feature.messages(schema));
     return schema;
   }
 }

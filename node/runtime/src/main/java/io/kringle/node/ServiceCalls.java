@@ -1,9 +1,9 @@
 package io.kringle.node;
 
-import io.kringle.node.NodeMessage.Misdirected;
-import io.kringle.node.NodeMessage.ServiceRefused;
-import io.kringle.node.NodeMessage.ServiceRequest;
-import io.kringle.node.NodeMessage.ServiceStopping;
+import io.kringle.node.CallMessage.Misdirected;
+import io.kringle.node.CallMessage.ServiceRefused;
+import io.kringle.node.CallMessage.ServiceRequest;
+import io.kringle.node.CallMessage.ServiceStopping;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.LeafSet;

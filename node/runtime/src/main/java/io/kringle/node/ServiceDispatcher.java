@@ -42,7 +42,7 @@ final class ServiceDispatcher {
 
   private final Map<String, Service> services = new ConcurrentHashMap<>();
   private final CallQueue calls;
-  private final NodeConfig.Handlers limits;
+  private final CallsConfig limits;
   private final AdmissionController admission;
   private final LongSupplier nanos;
 
@@ -83,7 +83,7 @@ final class ServiceDispatcher {
       Id key,
       Id caller,
       Service service,
-      NodeMessage.ServiceRequest request,
+      CallMessage.ServiceRequest request,
       Supplier<CallContext> call,
       Answer answer) {}
 
@@ -93,10 +93,7 @@ final class ServiceDispatcher {
    * @param nanos a clock
    */
   ServiceDispatcher(
-      CallQueue calls,
-      NodeConfig.Handlers limits,
-      AdmissionController admission,
-      LongSupplier nanos) {
+      CallQueue calls, CallsConfig limits, AdmissionController admission, LongSupplier nanos) {
     this.calls = calls;
     this.limits = limits;
     this.admission = admission;
@@ -137,14 +134,14 @@ final class ServiceDispatcher {
     stack
         .routing()
         .onDeliver(
-            NodeMessage.ServiceRequest.class,
+            CallMessage.ServiceRequest.class,
             (delivery, request, responder) -> serve(stack, delivery, request, responder));
   }
 
   private void serve(
       ProtocolStack stack,
       Delivery delivery,
-      NodeMessage.ServiceRequest request,
+      CallMessage.ServiceRequest request,
       Responder responder) {
     Service service = services.get(request.service());
     if (owed.isStopping()) {
@@ -160,7 +157,7 @@ final class ServiceDispatcher {
               Failure.Kind.INVALID,
               "service '" + request.service() + "' does not remember what it has answered"));
     } else if (!service.terms().needs().isEmpty() && !isAddressee(stack, request)) {
-      responder.reply(new NodeMessage.Misdirected(stack.ring().self(), life));
+      responder.reply(new CallMessage.Misdirected(stack.ring().self(), life));
     } else if (owed.owe()) {
       accept(stack, delivery, service, request, responder);
     } else {
@@ -168,8 +165,8 @@ final class ServiceDispatcher {
     }
   }
 
-  private NodeMessage.ServiceStopping stopping(ProtocolStack stack, Id key) {
-    return new NodeMessage.ServiceStopping(stack.ring().self(), life, others(stack, key));
+  private CallMessage.ServiceStopping stopping(ProtocolStack stack, Id key) {
+    return new CallMessage.ServiceStopping(stack.ring().self(), life, others(stack, key));
   }
 
   /** Returns the other nodes that are closest to a key, the closest first. */
@@ -180,7 +177,7 @@ final class ServiceDispatcher {
         .toList();
   }
 
-  private boolean isAddressee(ProtocolStack stack, NodeMessage.ServiceRequest request) {
+  private boolean isAddressee(ProtocolStack stack, CallMessage.ServiceRequest request) {
     if (life == BootIds.UNKNOWN) {
       life = BootIds.draw(stack);
     }
@@ -191,7 +188,7 @@ final class ServiceDispatcher {
       ProtocolStack stack,
       Delivery delivery,
       Service service,
-      NodeMessage.ServiceRequest request,
+      CallMessage.ServiceRequest request,
       Responder responder) {
     if (take(request.payload().size())) {
       long until = nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(request.withinMillis());
@@ -233,7 +230,7 @@ final class ServiceDispatcher {
     return true;
   }
 
-  private CallContext describe(Delivery delivery, NodeMessage.ServiceRequest request, long until) {
+  private CallContext describe(Delivery delivery, CallMessage.ServiceRequest request, long until) {
     return new CallContext(
         request.key().isEmpty() ? delivery.key().toString() : request.key(),
         request.id(),
@@ -243,12 +240,11 @@ final class ServiceDispatcher {
 
   /** Only a request that is to be handled needs room: not one that gets the answer of another. */
   private void admitOnce(Job job) {
-    NodeMessage.ServiceRequest request = job.request();
+    CallMessage.ServiceRequest request = job.request();
     ServiceOptions terms = job.service().terms();
     long within = Math.min(Math.max(1, request.withinMillis()), MAX_CALL.toMillis());
     asking.add(job.answer());
-    job.stack()
-        .replies()
+    CallsLayer.replies(job.stack())
         .once(
             request.key(),
             request.service() + '\n' + request.id(),
@@ -284,7 +280,7 @@ final class ServiceDispatcher {
     List<Peer> others =
         job.service().terms().isAnywhere() ? others(job.stack(), job.key()) : List.of();
     job.answer().refusal =
-        new NodeMessage.ServiceRefused(
+        new CallMessage.ServiceRefused(
             self, refusal.reason(), Math.max(1, refusal.retryAfter().toMillis()), others);
     given.accept(Result.failed(Failure.Kind.OVERLOADED, refusal.reason()));
   }
@@ -338,7 +334,7 @@ final class ServiceDispatcher {
     private final int size;
 
     /** Sent in the place of {@code OVERLOADED} if there was no room. Used in steps of the node. */
-    private NodeMessage.@Nullable ServiceRefused refusal;
+    private CallMessage.@Nullable ServiceRefused refusal;
 
     /** Guarded by this, as what follows. */
     private boolean isReleased;
@@ -381,7 +377,7 @@ final class ServiceDispatcher {
       asking.remove(this);
       release();
       if (result instanceof Result.Ok<Bytes> ok) {
-        responder.reply(new NodeMessage.ServiceReply(ok.value()));
+        responder.reply(new CallMessage.ServiceReply(ok.value()));
       } else if (result instanceof Result.Failed<Bytes> failed) {
         if (refusal != null && failed.failure().kind() == Failure.Kind.OVERLOADED) {
           responder.reply(refusal);

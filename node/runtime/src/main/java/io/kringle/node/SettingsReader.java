@@ -1,6 +1,7 @@
 package io.kringle.node;
 
 import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
@@ -18,11 +19,23 @@ import java.util.stream.Stream;
  * has a unit: {@code maxValueBytes} is {@code max-value = 900 KiB}.
  */
 final class SettingsReader {
+  /** The name of the object that holds all settings. */
+  public static final String ROOT = "kringle";
+
   private static final Pattern CAPITAL = Pattern.compile("([A-Z])");
   private static final Pattern SIZE = Pattern.compile("(.*-)?bytes(-.*)?");
   private static final String UNIT = "-bytes";
 
   private final Config config;
+
+  /**
+   * Returns the defaults below {@code kringle}, merged from every {@code reference.conf} on the
+   * class path. Unlike {@code defaultReference()}, this ignores system properties.
+   */
+  public static Config reference() {
+    return ConfigFactory.defaultReferenceUnresolved(SettingsReader.class.getClassLoader())
+        .getConfig(ROOT);
+  }
 
   /** Reads from the settings below {@code kringle}. */
   SettingsReader(Config config) {
@@ -66,8 +79,7 @@ final class SettingsReader {
       return type.getDeclaredConstructor(types).newInstance(values);
     } catch (InvocationTargetException refused) {
       Throwable reason = refused.getTargetException();
-      throw new IllegalArgumentException(
-          KnownSettings.ROOT + "." + path + reason.getMessage(), reason);
+      throw new IllegalArgumentException(ROOT + "." + path + reason.getMessage(), reason);
     } catch (ReflectiveOperationException impossible) {
       throw new IllegalStateException(type + " is no public record", impossible);
     }

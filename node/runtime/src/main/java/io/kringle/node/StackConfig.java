@@ -1,39 +1,43 @@
 package io.kringle.node;
 
-import io.kringle.pubsub.TopicsConfig;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.membership.RingConfig;
 import io.kringle.routing.RouterConfig;
 import io.kringle.routing.secure.SecureRoutingConfig;
-import io.kringle.store.StoreConfig;
 import java.time.Duration;
 
 /**
- * How the layers of a node behave.
+ * The settings of the protocol layers of a node.
  *
- * @param ring of the ring
- * @param routing of routing
- * @param replication of the replica groups
- * @param store of the store
- * @param topics of the topics
- * @param defence against hostile nodes of the ring; no setting by itself
+ * @param defence the protection against hostile nodes; derived from the security mode
  */
 public record StackConfig(
     RingConfig ring,
     RouterConfig routing,
     ReplicationConfig replication,
-    StoreConfig store,
-    TopicsConfig topics,
+    FeatureSettings features,
     SecureRoutingConfig defence) {
-  /** What each layer does by default. */
-  public static final StackConfig DEFAULT =
-      new StackConfig(
-          RingConfig.DEFAULT,
-          RouterConfig.DEFAULT,
-          ReplicationConfig.DEFAULT,
-          StoreConfig.DEFAULT,
-          TopicsConfig.DEFAULT,
-          SecureRoutingConfig.NONE);
+  /** The defaults of {@code reference.conf}. */
+  public static final StackConfig DEFAULT = read(new SettingsReader(SettingsReader.reference()));
+
+  static StackConfig read(SettingsReader reader) {
+    return new StackConfig(
+        reader.read("ring.", RingConfig.DEFAULT),
+        reader.read("routing.", RouterConfig.DEFAULT),
+        reader.read("replication.", ReplicationConfig.DEFAULT),
+        FeatureSettings.read(reader),
+        SecureRoutingConfig.NONE);
+  }
+
+  /** Returns a copy with other settings of replication. */
+  public StackConfig withReplication(ReplicationConfig changed) {
+    return new StackConfig(ring, routing, changed, features, defence);
+  }
+
+  /** Returns a copy in which {@code changed} replaces a feature's settings of the same type. */
+  public StackConfig withFeature(Record changed) {
+    return new StackConfig(ring, routing, replication, features.with(changed), defence);
+  }
 
   /** What a node's settings mean for its layers: some settings of the node hold for several. */
   public static StackConfig of(NodeConfig node) {
@@ -42,20 +46,18 @@ public record StackConfig(
         layers.ring.withJoinTimeout(node.startTimeout()),
         layers.routing,
         layers.replication.with(node.replicas(), stop(node)),
-        layers.store,
-        layers.topics,
+        layers.features,
         layers.defence);
   }
 
   /** Returns the same for a node that looks for others so long before it serves alone. */
   StackConfig withResumeAlone(Duration time) {
-    return new StackConfig(
-        ring.withResumeAlone(time), routing, replication, store, topics, defence);
+    return new StackConfig(ring.withResumeAlone(time), routing, replication, features, defence);
   }
 
   /** Returns the same for a node that defends itself in this way. */
   StackConfig withDefence(SecureRoutingConfig chosen) {
-    return new StackConfig(ring, routing, replication, store, topics, chosen);
+    return new StackConfig(ring, routing, replication, features, chosen);
   }
 
   /** Some of the time is left for the last words. */

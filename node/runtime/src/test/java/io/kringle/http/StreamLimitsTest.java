@@ -178,6 +178,6 @@ class StreamLimitsTest {
   }
 
   private static ServerLimits limits(NodeConfig config) {
-    return ServerLimits.of(config.gateway(), config.layers().store().timeout());
+    return ServerLimits.of(config.gateway(), config.requestLimits().timeout());
   }
 }

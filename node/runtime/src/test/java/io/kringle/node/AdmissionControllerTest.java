@@ -60,7 +60,7 @@ class AdmissionControllerTest {
     admission.enter(
         new AdmissionController.Entrant(
             service,
-            ServiceOptions.USUAL.needing(List.of(needs)).needs(),
+            ResourcePool.sums(List.of(needs)),
             priority,
             withinMillis,
             end -> {
@@ -281,8 +281,8 @@ class AdmissionControllerTest {
   void aWrongSettingIsNamed(String setting, String value) {
     Optional<String> given = Optional.of(value);
     Optional<String> none = Optional.empty();
-    NodeConfig.Capacities settings =
-        new NodeConfig.Capacities(
+    Capacity.Settings settings =
+        new Capacity.Settings(
             setting.equals("cpu") ? given : none,
             setting.equals("memory") ? given : none,
             setting.equals("other") ? given : none);
@@ -295,7 +295,7 @@ class AdmissionControllerTest {
   void settingsSayWhatThereIs() {
     Capacity capacity =
         Capacity.of(
-            new NodeConfig.Capacities(
+            new Capacity.Settings(
                 Optional.of("auto"), Optional.of("50%"), Optional.of("gpu=1, licence=5")),
             4,
             1L << 30);

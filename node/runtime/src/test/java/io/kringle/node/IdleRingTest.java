@@ -162,11 +162,16 @@ final class IdleRingTest {
     for (int i = 0; i < RECORDS; i++) {
       nodes
           .get(i % NODES)
+          .layer(StoreLayer.class)
           .store()
           .put("key" + i, Bytes.utf8("value"), WriteCondition.NONE, done::add);
     }
     for (int i = 0; i < SUBSCRIBERS; i++) {
-      nodes.get(i % NODES).topics().subscribe("topic" + i % 10, event -> {}, done::add);
+      nodes
+          .get(i % NODES)
+          .layer(TopicsLayer.class)
+          .topics()
+          .subscribe("topic" + i % 10, event -> {}, done::add);
     }
     simulation.run(Duration.ofSeconds(30));
     assertThat(done).hasSize(RECORDS + SUBSCRIBERS).allMatch(Result::isOk);

@@ -39,7 +39,7 @@ class NodeConfigTest {
     assertThat(config.http()).contains(new Endpoint("127.0.0.1", 7070));
     assertThat(config.data()).isEmpty();
     assertThat(config.durability()).isEqualTo(Durability.OS);
-    assertThat(config.layers().store().maxValueBytes()).isEqualTo(900 * 1024);
+    assertThat(config.requestLimits().maxValueBytes()).isEqualTo(900 * 1024);
   }
 
   @Test
@@ -52,7 +52,7 @@ class NodeConfigTest {
 
     assertThat(config.replicas()).isEqualTo(1);
     assertThat(config.durability()).isEqualTo(Durability.FSYNC);
-    assertThat(config.layers().store().timeout()).isEqualTo(Duration.ofSeconds(2));
+    assertThat(config.requestLimits().timeout()).isEqualTo(Duration.ofSeconds(2));
     assertThat(config.seeds()).containsExactly(new Endpoint("b", 2), new Endpoint("c", 3));
   }
 

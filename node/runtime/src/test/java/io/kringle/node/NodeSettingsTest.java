@@ -102,7 +102,7 @@ class NodeSettingsTest {
 
     assertThat(config.seeds()).containsExactly(new Endpoint("a", 1), new Endpoint("b", 2));
     assertThat(config.mayStartRing()).isTrue();
-    assertThat(config.layers().store().maxValueBytes()).isEqualTo(10 * 1024);
+    assertThat(config.requestLimits().maxValueBytes()).isEqualTo(10 * 1024);
     assertThat(config.gateway().heartbeat()).hasSeconds(3);
     assertThat(config.http()).isEmpty();
   }

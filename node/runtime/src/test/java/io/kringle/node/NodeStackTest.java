@@ -116,13 +116,18 @@ class NodeStackTest {
   }
 
   private KeyValues.Entry get(int node, String key) {
-    return await(done -> nodes.get(node).stack.store().get(key, done));
+    return await(done -> nodes.get(node).stack.layer(StoreLayer.class).store().get(key, done));
   }
 
   private WriteOutcome put(int node, String key, String value) {
     return await(
         done ->
-            nodes.get(node).stack.store().put(key, Bytes.utf8(value), WriteCondition.NONE, done));
+            nodes
+                .get(node)
+                .stack
+                .layer(StoreLayer.class)
+                .store()
+                .put(key, Bytes.utf8(value), WriteCondition.NONE, done));
   }
 
   @Test
@@ -144,7 +149,10 @@ class NodeStackTest {
     List<Result<KeyValues.Updated>> answers = new ArrayList<>();
     for (Node node : nodes) {
       for (int i = 0; i < 5; i++) {
-        node.stack.store().update("counter", this::increment, UpdateOptions.DEFAULT, answers::add);
+        node.stack
+            .layer(StoreLayer.class)
+            .store()
+            .update("counter", this::increment, UpdateOptions.DEFAULT, answers::add);
       }
     }
     until(() -> answers.size() == 25);
@@ -168,6 +176,7 @@ class NodeStackTest {
       this.<TopicOperations.Subscription>await(
           done ->
               node.stack
+                  .layer(TopicsLayer.class)
                   .topics()
                   .subscribe(
                       "news",
@@ -176,7 +185,13 @@ class NodeStackTest {
     }
 
     this.<PublishResult>await(
-        done -> nodes.get(3).stack.topics().publish("news", Bytes.utf8("hello"), done));
+        done ->
+            nodes
+                .get(3)
+                .stack
+                .layer(TopicsLayer.class)
+                .topics()
+                .publish("news", Bytes.utf8("hello"), done));
     simulation.run(Duration.ofSeconds(5));
 
     assertThat(heard.values()).allMatch(messages -> messages.equals(List.of("hello")));
@@ -187,7 +202,11 @@ class NodeStackTest {
     ring(5);
     for (Node node : nodes) {
       this.<TopicOperations.Subscription>await(
-          done -> node.stack.topics().subscribe("work", new Taker(node == nodes.get(2)), done));
+          done ->
+              node.stack
+                  .layer(TopicsLayer.class)
+                  .topics()
+                  .subscribe("work", new Taker(node == nodes.get(2)), done));
     }
 
     Bytes reply =
@@ -196,6 +215,7 @@ class NodeStackTest {
                 nodes
                     .get(4)
                     .stack
+                    .layer(TopicsLayer.class)
                     .topics()
                     .anycast("work", Bytes.utf8("job"), AnycastOptions.DEFAULT, done));
 

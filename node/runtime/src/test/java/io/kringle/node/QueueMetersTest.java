@@ -4,33 +4,36 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.QueueLimits;
 import io.kringle.QueueStatus;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.time.Duration;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Each queue has gauges of its own, within a bound. */
 final class QueueMetersTest {
-  private final Meters meters = new Meters();
+  private final PrometheusMeterRegistry registry =
+      new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
+  private final QueueMeters meters = new QueueMeters(registry);
 
   private String scrape(int queues, long waiting) {
-    return meters.scrape(
-        new MetricsSnapshot()
-            .queues(
-                IntStream.range(0, queues)
-                    .mapToObj(
-                        i ->
-                            new QueueStatus(
-                                "q" + i,
-                                1,
-                                waiting,
-                                0,
-                                0,
-                                0,
-                                Duration.ofSeconds(3),
-                                false,
-                                QueueLimits.NONE,
-                                ""))
-                    .toList()));
+    meters.show(
+        IntStream.range(0, queues)
+            .mapToObj(
+                i ->
+                    new QueueStatus(
+                        "q" + i,
+                        1,
+                        waiting,
+                        0,
+                        0,
+                        0,
+                        Duration.ofSeconds(3),
+                        false,
+                        QueueLimits.NONE,
+                        ""))
+            .toList());
+    return registry.scrape();
   }
 
   @Test

@@ -5,6 +5,8 @@ import io.kringle.WriteCondition;
 import io.kringle.node.NodeStack;
 import io.kringle.node.Schemas;
 import io.kringle.node.StackConfig;
+import io.kringle.node.StoreLayer;
+import io.kringle.node.TopicsLayer;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
@@ -66,7 +68,9 @@ public final class CostBenchmark {
       node.world()
           .after(
               Duration.ZERO,
-              () -> node.stack().topics().subscribe(TOPIC, message -> {}, subscribed -> {}));
+              () ->
+                  TopicsLayer.topics(node.stack())
+                      .subscribe(TOPIC, message -> {}, subscribed -> {}));
     }
     simulation.run(SETTLING);
   }
@@ -101,15 +105,15 @@ public final class CostBenchmark {
   }
 
   private void put(NodeStack node, Consumer<Result<?>> done) {
-    node.store().put(key(), VALUE, WriteCondition.NONE, done::accept);
+    StoreLayer.store(node).put(key(), VALUE, WriteCondition.NONE, done::accept);
   }
 
   private void get(NodeStack node, Consumer<Result<?>> done) {
-    node.store().get(key(), done::accept);
+    StoreLayer.store(node).get(key(), done::accept);
   }
 
   private void publish(NodeStack node, Consumer<Result<?>> done) {
-    node.topics().publish(TOPIC, VALUE, done::accept);
+    TopicsLayer.topics(node).publish(TOPIC, VALUE, done::accept);
   }
 
   /** Operations that follow each other. */

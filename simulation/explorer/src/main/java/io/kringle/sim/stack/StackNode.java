@@ -2,8 +2,12 @@ package io.kringle.sim.stack;
 
 import io.kringle.RecoveryConsent;
 import io.kringle.calls.IdempotencyStore;
+import io.kringle.node.CallsLayer;
 import io.kringle.node.NodeStack;
 import io.kringle.node.StackConfig;
+import io.kringle.node.StoreLayer;
+import io.kringle.node.TasksLayer;
+import io.kringle.node.TopicsLayer;
 import io.kringle.pubsub.BroadcastOperations;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.pubsub.TopicsStats;
@@ -69,22 +73,22 @@ public final class StackNode implements NodeUnderTest {
 
   /** Its topics. */
   public TopicOperations topics() {
-    return stack.topics();
+    return TopicsLayer.topics(stack);
   }
 
   /** Its messages to all nodes. */
   public BroadcastOperations broadcasts() {
-    return stack.broadcasts();
+    return TopicsLayer.broadcasts(stack);
   }
 
   /** How deep in trees it is, and how many children it has in one of them, at the most. */
   public TopicsStats topicsStats() {
-    return stack.topicsStats();
+    return stack.layer(TopicsLayer.class).topics().stats();
   }
 
   /** Its key-value store. */
   public KeyValues store() {
-    return stack.store();
+    return StoreLayer.store(stack);
   }
 
   /** The replicated records below the store and the topics. */
@@ -94,12 +98,12 @@ public final class StackNode implements NodeUnderTest {
 
   /** Its task queues. */
   public TaskQueues tasks() {
-    return stack.tasks();
+    return TasksLayer.tasks(stack);
   }
 
   /** What it handles once. */
   public IdempotencyStore replies() {
-    return stack.replies();
+    return CallsLayer.replies(stack);
   }
 
   /** Has a step of this node do something after a while. */

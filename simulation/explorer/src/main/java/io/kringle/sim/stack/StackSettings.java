@@ -44,16 +44,8 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
             .withReadLease(random.pick(READ_LEASES))
             .withMergeAfter(random.pick(BEFORE_MERGES));
     replication = replication.withStop(stopConfig(replication.replaceAfter()));
-    StackConfig plain = StackConfig.DEFAULT;
-    return new StackSettings(
-        new StackConfig(
-            plain.ring(),
-            plain.routing(),
-            replication,
-            plain.store(),
-            plain.topics(),
-            plain.defence()),
-        random.pick(RESTS));
+
+    return new StackSettings(StackConfig.DEFAULT.withReplication(replication), random.pick(RESTS));
   }
 
   /**

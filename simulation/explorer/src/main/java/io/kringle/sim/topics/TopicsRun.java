@@ -1,6 +1,7 @@
 package io.kringle.sim.topics;
 
 import io.kringle.Retention;
+import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Result;
@@ -176,7 +177,7 @@ final class TopicsRun {
       deepest = Math.max(deepest, stats.depth());
       maxChildren = Math.max(maxChildren, stats.maxChildren());
     }
-    if (maxChildren > settings.stack().topics().tree().fanOut()) {
+    if (maxChildren > settings.stack().features().get(TopicsConfig.class).tree().fanOut()) {
       checker.violation("a node has " + maxChildren + " children");
     }
     simulation.at(POLL_INTERVAL, this::poll);

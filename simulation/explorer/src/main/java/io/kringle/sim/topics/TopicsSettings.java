@@ -30,22 +30,15 @@ record TopicsSettings(StackConfig stack, Retention limited) {
                     random.pick(HISTORIES), TopicsConfig.DEFAULT.history().bytes()));
     Retention plain = Retention.DEFAULT;
     return new TopicsSettings(
-        new StackConfig(
-            store.ring(),
-            store.routing(),
-            store.replication(),
-            store.store(),
-            topics,
-            store.defence()),
-        new Retention(random.pick(KEPT), plain.bytes(), plain.age()));
+        store.withFeature(topics), new Retention(random.pick(KEPT), plain.bytes(), plain.age()));
   }
 
   @Override
   public String toString() {
     return "a node takes in %d children, and remembers %d messages; every second topic keeps %d; audits come every %d ms"
         .formatted(
-            stack.topics().tree().fanOut(),
-            stack.topics().history().messages(),
+            stack.features().get(TopicsConfig.class).tree().fanOut(),
+            stack.features().get(TopicsConfig.class).history().messages(),
             limited.items(),
             stack.replication().auditEvery().toMillis());
   }

@@ -4,6 +4,8 @@ import io.kringle.GroupOptions;
 import io.kringle.RecoveryConsent;
 import io.kringle.WriteCondition;
 import io.kringle.node.NodeStack;
+import io.kringle.node.StoreLayer;
+import io.kringle.node.TopicsLayer;
 import io.kringle.pubsub.TopicOperations;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;
@@ -59,7 +61,8 @@ final class ScenarioClient {
         words,
         "put " + key,
         (stack, request) ->
-            stack.store().put(key, value, WriteCondition.NONE, request.answer(this::describe)));
+            StoreLayer.store(stack)
+                .put(key, value, WriteCondition.NONE, request.answer(this::describe)));
   }
 
   private Object describe(WriteOutcome outcome) {
@@ -74,8 +77,7 @@ final class ScenarioClient {
         words,
         "get " + key,
         (stack, request) ->
-            stack
-                .store()
+            StoreLayer.store(stack)
                 .get(
                     key,
                     request.answer(entry -> entry.value().map(Bytes::toUtf8).orElse("no value"))));
@@ -91,8 +93,7 @@ final class ScenarioClient {
         words,
         "fill " + count,
         (stack, request) ->
-            stack
-                .store()
+            StoreLayer.store(stack)
                 .writeAll(
                     writes,
                     request.answer(
@@ -121,6 +122,7 @@ final class ScenarioClient {
         "subscribe " + topic,
         (stack, request) ->
             stack
+                .layer(TopicsLayer.class)
                 .topics()
                 .subscribe(
                     topic,
@@ -140,6 +142,7 @@ final class ScenarioClient {
         "work " + topic,
         (stack, request) ->
             stack
+                .layer(TopicsLayer.class)
                 .topics()
                 .join(
                     topic,
@@ -161,6 +164,7 @@ final class ScenarioClient {
         "publish " + topic,
         (stack, request) ->
             stack
+                .layer(TopicsLayer.class)
                 .topics()
                 .publish(
                     topic, text, request.answer(published -> "message " + published.sequence())));
@@ -173,6 +177,7 @@ final class ScenarioClient {
         "broadcast " + text,
         (stack, request) ->
             stack
+                .layer(TopicsLayer.class)
                 .broadcasts()
                 .broadcast(
                     Bytes.utf8(text),

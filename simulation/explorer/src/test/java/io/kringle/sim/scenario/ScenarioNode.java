@@ -26,13 +26,8 @@ import java.util.function.UnaryOperator;
 final class ScenarioNode {
   /** Arcs are merged before a quiet ring is taken for settled. */
   private static final StackConfig SETTINGS =
-      new StackConfig(
-          StackConfig.DEFAULT.ring(),
-          StackConfig.DEFAULT.routing(),
-          StackConfig.DEFAULT.replication().withMergeAfter(Duration.ofSeconds(10)),
-          StackConfig.DEFAULT.store(),
-          StackConfig.DEFAULT.topics(),
-          StackConfig.DEFAULT.defence());
+      StackConfig.DEFAULT.withReplication(
+          StackConfig.DEFAULT.replication().withMergeAfter(Duration.ofSeconds(10)));
 
   private static final int PORT = 7400;
   private static final Duration LEAVING = Duration.ofMinutes(10);
