@@ -27,6 +27,7 @@
     <module>simulation/kernel</module>
     <module>routing</module>
     <module>replication</module>
+    <module>node/spi</module>
     <module>node/storage</module>
     <module>occ-store</module>
     <module>pubsub</module>
@@ -37,6 +38,7 @@
     <module>node/runtime</module>
     <module>simulation/testing</module>
     <module>simulation/explorer</module>
+    <module>node/bundle</module>
     <module>cli</module>
     <module>tools/bench</module>
     <module>samples</module>
@@ -51,6 +53,7 @@
 
     <!-- What the software runs on: docs/dependencies.md says why each is here. -->
     <akka.version>2.8.5</akka.version>
+    <config.version>1.4.2</config.version>
     <jackson.version>2.22.4</jackson.version>
     <jspecify.version>1.0.0</jspecify.version>
     <kryo.version>5.6.2</kryo.version>
@@ -138,6 +141,16 @@
       </dependency>
       <dependency>
         <groupId>io.kringle</groupId>
+        <artifactId>kringle-node-spi</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
+        <artifactId>kringle-node-runtime</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.kringle</groupId>
         <artifactId>kringle-occ-store</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -201,6 +214,11 @@
         <groupId>com.typesafe.akka</groupId>
         <artifactId>akka-slf4j_2.13</artifactId>
         <version>${akka.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.typesafe</groupId>
+        <artifactId>config</artifactId>
+        <version>${config.version}</version>
       </dependency>
       <dependency>
         <groupId>org.scala-lang</groupId>
@@ -560,6 +578,8 @@
                 <exclude>io/kringle/*/http/**</exclude>
                 <exclude>io/kringle/ring/disk/**</exclude>
                 <exclude>io/kringle/storage/**</exclude>
+                <exclude>io/kringle/ring/settings/**</exclude>
+                <exclude>io/kringle/*/runtime/**</exclude>
               </excludes>
             </configuration>
           </execution>

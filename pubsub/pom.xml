@@ -22,7 +22,7 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-replication</artifactId>
+      <artifactId>kringle-node-spi</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -11,15 +11,10 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>kringle-node</artifactId>
+  <artifactId>kringle-node-runtime</artifactId>
 
-  <name>Kringle node</name>
-  <description>The node put together, behind the Java API: the one artifact that an application depends on.</description>
-
-  <properties>
-    <!-- Its tests wait for real time more than they work. -->
-    <test.forks>4</test.forks>
-  </properties>
+  <name>Kringle node runtime</name>
+  <description>Runs a node with the features on its class path: actor, process, files and builder.</description>
 
   <dependencies>
     <dependency>
@@ -28,23 +23,7 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-calls</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-occ-store</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-pubsub</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-tasks</artifactId>
+      <artifactId>kringle-node-spi</artifactId>
     </dependency>
     <dependency>
       <groupId>com.typesafe.akka</groupId>
@@ -61,11 +40,6 @@
     <dependency>
       <groupId>io.micrometer</groupId>
       <artifactId>micrometer-registry-prometheus</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-http</artifactId>
-      <scope>runtime</scope>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
@@ -95,12 +69,5 @@
         </includes>
       </resource>
     </resources>
-    <plugins>
-      <!-- For a program that embeds a node of this checkout, and is not built by Maven. -->
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-dependency-plugin</artifactId>
-      </plugin>
-    </plugins>
   </build>
 </project>

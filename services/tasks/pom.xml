@@ -22,13 +22,18 @@
 
   <dependencies>
     <dependency>
+      <groupId>io.micrometer</groupId>
+      <artifactId>micrometer-registry-prometheus</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-calls</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-replication</artifactId>
+      <artifactId>kringle-node-spi</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

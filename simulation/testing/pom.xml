@@ -19,7 +19,7 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-node</artifactId>
+      <artifactId>kringle-node-runtime</artifactId>
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>

@@ -19,6 +19,10 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
+      <artifactId>kringle-node</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
       <artifactId>kringle-testing</artifactId>
     </dependency>
     <dependency>

@@ -26,7 +26,7 @@
   </module>
   <module name="SuppressionSingleFilter">
     <property name="checks" value="IllegalToken"/>
-    <property name="files" value="[\\/]io[\\/]kringle[\\/](ring[\\/]tcp|ring[\\/]disk|storage)[\\/]"/>
+    <property name="files" value="[\\/]io[\\/]kringle[\\/](ring[\\/]tcp|ring[\\/]disk|storage|\w+[\\/]runtime)[\\/]"/>
   </module>
 
   <module name="TreeWalker">

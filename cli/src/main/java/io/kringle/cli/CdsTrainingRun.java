@@ -1,8 +1,8 @@
 package io.kringle.cli;
 
 import io.kringle.Kringle;
-import io.kringle.node.NodeBuilder;
-import io.kringle.node.NodeSettings;
+import io.kringle.node.config.NodeSettings;
+import io.kringle.node.process.NodeBuilder;
 import java.util.Map;
 import java.util.Optional;
 

@@ -2,7 +2,7 @@ package io.kringle.cli;
 
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.TerminalEscapes;
-import io.kringle.node.Suggestions;
+import io.kringle.node.config.Suggestions;
 import java.io.PrintWriter;
 import java.util.Optional;
 import picocli.CommandLine;

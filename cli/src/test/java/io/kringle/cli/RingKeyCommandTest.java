@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.cli.security.EnrollmentServer;
 import io.kringle.cli.support.Exit;
-import io.kringle.node.NodeKeyFile;
-import io.kringle.node.SecretFile;
+import io.kringle.node.files.NodeKeyFile;
+import io.kringle.node.files.SecretFile;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.identity.Credentials;
 import io.kringle.ring.identity.Invitation;

@@ -1,6 +1,8 @@
 package io.kringle.store;
 
 import io.kringle.Names;
+import io.kringle.node.spi.json.JsonCodec;
+import io.kringle.node.spi.json.MalformedEntityException;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;

@@ -3,7 +3,7 @@ package io.kringle.store;
 import static io.kringle.ring.SettingRules.require;
 import static io.kringle.ring.SettingRules.requireTime;
 
-import io.kringle.node.RequestLimits;
+import io.kringle.node.spi.RequestLimits;
 import java.time.Duration;
 
 /**

@@ -4,6 +4,7 @@ import static io.kringle.store.StoreFixture.failure;
 import static io.kringle.store.StoreFixture.value;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.node.spi.json.JsonCodec;
 import io.kringle.replication.Versioned;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;

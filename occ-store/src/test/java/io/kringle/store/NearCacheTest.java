@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.NearCacheOptions;
 import io.kringle.WriteCondition;
+import io.kringle.node.spi.json.JsonCodec;
 import io.kringle.replication.Versioned;
 import io.kringle.replication.Write;
 import io.kringle.replication.WriteOutcome;

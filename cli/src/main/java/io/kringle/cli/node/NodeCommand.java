@@ -2,7 +2,7 @@ package io.kringle.cli.node;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
-import io.kringle.node.NodeSettings;
+import io.kringle.node.config.NodeSettings;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,8 +1,8 @@
 package io.kringle.cli.node;
 
 import io.kringle.Kringle;
-import io.kringle.node.NodeBuilder;
-import io.kringle.node.NodeConfig;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.process.NodeBuilder;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;

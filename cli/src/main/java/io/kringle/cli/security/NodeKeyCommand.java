@@ -3,7 +3,7 @@ package io.kringle.cli.security;
 import io.kringle.KringleException;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
-import io.kringle.node.NodeKeyFile;
+import io.kringle.node.files.NodeKeyFile;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;

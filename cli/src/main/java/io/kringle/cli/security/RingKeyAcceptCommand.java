@@ -4,7 +4,7 @@ import io.kringle.KringleException;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.SecretFileReader;
-import io.kringle.node.NodeKeyFile;
+import io.kringle.node.files.NodeKeyFile;
 import io.kringle.ring.identity.Credentials;
 import io.kringle.ring.identity.Invitation;
 import io.kringle.ring.identity.SigningKey;

@@ -3,7 +3,7 @@ package io.kringle.cli.security;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.SecretFileReader;
-import io.kringle.node.SecretFile;
+import io.kringle.node.files.SecretFile;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.SigningKey;

@@ -1,7 +1,7 @@
 package io.kringle.cli.support;
 
 import io.kringle.KringleQueue;
-import io.kringle.node.NodeConfig;
+import io.kringle.node.config.NodeConfig;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;

@@ -8,7 +8,7 @@ import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.client.Query;
 import io.kringle.cli.client.ReconnectingStream;
 import io.kringle.cli.support.JsonValues;
-import io.kringle.node.NodeConfig;
+import io.kringle.node.config.NodeConfig;
 import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.replication.ArcHealth;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.UnavailableArc;

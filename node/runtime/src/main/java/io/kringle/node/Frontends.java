@@ -1,6 +1,7 @@
 package io.kringle.node;
 
 import io.kringle.Kringle;
+import io.kringle.node.spi.ApiFailures;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
 import java.util.HashMap;
@@ -10,7 +11,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 
 /** Starts the front ends that are on the class path. */
-final class Frontends {
+public final class Frontends {
   private Frontends() {}
 
   /**
@@ -19,7 +20,7 @@ final class Frontends {
    * @return the servers, by the names of their front ends
    * @throws KringleException if one cannot start; those that have started are stopped
    */
-  static Map<String, Frontend.Server> start(FrontendContext context) {
+  public static Map<String, Frontend.Server> start(FrontendContext context) {
     Map<String, Frontend.Server> servers = new HashMap<>();
     try {
       for (Frontend frontend : ServiceLoader.load(Frontend.class, Kringle.class.getClassLoader())) {

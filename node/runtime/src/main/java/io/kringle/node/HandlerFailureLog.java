@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.spi.ApiFailures;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -40,7 +41,7 @@ public final class HandlerFailureLog {
    *
    * @param handler names the handler, and nothing that differs between its calls
    */
-  void report(String handler, Throwable thrown) {
+  public void report(String handler, Throwable thrown) {
     if (ApiFailures.isRelayed(thrown)) {
       return;
     }

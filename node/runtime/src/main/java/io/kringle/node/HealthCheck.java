@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * every arc that it keeps has a settled leader with a majority. After that, an arc may be without a
  * leader for as long as an election takes.
  */
-final class HealthCheck implements RingListener {
+public final class HealthCheck implements RingListener {
   /** How many peers a problem names. */
   private static final int NAMED = 8;
 
@@ -45,12 +45,12 @@ final class HealthCheck implements RingListener {
   }
 
   /** Returns the health of a node that does not answer. */
-  static Health dead(String reason) {
+  public static Health dead(String reason) {
     return new Health(false, false, List.of(reason), List.of());
   }
 
   /** Returns a copy of {@code health} with more warnings. */
-  static Health warned(Health health, List<String> warnings) {
+  public static Health warned(Health health, List<String> warnings) {
     List<String> more = new ArrayList<>(health.warnings());
     more.addAll(warnings);
     return new Health(health.isLive(), health.isReady(), health.problems(), more);

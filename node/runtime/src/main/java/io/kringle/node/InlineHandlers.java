@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.spi.Handlers;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.spi.MetricsSnapshot;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

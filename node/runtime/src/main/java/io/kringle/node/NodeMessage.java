@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.ring.Added;
 import io.kringle.ring.Arc;

@@ -2,6 +2,12 @@ package io.kringle.node;
 
 import io.kringle.Health;
 import io.kringle.RecoveryConsent;
+import io.kringle.node.config.StackConfig;
+import io.kringle.node.spi.Features;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.ProtocolStack;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.ItemCollections;
@@ -183,7 +189,7 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /** Returns whether this node has neither records nor ledgers, and has voted for none. */
-  boolean keepsNothing() {
+  public boolean keepsNothing() {
     return replication.isEmpty();
   }
 
@@ -194,7 +200,7 @@ public final class NodeStack implements ProtocolStack {
    * @param done runs in the step in which the node has left
    * @param kept runs if the node keeps something, and stays
    */
-  void giveWay(Runnable done, Runnable kept) {
+  public void giveWay(Runnable done, Runnable kept) {
     replication.handOver(
         () -> {
           if (replication.isEmpty()) {
@@ -325,7 +331,7 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /** Returns the peers that this node needs: its leaves, and the members of its replica groups. */
-  Collection<Peer> companions() {
+  public Collection<Peer> companions() {
     Map<Id, Peer> companions = new LinkedHashMap<>();
     for (ArcStatus arc : replication.records().arcs()) {
       arc.members().forEach(member -> companions.put(member.id(), member));
@@ -358,7 +364,7 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /** Adds a source of metrics, which {@link #metrics} includes. */
-  void alsoMeasure(Consumer<MetricsSnapshot> source) {
+  public void alsoMeasure(Consumer<MetricsSnapshot> source) {
     alsoMeasured.add(source);
   }
 

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.spi.Features;
 import io.kringle.replication.messages.ReplicationWireNumbers;
 import io.kringle.ring.Schema;
 import io.kringle.ring.membership.RingWireNumbers;

@@ -1,5 +1,6 @@
 package io.kringle.node;
 
+import io.kringle.node.spi.Mailbox;
 import io.kringle.ring.Peer;
 import java.util.concurrent.CompletionStage;
 

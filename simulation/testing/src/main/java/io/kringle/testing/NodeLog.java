@@ -1,6 +1,6 @@
 package io.kringle.testing;
 
-import io.kringle.node.EventLine;
+import io.kringle.node.process.EventLine;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Event;
 import io.kringle.ring.Inbound;

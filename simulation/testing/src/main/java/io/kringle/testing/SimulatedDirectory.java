@@ -1,6 +1,6 @@
 package io.kringle.testing;
 
-import io.kringle.node.Identity;
+import io.kringle.node.files.Identity;
 import io.kringle.ring.Id;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.SimulatedDisk;

@@ -1,8 +1,8 @@
 package io.kringle.testing;
 
 import io.kringle.Kringle;
-import io.kringle.node.NodeConfig;
 import io.kringle.node.Schemas;
+import io.kringle.node.config.NodeConfig;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Message;
 import io.kringle.ring.wire.KryoCodec;

@@ -1,12 +1,12 @@
 package io.kringle.testing;
 
 import io.kringle.Kringle;
-import io.kringle.node.Identity;
 import io.kringle.node.LiveNode;
-import io.kringle.node.NodeConfig;
 import io.kringle.node.NodeStack;
-import io.kringle.node.StackConfig;
-import io.kringle.node.Step;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.config.StackConfig;
+import io.kringle.node.files.Identity;
+import io.kringle.node.spi.Step;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;

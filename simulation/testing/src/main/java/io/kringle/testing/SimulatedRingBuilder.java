@@ -1,7 +1,7 @@
 package io.kringle.testing;
 
 import io.kringle.Kringle;
-import io.kringle.node.NodeConfig;
+import io.kringle.node.config.NodeConfig;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

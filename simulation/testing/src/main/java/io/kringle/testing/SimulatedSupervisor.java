@@ -1,10 +1,10 @@
 package io.kringle.testing;
 
-import io.kringle.node.ApiFailures;
-import io.kringle.node.CallQueue;
-import io.kringle.node.Mailbox;
-import io.kringle.node.ProtocolStack;
 import io.kringle.node.Supervisor;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Mailbox;
+import io.kringle.node.spi.ProtocolStack;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;

@@ -23,6 +23,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -54,27 +55,18 @@ final class ArchitectureTest {
     layers.put("testkit", List.of("ring"));
     layers.put("routing", List.of("ring"));
     layers.put("replication", List.of("api", "ring", "routing"));
-    layers.put("store", List.of("api", "ring", "routing", "replication"));
-    layers.put("pubsub", List.of("api", "ring", "routing", "replication"));
+    layers.put("node.spi", List.of("api", "ring", "routing", "replication"));
+    layers.put("store", List.of("api", "ring", "routing", "replication", "node.spi"));
+    layers.put("pubsub", List.of("api", "ring", "routing", "replication", "node.spi"));
     layers.put("storage", List.of("api", "ring", "routing", "replication"));
-    layers.put("calls", List.of("api", "ring", "routing", "replication"));
-    layers.put("tasks", List.of("api", "ring", "routing", "replication"));
+    layers.put("calls", List.of("api", "ring", "routing", "replication", "node.spi"));
+    layers.put("tasks", List.of("api", "ring", "routing", "replication", "node.spi"));
 
+    layers.put("node", List.of("api", "ring", "routing", "replication", "storage", "node.spi"));
     layers.put(
-        "node",
-        List.of(
-            "api",
-            "ring",
-            "routing",
-            "replication",
-            "store",
-            "pubsub",
-            "storage",
-            "calls",
-            "tasks"));
-    layers.put("testing", List.of("api", "ring", "testkit", "replication", "storage", "node"));
+        "testing", List.of("api", "ring", "testkit", "replication", "storage", "node.spi", "node"));
     layers.put("sim", allBut(layers, "http"));
-    layers.put("cli", List.of("api", "ring", "http", "node", "sim", "testkit"));
+    layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
     layers.put("samples", List.of("api"));
     return layers;
@@ -103,6 +95,11 @@ final class ArchitectureTest {
   }
 
   private static String[] packages(String layer) {
+    if (layer.equals("node")) {
+      return Stream.of("", ".config", ".files", ".process", ".fixture")
+          .map(part -> "io.kringle.node" + part)
+          .toArray(String[]::new);
+    }
     return layer.equals("api")
         ? new String[] {"io.kringle", "io.kringle.spi"}
         : new String[] {"io.kringle." + layer + ".."};

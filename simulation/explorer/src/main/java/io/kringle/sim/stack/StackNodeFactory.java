@@ -1,6 +1,6 @@
 package io.kringle.sim.stack;
 
-import io.kringle.node.StackConfig;
+import io.kringle.node.config.StackConfig;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.protocol.Redundancy;

@@ -1,6 +1,6 @@
 package io.kringle.sim.stack;
 
-import io.kringle.node.StackConfig;
+import io.kringle.node.config.StackConfig;
 import io.kringle.replication.ReplicationConfig;
 import io.kringle.sim.SeededRandom;
 import java.time.Duration;

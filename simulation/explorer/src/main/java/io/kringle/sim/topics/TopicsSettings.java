@@ -1,7 +1,7 @@
 package io.kringle.sim.topics;
 
 import io.kringle.Retention;
-import io.kringle.node.StackConfig;
+import io.kringle.node.config.StackConfig;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.stack.StackSettings;

@@ -1,7 +1,7 @@
 package io.kringle.sim.trees;
 
 import io.kringle.node.Schemas;
-import io.kringle.node.StackConfig;
+import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;

@@ -1,7 +1,7 @@
 package io.kringle.sim.scenario;
 
 import io.kringle.node.NodeStack;
-import io.kringle.node.StackConfig;
+import io.kringle.node.config.StackConfig;
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Endpoint;

@@ -3,7 +3,7 @@ package io.kringle.sim.stack;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.node.Schemas;
-import io.kringle.node.StackConfig;
+import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Codec;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.DirectoryCopy;

@@ -3,7 +3,7 @@ package io.kringle.checks.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.cli.Main;
-import io.kringle.node.NodeKeyFile;
+import io.kringle.node.files.NodeKeyFile;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.RingKey.Admission;

@@ -1,0 +1,194 @@
+package io.kringle.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.Kringle;
+import io.kringle.KringleBuilder;
+import io.kringle.NodeInfo;
+import io.kringle.node.files.NodeKeyFile;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.identity.Credentials;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
+import io.kringle.ring.identity.RingKey;
+import io.kringle.ring.identity.RingKey.Admission;
+import io.kringle.ring.identity.SigningKey;
+import io.kringle.testkit.Await;
+import io.kringle.testkit.HostileBytes;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * A hostile program claims to be a member of a ring with identities, and sends votes, entries of
+ * logs, changes of members and whatever else there is in its name: in plain, with a key of its own,
+ * and with the certificate of another ring. Nothing of it arrives.
+ */
+class HostileNodeTest {
+  private static final int MESSAGES = 2_000;
+  private static final int KEYS = 20;
+
+  private static final RingKey RING = RingKey.create("ring", Instant.EPOCH);
+  private static final List<Kringle> NODES = new ArrayList<>();
+
+  @TempDir private static Path temporary;
+
+  @BeforeAll
+  static void startThree() {
+    for (int i = 0; i < 3; i++) {
+      Path data = temporary.resolve("node-" + i);
+      NodeKeyFile.admit(data, certificate(RING, NodeKeyFile.readOrCreate(data), Optional.empty()));
+      KringleBuilder builder = Kringle.builder().data(data).set("restarts", 0);
+      NODES.add((i == 0 ? builder : builder.seeds(NODES.get(0).endpoint())).startAndWait());
+    }
+    Await.await().until(() -> arcs().stream().allMatch(arc -> arc.contains("members=3")));
+    for (int i = 0; i < KEYS; i++) {
+      Await.join(NODES.get(i % 3).store().put("key " + i, "value " + i));
+    }
+  }
+
+  @AfterEach
+  void nothingHasChanged() {
+    for (int i = 0; i < KEYS; i++) {
+      assertThat(Await.join(NODES.get(1).store().get("key " + i)).text()).contains("value " + i);
+    }
+  }
+
+  @AfterAll
+  static void closeAll() {
+    NODES.forEach(Kringle::close);
+  }
+
+  private static String certificate(RingKey by, SigningKey key, Optional<Id> id) {
+    Admission admission =
+        Admission.of(SigningKey.publicKey(key.publicText()), id, "node", Duration.ofDays(1));
+    return by.admit(admission, Instant.now()).pem();
+  }
+
+  private static List<NodeInfo> infos() {
+    return Await.join(NODES.get(0).nodes(Duration.ofSeconds(5))).nodes();
+  }
+
+  /** What an attacker would want to change: leaders, their elections, and members. */
+  private static List<String> arcs() {
+    return infos().stream()
+        .flatMap(node -> node.arcs().stream())
+        .map(
+            arc ->
+                "%s term=%d members=%d".formatted(arc.number(), arc.term(), arc.members().size()))
+        .sorted()
+        .toList();
+  }
+
+  /** The node that is attacked, and the one that the attacker claims to be. */
+  private void attack(Optional<Credentials> shown, String reason) {
+    List<String> before = arcs();
+    Endpoint target = Endpoint.parse(NODES.get(0).endpoint());
+    Id victim = Id.ofHex(NODES.get(1).id());
+    assertThatThrownBy(() -> say(target, shown, victim, List.of())).hasMessageContaining(reason);
+    assertThatThrownBy(() -> say(target, shown, victim, forged(victim)))
+        .isInstanceOf(IOException.class);
+    assertThat(arcs()).isEqualTo(before);
+  }
+
+  private static void say(
+      Endpoint to, Optional<Credentials> shown, Id claimed, List<byte[]> messages)
+      throws IOException {
+    try (Stranger attacker = Stranger.talkingAtOnce(connect(to, shown), claimed, messages)) {
+      attacker.readAnswer();
+    }
+  }
+
+  private static Socket connect(Endpoint to, Optional<Credentials> shown) throws IOException {
+    if (shown.isEmpty()) {
+      return new Socket(to.host(), to.port());
+    }
+    PeerAuthenticator identification =
+        new PeerAuthenticator(Mode.PREFER, shown::orElseThrow, InstantSource.system());
+    return identification.tls().getSocketFactory().createSocket(to.host(), to.port());
+  }
+
+  /** Messages of every type, about the arcs, terms and members that there are. */
+  private List<byte[]> forged(Id victim) {
+    List<Long> numbers = new ArrayList<>(List.of(0L, 1L, Long.MAX_VALUE));
+    List<Id> ids = new ArrayList<>(List.of(victim));
+    for (NodeInfo node : infos()) {
+      ids.add(Id.ofHex(node.id()));
+      for (NodeInfo.Replica arc : node.arcs()) {
+        numbers.add(Long.parseUnsignedLong(arc.number(), 16));
+        numbers.add(arc.term() + 1);
+        numbers.add(arc.applied());
+      }
+    }
+    Endpoint at = Endpoint.parse(NODES.get(1).endpoint());
+    byte[] peer = HostileBytes.peer(victim, at.host(), at.port(), 1);
+    HostileBytes hostile =
+        new HostileBytes(
+            Schemas.all(),
+            new SplittableRandom(22),
+            new HostileBytes.Known(numbers, List.of("key 0"), ids, List.of(peer)));
+    List<byte[]> messages = new ArrayList<>();
+    for (int i = 0; i < MESSAGES; i++) {
+      messages.add(hostile.message());
+    }
+    return messages;
+  }
+
+  @Test
+  void refusalFramesDoNotEndALoneNode() throws IOException {
+    Path data = temporary.resolve("lone");
+    NodeKeyFile.admit(data, certificate(RING, NodeKeyFile.readOrCreate(data), Optional.empty()));
+    try (Kringle lone = Kringle.builder().data(data).set("restarts", 0).startAndWait()) {
+      for (byte kind = 0; kind <= 8; kind++) {
+        try (Socket socket = connect(Endpoint.parse(lone.endpoint()), Optional.empty())) {
+          socket.getOutputStream().write(new byte[] {'K', 'R', 'N', 'G', kind, 0, 0});
+          socket.getInputStream().readAllBytes();
+        }
+      }
+
+      Await.join(lone.store().put("key", "value"));
+      assertThat(lone.ended().toCompletableFuture()).isNotDone();
+    }
+  }
+
+  @Test
+  void inPlain() {
+    attack(Optional.empty(), "a node without a certificate");
+  }
+
+  @Test
+  void withAKeyOfItsOwn() {
+    attack(Optional.of(Credentials.of(SigningKey.create())), "no ring has admitted it");
+  }
+
+  @Test
+  void withACertificateForTheVictimOfAnotherRing() {
+    RingKey other = RingKey.create("ring", Instant.EPOCH);
+    SigningKey key = SigningKey.create();
+    String forged = certificate(other, key, Optional.of(Id.ofHex(NODES.get(1).id())));
+
+    attack(Optional.of(Credentials.admitted(key, forged)), "is of another ring");
+  }
+
+  @Test
+  void asAMemberThatClaimsToBeAnother() {
+    SigningKey key = SigningKey.create();
+    String own = certificate(RING, key, Optional.empty());
+
+    attack(Optional.of(Credentials.admitted(key, own)), "it claims to be node");
+  }
+}

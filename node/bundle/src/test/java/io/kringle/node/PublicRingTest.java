@@ -1,0 +1,130 @@
+package io.kringle.node;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.Kringle;
+import io.kringle.KringleBuilder;
+import io.kringle.node.files.NodeKeyFile;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.identity.Credentials;
+import io.kringle.ring.identity.PeerAuthenticator;
+import io.kringle.ring.identity.PeerAuthenticator.Mode;
+import io.kringle.ring.identity.ProofOfWork;
+import io.kringle.ring.identity.SigningKey;
+import io.kringle.testkit.Await;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A ring without an admission: five nodes with ids that have cost work, and some without. */
+class PublicRingTest {
+  private static final ProofOfWork ASKED = new ProofOfWork(8);
+  private static final List<Kringle> NODES = new ArrayList<>();
+
+  @TempDir private static Path temporary;
+
+  @BeforeAll
+  static void startFive() {
+    for (int i = 0; i < 5; i++) {
+      KringleBuilder builder = inPublic();
+      NODES.add((i == 0 ? builder : builder.seeds(NODES.get(0).endpoint())).startAndWait());
+    }
+    Await.await().until(() -> Await.join(NODES.get(0).nodes(Await.LIMIT)).nodes().size() == 5);
+  }
+
+  @AfterAll
+  static void closeAll() {
+    NODES.forEach(Kringle::close);
+  }
+
+  private static KringleBuilder inPublic() {
+    return Kringle.builder()
+        .set("security.mode", "public")
+        .set("security.id-work", ASKED.bits())
+        .set("restarts", 0);
+  }
+
+  @Test
+  void everyNodeReadsWhatAnotherHasStored() {
+    for (int i = 0; i < 25; i++) {
+      Await.join(NODES.get(i % 5).store().put("key " + i, "value " + i));
+    }
+    for (int i = 0; i < 25; i++) {
+      assertThat(Await.join(NODES.get((i + 1) % 5).store().get("key " + i)).text())
+          .contains("value " + i);
+    }
+  }
+
+  @Test
+  void aServiceIsAskedAtEachNode() {
+    for (Kringle node : NODES) {
+      node.services().registerFunction("who", request -> node.id().getBytes(UTF_8));
+    }
+    for (Kringle node : NODES) {
+      byte[] answer =
+          Await.join(NODES.get(1).services().askId(node.id(), "who", new byte[0], Await.LIMIT));
+      assertThat(answer).asString().isEqualTo(node.id());
+    }
+  }
+
+  /** A data directory whose key gets an id with too little work by the first nonce. */
+  private static Path idle() {
+    for (int i = 0; ; i++) {
+      Path data = temporary.resolve("idle-" + i);
+      if (!ASKED.isDone(NodeKeyFile.readOrCreate(data), 1)) {
+        return data;
+      }
+    }
+  }
+
+  @Test
+  void aNodeWithTooLittleWorkIsRefusedAndLearnsWhy() {
+    KringleBuilder idle =
+        inPublic().set("security.id-work", 0).data(idle()).seeds(NODES.get(0).endpoint());
+
+    assertThatThrownBy(idle::startAndWait)
+        .hasMessageContaining("bits of work, and this ring asks for 8");
+  }
+
+  @Test
+  void aNodeThatProvesNothingIsRefusedAndLearnsWhy() {
+    KringleBuilder open = Kringle.builder().seeds(NODES.get(0).endpoint());
+
+    assertThatThrownBy(open::startAndWait).hasMessageContaining("this ring is public");
+  }
+
+  private static String answerTo(Socket socket, String claimed) throws IOException {
+    try (Stranger stranger = Stranger.talkingAtOnce(socket, Id.ofHex(claimed), List.of())) {
+      stranger.readAnswer();
+      return "accepted";
+    } catch (IOException refused) {
+      return String.valueOf(refused.getMessage());
+    }
+  }
+
+  @Test
+  void aNodeThatShowsTheIdOfAnotherIsRefused() throws IOException, InterruptedException {
+    SigningKey key = SigningKey.create();
+    Credentials own = Credentials.worked(key, ASKED.search(key, tried -> {}), ASKED);
+    PeerAuthenticator thief = new PeerAuthenticator(Mode.PUBLIC, () -> own, InstantSource.system());
+    Endpoint target = Endpoint.parse(NODES.get(0).endpoint());
+
+    assertThat(
+            answerTo(
+                thief.tls().getSocketFactory().createSocket(target.host(), target.port()),
+                NODES.get(1).id()))
+        .contains("it claims to be node " + NODES.get(1).id());
+    assertThat(answerTo(new Socket(target.host(), target.port()), NODES.get(1).id()))
+        .contains("a plain connection was turned away");
+  }
+}

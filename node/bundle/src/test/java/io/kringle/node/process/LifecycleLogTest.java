@@ -1,0 +1,88 @@
+package io.kringle.node.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.AppenderBase;
+import io.kringle.Kringle;
+import io.kringle.KringleException;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.slf4j.LoggerFactory;
+
+/** The lines and levels that reach SLF4J. */
+final class LifecycleLogTest {
+  private final Logger logger = (Logger) LoggerFactory.getLogger(EventLog.LOGGER);
+  private final List<String> lines = new CopyOnWriteArrayList<>();
+  private final AppenderBase<ILoggingEvent> appender =
+      new AppenderBase<>() {
+        @Override
+        protected void append(ILoggingEvent event) {
+          lines.add(event.getLevel() + " " + event.getFormattedMessage());
+        }
+      };
+
+  @BeforeEach
+  void capture() {
+    appender.start();
+    logger.addAppender(appender);
+    logger.setLevel(Level.INFO);
+  }
+
+  @AfterEach
+  void restore() {
+    logger.detachAppender(appender);
+    logger.setLevel(null);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "node-dead, WARN",
+    "disk-full, WARN",
+    "memory-full, WARN",
+    "arc-unserved, WARN",
+    "node-back, INFO"
+  })
+  void faultsAreWarnings(String event, String level) {
+    EventLog.TO_SLF4J.accept(event + " a=b");
+
+    assertThat(lines).contains(level + " " + event + " a=b");
+  }
+
+  @Test
+  void aNodeLogsItsStartAndItsStop() {
+    String id;
+    try (Kringle node = Kringle.builder().http("127.0.0.1:0").startAndWait()) {
+      id = node.id();
+      String addresses =
+          " at=%s security=open http=%s "
+              .formatted(node.endpoint(), node.httpEndpoint().orElseThrow());
+      assertThat(lines)
+          .filteredOn(line -> line.startsWith("INFO node-started node=" + id + " version="))
+          .singleElement()
+          .asString()
+          .contains(addresses)
+          .doesNotContain("version=unknown");
+    }
+    assertThat(lines)
+        .anyMatch(line -> line.matches("INFO node-stopped node=" + id + " uptime=\\d+s"));
+  }
+
+  @Test
+  void aNodeThatCannotJoinLogsTheReason() {
+    assertThatThrownBy(
+            () ->
+                Kringle.builder().seeds("127.0.0.1:1").set("start-timeout", "100ms").startAndWait())
+        .isInstanceOf(KringleException.class);
+
+    assertThat(lines).anyMatch(line -> line.matches("WARN node-failed .* reason=.*127.0.0.1:1.*"));
+  }
+}

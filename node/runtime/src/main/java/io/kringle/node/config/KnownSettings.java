@@ -1,0 +1,119 @@
+package io.kringle.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigObject;
+import com.typesafe.config.ConfigOrigin;
+import com.typesafe.config.ConfigUtil;
+import com.typesafe.config.ConfigValue;
+import com.typesafe.config.ConfigValueType;
+import io.kringle.ring.settings.SettingsReader;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/** The settings that there are: those of {@code reference.conf}, with their defaults. */
+final class KnownSettings {
+  static final String ROOT = SettingsReader.ROOT;
+
+  private final Config reference;
+  private final Map<String, ConfigValue> leaves = new TreeMap<>();
+
+  /** Names of objects that hold settings, such as {@code store}. */
+  private final Set<String> objects = new TreeSet<>();
+
+  private KnownSettings(Config reference) {
+    this.reference = reference;
+    collect("", reference.root());
+  }
+
+  static KnownSettings read() {
+    return new KnownSettings(SettingsReader.reference());
+  }
+
+  private void collect(String prefix, ConfigObject object) {
+    object.forEach(
+        (key, value) -> {
+          String name = prefix + ConfigUtil.joinPath(key);
+          if (value instanceof ConfigObject nested) {
+            objects.add(name);
+            collect(name + ".", nested);
+          } else {
+            leaves.put(name, value);
+          }
+        });
+  }
+
+  /** Every default, below {@code kringle}. */
+  Config defaults() {
+    return reference;
+  }
+
+  /**
+   * Returns the names of all settings: top-level ones first, then each object in alphabetical
+   * order. Settings of one file keep their order, and the node's own file comes first.
+   */
+  List<String> names() {
+    String ownFile = reference.getValue("listen").origin().withLineNumber(-1).description();
+    Function<String, ConfigOrigin> origin = name -> reference.getValue(name).origin();
+    return leaves.keySet().stream()
+        .sorted(
+            Comparator.comparing((String name) -> name.substring(0, name.indexOf('.') + 1))
+                .thenComparing(
+                    name -> !origin.apply(name).withLineNumber(-1).description().equals(ownFile))
+                .thenComparingInt(name -> origin.apply(name).lineNumber()))
+        .toList();
+  }
+
+  boolean contains(String name) {
+    return leaves.containsKey(name);
+  }
+
+  boolean isList(String name) {
+    ConfigValue value = leaves.get(name);
+    return value != null && value.valueType() == ConfigValueType.LIST;
+  }
+
+  /**
+   * Refuses what is not the name of a setting, an empty object too, and a value in the place of an
+   * object.
+   *
+   * @throws IllegalArgumentException which names it, and where it stands
+   */
+  void refuseUnknown(Config given) {
+    refuseUnknown("", given.root());
+  }
+
+  private void refuseUnknown(String prefix, ConfigObject object) {
+    for (Map.Entry<String, ConfigValue> entry : new TreeMap<>(object).entrySet()) {
+      String name = prefix + ConfigUtil.joinPath(entry.getKey());
+      ConfigValue value = entry.getValue();
+      if (objects.contains(name) && value instanceof ConfigObject nested) {
+        refuseUnknown(name + ".", nested);
+      } else if (objects.contains(name)) {
+        throw new IllegalArgumentException(
+            ROOT + "." + name + " in " + where(value) + " is an object with settings, not a value");
+      } else if (!leaves.containsKey(name)) {
+        throw new IllegalArgumentException(
+            "unknown setting " + ROOT + "." + name + " in " + where(value) + suggestion(name));
+      }
+    }
+  }
+
+  static String where(ConfigValue value) {
+    String origin = value.origin().description();
+    return origin.replaceFirst("^file:", "").replaceFirst(": (\\d+)$", ", line $1");
+  }
+
+  /** What may have been meant, as the end of a sentence. */
+  String suggestion(String name) {
+    Set<String> all = new TreeSet<>(leaves.keySet());
+    all.addAll(objects);
+    return Suggestions.to(name, all)
+        .map(near -> "; did you mean " + ROOT + "." + near + "?")
+        .orElse("");
+  }
+}

@@ -1,0 +1,153 @@
+package io.kringle.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigException;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigRenderOptions;
+import com.typesafe.config.ConfigValue;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The settings of a node with where each comes from. The strongest first: what the caller says (the
+ * command line or the builder), variables of the environment, a file, defaults of the caller's own,
+ * {@code reference.conf}. System properties set nothing, and one that names a setting is refused.
+ * Immutable.
+ */
+public final class NodeSettings {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeSettings.class);
+
+  private final KnownSettings known;
+  private final Config settings;
+  private final NodeConfig config;
+
+  private NodeSettings(KnownSettings known, Config settings) {
+    this.known = known;
+    this.settings = settings;
+    this.config = NodeConfig.read(settings);
+  }
+
+  /**
+   * Where settings come from, but for {@code reference.conf}.
+   *
+   * @param caller the name of the source of {@code explicit}, such as {@code the command line}
+   * @param explicit settings by their name below {@code kringle}, which win over all others
+   * @param environment variables of the environment; empty: it is not asked
+   * @param file HOCON with an object {@code kringle}
+   * @param defaults of the caller, which win over {@code reference.conf} alone
+   */
+  public record Sources(
+      String caller,
+      Map<String, ?> explicit,
+      Map<String, String> environment,
+      Optional<Path> file,
+      Map<String, ?> defaults) {}
+
+  /**
+   * Reads settings.
+   *
+   * @throws IllegalArgumentException if the file cannot be read, or a setting is unknown or out of
+   *     range; the message is one line and names it
+   */
+  public static NodeSettings read(Sources sources) {
+    KnownSettings known = KnownSettings.read();
+    checkProperties(System.getProperties(), known).forEach(LOG::warn);
+    SettingsEnvironment.warnings(sources.environment(), known).forEach(LOG::warn);
+    try {
+      Config merged = ConfigFactory.empty();
+      for (Config source :
+          List.of(
+              parsed(sources.explicit(), sources.caller()),
+              SettingsEnvironment.read(sources.environment(), known),
+              sources
+                  .file()
+                  .map(file -> SettingsFile.read(file, known))
+                  .orElseGet(ConfigFactory::empty),
+              parsed(sources.defaults(), "default of " + sources.caller()))) {
+        known.refuseUnknown(source);
+        merged = merged.withFallback(source);
+      }
+      return new NodeSettings(known, merged.withFallback(known.defaults()).resolve());
+    } catch (ConfigException wrong) {
+      throw new IllegalArgumentException(firstLine(wrong), wrong);
+    }
+  }
+
+  private static Config parsed(Map<String, ?> settings, String origin) {
+    return ConfigFactory.parseMap(settings, origin);
+  }
+
+  /**
+   * Rejects system properties that name a setting.
+   *
+   * @return a warning for each property that only resembles a setting
+   */
+  static List<String> checkProperties(Properties properties, KnownSettings known) {
+    String prefix = KnownSettings.ROOT + ".";
+    List<String> warnings = new ArrayList<>();
+    for (String name : properties.stringPropertyNames().stream().sorted().toList()) {
+      if (!name.startsWith(prefix)) {
+        continue;
+      }
+      String setting = name.substring(prefix.length());
+      if (known.contains(setting)) {
+        throw new IllegalArgumentException(
+            "the system property "
+                + name
+                + " sets nothing: say it by the builder, the command line, the environment ("
+                + SettingsEnvironment.variable(setting)
+                + ") or a file");
+      }
+      Suggestions.to(setting, known.names())
+          .map(SettingsEnvironment::variable)
+          .map(
+              variable ->
+                  "Ignoring system property %s; did you mean the environment variable %s?"
+                      .formatted(name, variable))
+          .ifPresent(warnings::add);
+    }
+    return warnings;
+  }
+
+  private static String firstLine(ConfigException problem) {
+    String text = String.valueOf(problem.getMessage());
+    int end = text.indexOf('\n');
+    return end < 0 ? text : text.substring(0, end);
+  }
+
+  /** The settings, checked. */
+  public NodeConfig config() {
+    return config;
+  }
+
+  /**
+   * The effective settings, one a line, in the order of {@code reference.conf}, each with its
+   * origin in a comment. The lines are HOCON: as a file they say the same.
+   */
+  public List<String> lines() {
+    List<String> lines = new ArrayList<>();
+    for (String name : known.names()) {
+      ConfigValue value = settings.getValue(name);
+      lines.add(
+          KnownSettings.ROOT
+              + "."
+              + name
+              + " = "
+              + value.render(ConfigRenderOptions.concise())
+              + "  # "
+              + origin(name, value));
+    }
+    return List.copyOf(lines);
+  }
+
+  private String origin(String name, ConfigValue value) {
+    boolean isDefault = value.origin().equals(known.defaults().getValue(name).origin());
+    return isDefault ? "default" : KnownSettings.where(value);
+  }
+}

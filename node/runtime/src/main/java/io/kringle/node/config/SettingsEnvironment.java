@@ -1,0 +1,105 @@
+package io.kringle.node.config;
+
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+
+/**
+ * Settings as variables of the environment: {@code KRINGLE_} and the setting's name in capitals,
+ * with {@code _} for {@code .} and {@code -}. A list has commas between its items.
+ */
+final class SettingsEnvironment {
+  static final String PREFIX = "KRINGLE_";
+
+  /**
+   * What Kubernetes sets in each container for a service with a name that begins with {@code
+   * kringle} (its documentation: "Accessing the Service", environment variables).
+   */
+  private static final Pattern SERVICE_LINK =
+      Pattern.compile(
+          "KRINGLE_(.*_)?(SERVICE_HOST|SERVICE_PORT(_.*)?|PORT(_\\d+_(TCP|UDP|SCTP)(_.*)?)?)");
+
+  private SettingsEnvironment() {}
+
+  /** The variable of a setting, by its name below {@code kringle}. */
+  static String variable(String setting) {
+    return PREFIX + setting.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
+  }
+
+  /**
+   * The settings among these variables.
+   *
+   * @throws IllegalArgumentException if the value of a setting is not UTF-8
+   */
+  static Config read(Map<String, String> environment, KnownSettings known) {
+    Map<String, String> settings = new LinkedHashMap<>();
+    known.names().forEach(name -> settings.put(variable(name), name));
+    Config read = ConfigFactory.empty();
+    for (Map.Entry<String, String> entry : new TreeMap<>(environment).entrySet()) {
+      String variable = entry.getKey();
+      String setting = settings.get(variable);
+      if (setting != null) {
+        if (entry.getValue().contains("\uFFFD")) {
+          throw new IllegalArgumentException(
+              "the environment variable " + variable + " is not UTF-8");
+        }
+        Object value = value(entry.getValue(), known.isList(setting));
+        read =
+            read.withValue(
+                setting, ConfigValueFactory.fromAnyRef(value, "environment " + variable));
+      }
+    }
+    return read;
+  }
+
+  private static Object value(String text, boolean isList) {
+    return isList
+        ? Arrays.stream(text.split(",", -1))
+            .map(String::strip)
+            .filter(each -> !each.isEmpty())
+            .toList()
+        : text;
+  }
+
+  /**
+   * Returns a warning for each variable that is not a setting but resembles one. Other variables
+   * with the prefix belong to scripts, images or orchestrators, and are ignored silently.
+   */
+  static List<String> warnings(Map<String, String> environment, KnownSettings known) {
+    // Without the prefix, which would make all short names look alike.
+    List<String> names =
+        known.names().stream().map(name -> variable(name).substring(PREFIX.length())).toList();
+    List<String> warnings = new ArrayList<>();
+    for (String variable : new TreeSet<>(environment.keySet())) {
+      if (variable.startsWith(PREFIX) && !SERVICE_LINK.matcher(variable).matches()) {
+        intended(variable.substring(PREFIX.length()), names)
+            .map(
+                name ->
+                    "Ignoring unknown environment variable %s; did you mean %s?"
+                        .formatted(variable, PREFIX + name))
+            .ifPresent(warnings::add);
+      }
+    }
+    return warnings;
+  }
+
+  /** Finds the setting for a misspelling, or for a name with a suffix such as DATA_DIR. */
+  private static Optional<String> intended(String given, List<String> names) {
+    if (names.contains(given)) {
+      return Optional.empty();
+    }
+    String upper = given.toUpperCase(Locale.ROOT);
+    return Suggestions.to(upper, names)
+        .or(() -> names.stream().filter(name -> upper.startsWith(name + "_")).findFirst());
+  }
+}

@@ -1,0 +1,70 @@
+package io.kringle.node.config;
+
+import io.kringle.node.spi.FeatureSettings;
+import io.kringle.replication.ReplicationConfig;
+import io.kringle.ring.membership.RingConfig;
+import io.kringle.ring.settings.SettingsReader;
+import io.kringle.routing.RouterConfig;
+import io.kringle.routing.secure.SecureRoutingConfig;
+import java.time.Duration;
+
+/**
+ * The settings of the protocol layers of a node.
+ *
+ * @param defence the protection against hostile nodes; derived from the security mode
+ */
+public record StackConfig(
+    RingConfig ring,
+    RouterConfig routing,
+    ReplicationConfig replication,
+    FeatureSettings features,
+    SecureRoutingConfig defence) {
+  /** The defaults of {@code reference.conf}. */
+  public static final StackConfig DEFAULT = read(new SettingsReader(SettingsReader.reference()));
+
+  static StackConfig read(SettingsReader reader) {
+    return new StackConfig(
+        reader.read("ring.", RingConfig.DEFAULT),
+        reader.read("routing.", RouterConfig.DEFAULT),
+        reader.read("replication.", ReplicationConfig.DEFAULT),
+        FeatureSettings.read(reader),
+        SecureRoutingConfig.NONE);
+  }
+
+  /** Returns a copy with other settings of replication. */
+  public StackConfig withReplication(ReplicationConfig changed) {
+    return new StackConfig(ring, routing, changed, features, defence);
+  }
+
+  /** Returns a copy in which {@code changed} replaces a feature's settings of the same type. */
+  public StackConfig withFeature(Record changed) {
+    return new StackConfig(ring, routing, replication, features.with(changed), defence);
+  }
+
+  /** What a node's settings mean for its layers: some settings of the node hold for several. */
+  public static StackConfig of(NodeConfig node) {
+    StackConfig layers = node.layers();
+    return new StackConfig(
+        layers.ring.withJoinTimeout(node.startTimeout()),
+        layers.routing,
+        layers.replication.with(node.replicas(), stop(node)),
+        layers.features,
+        layers.defence);
+  }
+
+  /** Returns the same for a node that looks for others so long before it serves alone. */
+  public StackConfig withResumeAlone(Duration time) {
+    return new StackConfig(ring.withResumeAlone(time), routing, replication, features, defence);
+  }
+
+  /** Returns the same for a node that defends itself in this way. */
+  public StackConfig withDefence(SecureRoutingConfig chosen) {
+    return new StackConfig(ring, routing, replication, features, chosen);
+  }
+
+  /** Some of the time is left for the last words. */
+  private static ReplicationConfig.Stop stop(NodeConfig node) {
+    Duration within = node.stopTimeout().multipliedBy(4).dividedBy(5);
+    return new ReplicationConfig.Stop(within, node.keepPlace());
+  }
+}

@@ -1,0 +1,143 @@
+package io.kringle.node.files;
+
+import io.kringle.KringleException;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.ring.identity.Credentials;
+import io.kringle.ring.identity.SigningKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files with the identity of a node: those of the settings, or else {@code node.crt} and {@code
+ * node.key} of its data directory, with {@code trusted.crt} during a rotation of the ring key. Not
+ * thread-safe.
+ */
+final class CredentialFiles {
+  private final NodeConfig.Security settings;
+  private final Optional<Path> data;
+  private @Nullable SigningKey ownKey;
+  private List<FileTime> seen = List.of();
+
+  CredentialFiles(NodeConfig config) {
+    settings = config.security();
+    data = config.data();
+  }
+
+  /** The file that an admission by the ring's key is put in. */
+  static Path admission(Path directory) {
+    return directory.resolve("node.crt");
+  }
+
+  /** The optional file with the certificates of further ring keys that the node trusts. */
+  static Path trusted(Path directory) {
+    return directory.resolve("trusted.crt");
+  }
+
+  /** Whether a ring's key or an authority has admitted the node. */
+  boolean sayAdmitted() {
+    return settings.certificate().isPresent()
+        || data.map(CredentialFiles::admission).filter(Files::exists).isPresent();
+  }
+
+  /** The key that the node has made for itself; a node without data has one until it ends. */
+  SigningKey ownKey() {
+    SigningKey key = ownKey;
+    if (key == null) {
+      key = data.map(NodeKeyFile::readOrCreate).orElseGet(SigningKey::create);
+      ownKey = key;
+    }
+    return key;
+  }
+
+  /**
+   * Reads the credentials.
+   *
+   * @throws KringleException of kind {@code CANNOT_START} that names the file
+   */
+  Credentials read() {
+    seen = times();
+    if (settings.certificate().isPresent()) {
+      return issued(settings.certificate().get());
+    }
+    if (!sayAdmitted()) {
+      return Credentials.of(ownKey());
+    }
+    return trusting(admitted(admission(data.orElseThrow())), trusted(data.orElseThrow()));
+  }
+
+  private static Credentials trusting(Credentials own, Path file) {
+    try {
+      return Files.exists(file) ? own.trusting(Files.readString(file)) : own;
+    } catch (IOException | IllegalArgumentException unusable) {
+      throw ApiFailures.cannotStart(
+          "cannot use %s: %s; it must contain the output of 'kringle ring-key certificate'"
+              .formatted(file, reason(unusable)),
+          unusable);
+    }
+  }
+
+  private Credentials admitted(Path file) {
+    try {
+      return Credentials.admitted(ownKey(), Files.readString(file));
+    } catch (IOException | IllegalArgumentException unusable) {
+      throw unusable(file, unusable);
+    }
+  }
+
+  private Credentials issued(String certificate) {
+    try {
+      return Credentials.issued(
+          Files.readString(Path.of(settings.key().orElseThrow())),
+          Files.readString(Path.of(certificate)),
+          Files.readString(Path.of(settings.issuers().orElseThrow())));
+    } catch (IOException | IllegalArgumentException unusable) {
+      throw unusable(Path.of(certificate), unusable);
+    }
+  }
+
+  private static KringleException unusable(Path file, Exception why) {
+    return ApiFailures.cannotStart(
+        "cannot use the certificate %s: %s; replace it by one that 'kringle ring-key admit' prints"
+            .formatted(file, reason(why)),
+        why);
+  }
+
+  /** What is wrong with a file, for a person. */
+  static String reason(Exception why) {
+    return why instanceof NoSuchFileException missing
+        ? "there is no file " + missing.getFile()
+        : why instanceof IllegalArgumentException
+            ? String.valueOf(why.getMessage())
+            : DataDirectory.reason(why);
+  }
+
+  /** Whether a file was written since the last reading. */
+  boolean haveChanged() {
+    return !times().equals(seen);
+  }
+
+  private List<FileTime> times() {
+    Stream<Path> configured =
+        Stream.of(settings.certificate(), settings.key(), settings.issuers())
+            .flatMap(Optional::stream)
+            .map(Path::of);
+    Stream<Path> own = data.stream().flatMap(path -> Stream.of(admission(path), trusted(path)));
+    return Stream.concat(configured, own).map(CredentialFiles::time).toList();
+  }
+
+  private static FileTime time(Path file) {
+    try {
+      return Files.getLastModifiedTime(file);
+    } catch (IOException missing) {
+      return FileTime.fromMillis(0);
+    }
+  }
+}

@@ -1,0 +1,110 @@
+package io.kringle.node.files;
+
+import io.kringle.KringleException;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.replication.ArcStorage;
+import io.kringle.replication.protocol.Redundancy;
+import io.kringle.ring.Codec;
+import io.kringle.storage.DamagedStorageException;
+import io.kringle.storage.StorageOptions;
+import io.kringle.storage.StorageProvider;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Decides how a node with damaged records starts. That depends on its replica groups:
+ *
+ * <ul>
+ *   <li>Each group has a majority without this node: the others have all records, and this node
+ *       starts as a new member.
+ *   <li>A group has one other member: this node goes on with what was written before the damage, as
+ *       the other member has the rest. Without both of them the group could decide nothing.
+ *   <li>This node is alone: no other node has the records. It refuses to start, unless {@code
+ *       kringle.store.accept-damage} is set.
+ * </ul>
+ */
+public final class DamagedRecords {
+  private static final Logger LOG = LoggerFactory.getLogger(DamagedRecords.class);
+
+  private final NodeConfig config;
+  private final Codec codec;
+  private final DataDirectory directory;
+  private final boolean knowsOthers;
+
+  /**
+   * Looks at the records of a directory.
+   *
+   * @param knowsOthers whether the node has ever met another node
+   */
+  public DamagedRecords(
+      NodeConfig config, Codec codec, DataDirectory directory, boolean knowsOthers) {
+    this.config = config;
+    this.codec = codec;
+    this.directory = directory;
+    this.knowsOthers = knowsOthers;
+  }
+
+  /**
+   * Opens the records as they were before the damage, if the node is to go on with them.
+   *
+   * @throws RecordsLostException if the node has to start as a new member
+   * @throws KringleException if the node must not start
+   */
+  public ArcStorage open(DamagedStorageException damage, StorageOptions options)
+      throws IOException {
+    Redundancy redundancy = redundancy();
+    if (redundancy == Redundancy.AMPLE) {
+      throw new RecordsLostException(String.valueOf(damage.getMessage()));
+    }
+    if (redundancy == Redundancy.ALONE && !config.storage().acceptDamage()) {
+      throw ApiFailures.cannotStart(
+          damage.getMessage()
+              + ". No other node has these records. Put back a copy of the directory, or accept the"
+              + " loss of what was written after that place: kringle.store.accept-damage = true",
+          damage);
+    }
+    return openBeforeDamage(damage, options);
+  }
+
+  /**
+   * Returns whether each group has a majority without this node. Must not be called while the
+   * records are open.
+   */
+  public boolean areKeptByOthers() {
+    return redundancy() == Redundancy.AMPLE;
+  }
+
+  private ArcStorage openBeforeDamage(DamagedStorageException damage, StorageOptions options)
+      throws IOException {
+    Path place = directory.records();
+    StorageProvider engine = config.storageProvider();
+    List<Path> files = engine.filesToRepair(place);
+    if (!files.isEmpty()) {
+      directory.copyAside(files);
+    }
+    try {
+      ArcStorage before = engine.openBeforeDamage(place, options);
+      LOG.error(
+          "{}: going on without the records that were written after that position",
+          damage.getMessage());
+      return before;
+    } catch (DamagedStorageException noSuchMoment) {
+      throw new RecordsLostException(String.valueOf(noSuchMoment.getMessage()));
+    }
+  }
+
+  private Redundancy redundancy() {
+    Optional<List<ArcStorage.Meta>> metas =
+        config.storageProvider().remainingMetas(directory.records());
+    if (metas.isEmpty()) {
+      return knowsOthers ? Redundancy.AMPLE : Redundancy.ALONE;
+    }
+    Identity self = directory.identity();
+    return Redundancy.of(metas.get(), codec, self.id(), self.incarnation());
+  }
+}

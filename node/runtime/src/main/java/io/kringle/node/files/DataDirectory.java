@@ -1,0 +1,426 @@
+package io.kringle.node.files;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.kringle.KringleException;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The directory in which a node keeps its identity, its peers and its records:
+ *
+ * <ul>
+ *   <li>{@code identity.json}: see {@link IdentityFile}
+ *   <li>{@code node.key}: see {@link NodeKeyFile}
+ *   <li>{@code node.nonce}: see {@link PublicIdentity}
+ *   <li>{@code node.crt}: the certificate with which a ring has admitted the node
+ *   <li>{@code trusted.crt}: further ring keys that the node trusts during a rotation
+ *   <li>{@code revoked.txt}: see {@link RevocationFile}
+ *   <li>{@code peers.json}: see {@link PeersFile}
+ *   <li>{@code endpoint.txt}: the address of the node when it was last in its ring
+ *   <li>{@code records/}: the files of the storage engine
+ *   <li>{@code scratch/}: the same for a node that keeps no records when it stops; removed when the
+ *       directory is opened or closed
+ *   <li>{@code lock}: locked by the process that uses the directory
+ * </ul>
+ *
+ * <p>Only the owner may read it: see {@link PrivateFiles}. Every error is a {@link
+ * KringleException} of kind {@code CANNOT_START} that names the directory.
+ */
+public final class DataDirectory implements AutoCloseable {
+  private static final String RECORDS = "records";
+  private static final String SCRATCH = "scratch";
+  private static final Logger LOG = LoggerFactory.getLogger(DataDirectory.class);
+  private static final Set<StandardOpenOption> LOCK_OPTIONS =
+      EnumSet.of(StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+
+  private final Path path;
+  private final FileChannel lockFile;
+  private Identity identity;
+
+  private DataDirectory(Path path, FileChannel lockFile, Identity identity) {
+    this.path = path;
+    this.lockFile = lockFile;
+    this.identity = identity;
+  }
+
+  /**
+   * Opens a directory, or makes a new one.
+   *
+   * @param wanted the id that the node is to have; empty: in a new directory it is that of the
+   *     node's key. An existing directory has an id already
+   * @param random draws a new incarnation
+   */
+  public static DataDirectory open(Path path, Optional<Id> wanted, RandomGenerator random) {
+    requireNameable(path.toString(), System.getProperty("sun.jnu.encoding", ""));
+    FileChannel lock = lock(path);
+    try {
+      delete(path.resolve(SCRATCH));
+      closeToOthers(path);
+      IdentityFile file = new IdentityFile(path);
+      Identity identity;
+      if (file.exists()) {
+        identity = file.read();
+        if (file.saysRecordsGoAside()) {
+          setAside(path, identity);
+        }
+      } else {
+        refuseOrphans(path);
+        identity =
+            new Identity(
+                wanted.orElseGet(() -> NodeKeyFile.readOrCreate(path).id()),
+                random.nextLong(),
+                Optional.empty());
+        file.write(identity, false);
+      }
+      requireSameId(path, identity, wanted);
+      DataDirectory opened = new DataDirectory(path, lock, identity);
+      if (Files.exists(opened.left())) {
+        LOG.info("the node of {} has left its ring for good: it starts as a new member", path);
+      }
+      return opened;
+    } catch (RuntimeException refused) {
+      closeQuietly(lock, refused);
+      throw refused;
+    }
+  }
+
+  /**
+   * Refuses a name of a directory that Java and the storage engine would encode differently. The
+   * engine gets names in the JVM's variant of UTF-8, which differs from UTF-8 beyond U+FFFF; Java
+   * encodes the names of files as the locale says.
+   *
+   * @param encoding in which Java encodes the names of files
+   */
+  static void requireNameable(String name, String encoding) {
+    if (name.codePoints().anyMatch(point -> point > 0xFFFF)) {
+      throw ApiFailures.cannotStart(
+          "the data directory "
+              + name
+              + " has a character beyond U+FFFF in its name, which the storage engine cannot open;"
+              + " name it without");
+    }
+    boolean isAscii = name.codePoints().allMatch(point -> point < 0x80);
+    if (!isAscii && !encoding.equalsIgnoreCase("UTF-8")) {
+      throw ApiFailures.cannotStart(
+          "the data directory "
+              + name
+              + " has a name that is not ASCII, and this process has no UTF-8 locale;"
+              + " set LC_ALL to one");
+    }
+  }
+
+  private static FileChannel lock(Path path) {
+    FileChannel channel;
+    if (Files.exists(path) && !Files.isDirectory(path)) {
+      throw ApiFailures.cannotStart("the data directory " + path + " is not a directory");
+    }
+    try {
+      PrivateFiles.createDirectory(path);
+      Path file = path.resolve("lock");
+      channel = FileChannel.open(file, LOCK_OPTIONS, PrivateFiles.attributes(file));
+    } catch (IOException unwritable) {
+      throw ApiFailures.cannotStart(
+          "cannot write to the data directory " + path + ": " + reason(unwritable), unwritable);
+    }
+    if (!tryLock(path, channel)) {
+      KringleException inUse =
+          ApiFailures.cannotStart("the data directory " + path + " is in use by another node");
+      closeQuietly(channel, inUse);
+      throw inUse;
+    }
+    return channel;
+  }
+
+  /** Takes the permissions of other users away, with a warning. */
+  private static void closeToOthers(Path path) {
+    try {
+      // A certificate is no secret, and most were copied there by an operator.
+      List<PrivateFiles.Open> open =
+          PrivateFiles.close(path).stream()
+              .filter(each -> !each.path().equals(CredentialFiles.admission(path)))
+              .toList();
+      if (!open.isEmpty()) {
+        LOG.warn(
+            "other users could use {} ({}) and {} more files of the data directory {}; now they"
+                + " cannot",
+            open.get(0).path(),
+            open.get(0).mode(),
+            open.size() - 1,
+            path);
+      }
+    } catch (IOException notOurs) {
+      LOG.warn(
+          "other users have access to the data directory {}, and this cannot be changed: {}",
+          path,
+          reason(notOurs));
+    }
+  }
+
+  /**
+   * Does the same for new files, silently: RocksDB makes them with the permissions of the umask.
+   */
+  public void closeNewFiles() {
+    try {
+      PrivateFiles.close(path);
+    } catch (IOException notNow) {
+      LOG.debug("cannot close {} to other users: {}", path, reason(notNow));
+    }
+  }
+
+  private static boolean tryLock(Path path, FileChannel channel) {
+    try {
+      @Nullable FileLock lock = channel.tryLock();
+      return lock != null;
+    } catch (OverlappingFileLockException heldByThisProcess) {
+      return false;
+    } catch (IOException impossible) {
+      throw ApiFailures.cannotStart(
+          "cannot lock the data directory " + path + ": " + reason(impossible), impossible);
+    }
+  }
+
+  /**
+   * Refuses records without an identity. They belong to some node, and under a new identity they
+   * could break what that node has promised.
+   */
+  private static void refuseOrphans(Path path) {
+    if (Files.exists(path.resolve(RECORDS))) {
+      throw ApiFailures.cannotStart(
+          "the data directory " + path + " holds records but no identity.json");
+    }
+  }
+
+  private static void requireSameId(Path path, Identity identity, Optional<Id> wanted) {
+    if (wanted.isPresent() && !wanted.get().equals(identity.id())) {
+      throw ApiFailures.cannotStart(
+          "the data directory "
+              + path
+              + " belongs to node "
+              + identity.id()
+              + ", not to "
+              + wanted.get());
+    }
+  }
+
+  /**
+   * Returns the class and the first line of an exception. The message alone may be just the name of
+   * a file.
+   */
+  static String reason(Exception problem) {
+    String text = problem.getMessage() == null ? "" : problem.getMessage();
+    int end = text.indexOf('\n');
+    return problem.getClass().getSimpleName()
+        + (text.isEmpty() ? "" : ": " + (end < 0 ? text : text.substring(0, end)));
+  }
+
+  private static void closeQuietly(FileChannel channel, RuntimeException because) {
+    try {
+      channel.close();
+    } catch (IOException alsoFailed) {
+      because.addSuppressed(alsoFailed);
+    }
+  }
+
+  /** Returns the identity of the node. */
+  public Identity identity() {
+    return identity;
+  }
+
+  /** Whether the node has been in a ring, and so cannot take another id. */
+  boolean hasPlace() {
+    return identity.ringId().isPresent() || holdsRecords();
+  }
+
+  /**
+   * Takes the id that a ring has admitted the node with.
+   *
+   * @throws KringleException if the node has a place in a ring already, under another id
+   */
+  void admittedAs(Id id) {
+    if (id.equals(identity.id())) {
+      return;
+    }
+    if (hasPlace()) {
+      throw ApiFailures.cannotStart(
+          "the data directory %s belongs to node %s, and its certificate admits node %s: have the ring's key admit it again, with --keep-id %s"
+              .formatted(path, identity.id(), id, identity.id()));
+    }
+    Identity changed = new Identity(id, identity.incarnation(), Optional.empty());
+    new IdentityFile(path).write(changed, false);
+    identity = changed;
+  }
+
+  /** Stores the id of the ring. It is on the disk when this returns. */
+  public void joinedRing(Id ringId) {
+    if (identity.ringId().filter(ringId::equals).isEmpty()) {
+      Identity changed = identity.inRing(ringId);
+      new IdentityFile(path).write(changed, false);
+      identity = changed;
+      delete(left());
+    }
+  }
+
+  /** Stores that the node belongs to no ring, and deletes the records of the earlier one. */
+  public void leftRing() {
+    Identity changed = new Identity(identity.id(), identity.incarnation(), Optional.empty());
+    new IdentityFile(path).write(changed, false);
+    identity = changed;
+    delete(records());
+  }
+
+  /**
+   * Stores that the node has left its ring for good. The next start is that of a new member without
+   * records and peers, and the log says so.
+   */
+  public void leftForGood(long newIncarnation) {
+    Identity changed = new Identity(identity.id(), newIncarnation, Optional.empty());
+    IdentityFile file = new IdentityFile(path);
+    file.write(changed, true);
+    identity = changed;
+    delete(records());
+    delete(peers());
+    try {
+      AtomicFile.write(left(), "This node has left its ring for good.\n".getBytes(UTF_8));
+    } catch (IOException unwritable) {
+      throw ApiFailures.cannotStart(
+          "cannot write to " + path + ": " + reason(unwritable), unwritable);
+    }
+    file.write(changed, false);
+  }
+
+  private Path left() {
+    return path.resolve("left.txt");
+  }
+
+  /**
+   * Makes the node a new member without records, and moves the present records aside. If the
+   * process ends in the middle, the next start finishes it. So records are never used under an
+   * incarnation that is not theirs, and no promise of the old member is broken.
+   *
+   * @param reason for the log
+   * @return the new place of the records
+   */
+  public Path becomeNewMember(String reason, RandomGenerator random) {
+    Identity changed = identity.withIncarnation(random.nextLong());
+    new IdentityFile(path).write(changed, true);
+    identity = changed;
+    Path place = setAside(path, changed);
+    LOG.error(
+        "{}: the node starts as a new member and is filled by the others; its records are kept in"
+            + " {}",
+        reason,
+        place);
+    return place;
+  }
+
+  /** Also finishes the work of a process that ended in the middle. */
+  private static Path setAside(Path path, Identity identity) {
+    try {
+      Path records = path.resolve(RECORDS);
+      Path place = Files.exists(records) ? new RecordBackups(path).move(records) : records;
+      new IdentityFile(path).write(identity, false);
+      return place;
+    } catch (IOException failed) {
+      throw ApiFailures.cannotStart(
+          "cannot set the records of " + path + " aside: " + reason(failed), failed);
+    }
+  }
+
+  /** Keeps a copy of files that are about to be changed. */
+  void copyAside(List<Path> files) throws IOException {
+    Path place = new RecordBackups(path).copy(files);
+    LOG.warn("a copy of the damaged files is kept in {}", place);
+  }
+
+  /** Returns the directory of the storage engine. */
+  public Path records() {
+    return path.resolve(RECORDS);
+  }
+
+  /** Returns whether there are records of an earlier start. */
+  public boolean holdsRecords() {
+    return Files.exists(records());
+  }
+
+  /** Returns an empty directory for records that are not kept when the node stops. */
+  public Path scratch() {
+    Path scratch = path.resolve(SCRATCH);
+    delete(scratch);
+    return scratch;
+  }
+
+  private static void delete(Path tree) {
+    try {
+      RecordBackups.delete(tree);
+    } catch (IOException | UncheckedIOException failed) {
+      throw ApiFailures.cannotStart("cannot empty " + tree + ": " + reason(failed), failed);
+    }
+  }
+
+  /** Returns the address of the node when it was last in its ring; empty if it is not known. */
+  public Optional<Endpoint> endpointBefore() {
+    try {
+      return Files.exists(endpoint())
+          ? Optional.of(Endpoint.parse(Files.readString(endpoint()).strip()))
+          : Optional.empty();
+    } catch (IOException | IllegalArgumentException unreadable) {
+      LOG.warn("ignoring {}, which cannot be read: {}", endpoint(), reason(unreadable));
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Stores the address of the node. A start from a copy of this directory then finds the original.
+   */
+  public void servesAt(Endpoint now) {
+    if (endpointBefore().filter(now::equals).isEmpty()) {
+      try {
+        AtomicFile.write(endpoint(), (now + "\n").getBytes(UTF_8));
+      } catch (IOException unwritable) {
+        LOG.warn("cannot write {}: {}", endpoint(), reason(unwritable));
+      }
+    }
+  }
+
+  private Path endpoint() {
+    return path.resolve("endpoint.txt");
+  }
+
+  /** Returns the file with the remembered peers. */
+  public Path peers() {
+    return path.resolve("peers.json");
+  }
+
+  /** Removes the scratch records, and unlocks the directory for another process. */
+  @Override
+  public void close() {
+    try {
+      RecordBackups.delete(path.resolve(SCRATCH));
+    } catch (IOException | UncheckedIOException failed) {
+      LOG.warn("Failed to remove {}: {}", path.resolve(SCRATCH), reason(failed));
+    }
+    try {
+      lockFile.close();
+    } catch (IOException failed) {
+      throw new KringleException(KringleException.Kind.CLOSED, "cannot unlock " + path, failed);
+    }
+  }
+}

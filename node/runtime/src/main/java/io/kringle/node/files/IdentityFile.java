@@ -1,0 +1,93 @@
+package io.kringle.node.files;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.kringle.KringleException;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.ring.Id;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Optional;
+
+/**
+ * The file {@code identity.json} in a data directory. Every error is a {@link KringleException} of
+ * kind {@code CANNOT_START} that names the file.
+ */
+final class IdentityFile {
+  /** The format that this version reads and writes. */
+  static final int FORMAT = 1;
+
+  private static final String ASIDE = "recordsGoAside";
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final Path file;
+
+  IdentityFile(Path directory) {
+    file = directory.resolve("identity.json");
+  }
+
+  boolean exists() {
+    return Files.exists(file);
+  }
+
+  private JsonNode json() throws IOException {
+    return JSON.readTree(file.toFile());
+  }
+
+  /** Returns whether the records belong to an earlier incarnation and have to be moved aside. */
+  boolean saysRecordsGoAside() {
+    try {
+      return json().path(ASIDE).asBoolean();
+    } catch (IOException unreadable) {
+      throw ApiFailures.cannotStart(
+          "cannot read " + file + ": " + DataDirectory.reason(unreadable), unreadable);
+    }
+  }
+
+  /** Reads the identity. */
+  Identity read() {
+    try {
+      JsonNode json = json();
+      int format = json.path("format").asInt();
+      if (format != FORMAT) {
+        throw ApiFailures.cannotStart(
+            file + " has format " + format + "; this version reads format " + FORMAT);
+      }
+      JsonNode incarnation = json.path("incarnation");
+      if (!incarnation.isIntegralNumber()) {
+        throw ApiFailures.cannotStart("cannot read " + file + ": no incarnation");
+      }
+      Optional<Id> ringId =
+          Optional.ofNullable(json.get("ringId")).map(node -> Id.ofHex(node.asText()));
+      return new Identity(Id.ofHex(json.path("id").asText()), incarnation.asLong(), ringId);
+    } catch (IOException | IllegalArgumentException unreadable) {
+      throw ApiFailures.cannotStart(
+          "cannot read " + file + ": " + DataDirectory.reason(unreadable), unreadable);
+    }
+  }
+
+  /**
+   * Writes the identity.
+   *
+   * @param recordsGoAside whether the records belong to an earlier incarnation and have to be moved
+   *     aside
+   */
+  void write(Identity identity, boolean recordsGoAside) {
+    ObjectNode json = JSON.createObjectNode();
+    json.put("format", FORMAT)
+        .put("id", identity.id().toString())
+        .put("incarnation", identity.incarnation());
+    identity.ringId().ifPresent(ring -> json.put("ringId", ring.toString()));
+    if (recordsGoAside) {
+      json.put(ASIDE, true);
+    }
+    try {
+      AtomicFile.write(file, JSON.writerWithDefaultPrettyPrinter().writeValueAsBytes(json));
+    } catch (IOException unwritable) {
+      throw ApiFailures.cannotStart(
+          "cannot write " + file + ": " + DataDirectory.reason(unwritable), unwritable);
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package io.kringle.node.files;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Old records that a node no longer uses, kept in its data directory for an operator to examine:
+ * {@code records.aside-1}, {@code records.aside-2} and so on. The latest {@value #KEPT} are kept.
+ */
+final class RecordBackups {
+  static final int KEPT = 2;
+  private static final String PREFIX = "records.aside-";
+
+  private final Path directory;
+
+  RecordBackups(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Moves a directory to the backups, and deletes the oldest backup. */
+  Path move(Path records) throws IOException {
+    Path place = next();
+    Files.move(records, place);
+    deleteOldest();
+    return place;
+  }
+
+  /** Copies files to the backups, and deletes the oldest backup. */
+  Path copy(List<Path> files) throws IOException {
+    Path place = next();
+    PrivateFiles.createDirectory(place);
+    for (Path each : files) {
+      Files.copy(each, place.resolve(each.getFileName()));
+    }
+    deleteOldest();
+    return place;
+  }
+
+  private Path next() throws IOException {
+    List<Integer> there = numbers();
+    int last = there.isEmpty() ? 0 : there.get(there.size() - 1);
+    return place(last + 1);
+  }
+
+  private Path place(int number) {
+    return directory.resolve(PREFIX + number);
+  }
+
+  private void deleteOldest() throws IOException {
+    List<Integer> there = numbers();
+    for (int number : there.subList(0, Math.max(0, there.size() - KEPT))) {
+      delete(place(number));
+    }
+  }
+
+  /** Returns the numbers of the backups, ascending. */
+  private List<Integer> numbers() throws IOException {
+    List<Integer> numbers = new ArrayList<>();
+    try (Stream<Path> files = Files.list(directory)) {
+      for (Path each : files.toList()) {
+        String name = each.getFileName().toString();
+        if (name.matches(PREFIX + "\\d{1,9}")) {
+          numbers.add(Integer.parseInt(name.substring(PREFIX.length())));
+        }
+      }
+    }
+    numbers.sort(Comparator.naturalOrder());
+    return numbers;
+  }
+
+  /** Deletes a directory with its content, if it exists. */
+  static void delete(Path tree) throws IOException {
+    try (Stream<Path> left = Files.exists(tree) ? Files.walk(tree) : Stream.empty()) {
+      for (Path file : left.sorted(Comparator.reverseOrder()).toList()) {
+        Files.delete(file);
+      }
+    }
+  }
+}

@@ -1,0 +1,139 @@
+package io.kringle.node.process;
+
+import akka.actor.typed.ActorRef;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.Step;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Event;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Timer;
+import io.kringle.ring.World;
+import io.netty.util.concurrent.EventExecutor;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+
+/** The {@link World} of a real node. Timers come back to the node's actor as messages. */
+final class ActorWorld implements World {
+  private final ActorRef<Step> self;
+  private final EventExecutor loop;
+  private final RandomGenerator random;
+  private final Links links;
+  private final EventLog events;
+  private final BootTimeClock clock =
+      new BootTimeClock(System::nanoTime, System::currentTimeMillis);
+  private long now = System.nanoTime();
+
+  /** The network. */
+  interface Links {
+    /** As {@link World#send}. */
+    boolean send(Peer to, Message message);
+
+    /** As {@link World#contact}. */
+    void contact(Endpoint to, Message message);
+  }
+
+  ActorWorld(ActorRef<Step> self, EventExecutor loop, RandomGenerator random, Links links) {
+    this.self = self;
+    this.loop = loop;
+    this.random = random;
+    this.links = links;
+    this.events = new EventLog(this, EventLog.TO_SLF4J);
+  }
+
+  /** Reads the clock at the beginning of a step, and returns the time. */
+  long beginStep() {
+    now = System.nanoTime();
+    return now;
+  }
+
+  @Override
+  public long now() {
+    return now;
+  }
+
+  @Override
+  public long clock() {
+    return clock.now();
+  }
+
+  @Override
+  public long wallClock() {
+    return System.currentTimeMillis();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return random;
+  }
+
+  @Override
+  public Timer after(Duration delay, Runnable task) {
+    Waiting waiting = new Waiting(task);
+    if (delay.isZero() || delay.isNegative()) {
+      self.tell(waiting);
+    } else {
+      waiting.scheduled =
+          loop.schedule(() -> self.tell(waiting), delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+    return waiting;
+  }
+
+  @Override
+  public boolean send(Peer to, Message message) {
+    return links.send(to, message);
+  }
+
+  @Override
+  public void contact(Endpoint to, Message message) {
+    links.contact(to, message);
+  }
+
+  @Override
+  public void report(Event event) {
+    events.add(event);
+  }
+
+  /** Writes the events that still wait to the log. */
+  void close() {
+    events.flush();
+  }
+
+  /**
+   * A timer and its task. Used on the event loop only, so a task that is cancelled while it is in
+   * the mailbox does not run.
+   */
+  private static final class Waiting implements Timer, Step {
+    private @Nullable Runnable task;
+    private @Nullable ScheduledFuture<?> scheduled;
+
+    Waiting(Runnable task) {
+      this.task = task;
+    }
+
+    @Override
+    public void run(ProtocolStack stack) {
+      Runnable due = task;
+      task = null;
+      if (due != null) {
+        due.run();
+      }
+    }
+
+    @Override
+    public String what() {
+      return "a timer of the node";
+    }
+
+    @Override
+    public void cancel() {
+      task = null;
+      if (scheduled != null) {
+        scheduled.cancel(false);
+      }
+    }
+  }
+}

@@ -1,0 +1,147 @@
+package io.kringle.node.process;
+
+import io.kringle.ring.Event;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Writes the events of a node to the log, at most one line a second for each kind of event. Further
+ * events wait for up to {@value #WAITING} of a kind, and their lines say how late they are. Beyond
+ * that they are counted, and the next line says how many were suppressed. Events about the same arc
+ * or node keep their order. Used in steps of the node only.
+ */
+final class EventLog {
+  /** The logger of the events, so that an application can treat them separately. */
+  static final String LOGGER = "io.kringle.events";
+
+  /** The events that report a fault; all others are logged at INFO. */
+  private static final Set<String> WARNINGS =
+      Set.of(
+          "node-dead",
+          "node-failed",
+          "arc-unserved",
+          "arc-recovered",
+          "replica-failed",
+          "replica-mended",
+          "replica-half-given-up",
+          "disk-full",
+          "memory-full",
+          "connection-refused");
+
+  private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
+
+  /** Takes the lines of a real node, each of which starts with the name of its event. */
+  static final Consumer<String> TO_SLF4J =
+      line -> {
+        if (WARNINGS.contains(line.split(" ", 2)[0])) {
+          LOG.warn(line);
+        } else {
+          LOG.info(line);
+        }
+      };
+
+  static final Duration PACE = Duration.ofSeconds(1);
+
+  private static final int WAITING = 32;
+  private static final double NANOS = 1e9;
+
+  private final World world;
+  private final Consumer<String> out;
+  private final Map<String, Kind> kinds = new LinkedHashMap<>();
+
+  /** In the order in which the events came. */
+  private final List<Waiting> waiting = new ArrayList<>();
+
+  /** An event that waits. */
+  private record Waiting(Event event, Kind kind, String about, long since) {}
+
+  /** The events with one name. */
+  private static final class Kind {
+    private int waiting;
+    private long suppressed;
+
+    /** Whether a line was written within the last second. */
+    private boolean resting;
+  }
+
+  /**
+   * Makes an empty log.
+   *
+   * @param world has the clock and the timers
+   * @param out takes the lines
+   */
+  EventLog(World world, Consumer<String> out) {
+    this.world = world;
+    this.out = out;
+  }
+
+  void add(Event event) {
+    Kind kind = kinds.computeIfAbsent(event.name(), name -> new Kind());
+    if (kind.waiting == WAITING) {
+      kind.suppressed++;
+      return;
+    }
+    kind.waiting++;
+    waiting.add(new Waiting(event, kind, about(event), world.now()));
+    if (!kind.resting) {
+      writeDue();
+    }
+  }
+
+  /** Returns the arc, node or address that an event is about. It is the first field. */
+  private static String about(Event event) {
+    return event.fields().isEmpty() ? event.name() : event.fields().get(0).value();
+  }
+
+  private void writeDue() {
+    Set<String> held = new HashSet<>();
+    for (Iterator<Waiting> all = waiting.iterator(); all.hasNext(); ) {
+      Waiting next = all.next();
+      if (next.kind().resting || held.contains(next.about())) {
+        held.add(next.about());
+      } else {
+        all.remove();
+        write(next);
+        next.kind().resting = true;
+        world.after(PACE, () -> rested(next.kind()));
+      }
+    }
+  }
+
+  private void rested(Kind kind) {
+    kind.resting = false;
+    writeDue();
+  }
+
+  private void write(Waiting next) {
+    Event event = next.event();
+    Kind kind = next.kind();
+    kind.waiting--;
+    double late = (world.now() - next.since()) / NANOS;
+    if (late > 0) {
+      event = event.with("late", String.format(Locale.ROOT, "%.1fs", late));
+    }
+    if (kind.suppressed > 0) {
+      event = event.with("suppressed", kind.suppressed);
+      kind.suppressed = 0;
+    }
+    out.accept(EventLine.of(event));
+  }
+
+  /** Writes all events that wait, at once. */
+  void flush() {
+    waiting.forEach(this::write);
+    waiting.clear();
+  }
+}

@@ -1,0 +1,299 @@
+package io.kringle.node.process;
+
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.Step;
+import io.kringle.ring.Event;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.ToLongFunction;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices when something holds the node's event loop for more than {@link #LIMIT}, already while it
+ * does.
+ *
+ * <p>The event loop notes what it begins and when that ends, which costs almost nothing. Another
+ * thread looks at these notes regularly. So a step that never ends is named too, with the line of
+ * code at which it is.
+ *
+ * <p>Two delays are not counted, as no step causes them. If the regular look is late itself, the
+ * whole process stood still. If the event loop could run but gets no processor, the machine is
+ * overloaded.
+ */
+final class EventLoopWatchdog {
+  /** A step that takes longer delays everything else on the node. */
+  static final Duration LIMIT = Duration.ofMillis(50);
+
+  /** How often {@link #tick} is to be called: twice within the limit. */
+  static final Duration EVERY = Duration.ofMillis(25);
+
+  private static final String CALLBACK = "a callback of a stage";
+  private static final long LATE_NANOS = EVERY.toNanos();
+  private static final long LOG_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final long REMEMBERED_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final double NANOS_IN_A_SECOND = 1e9;
+  private static final long IDLE = 0;
+  private static final Pattern LIBRARIES =
+      Pattern.compile("(java|javax|jdk|sun|scala|akka|io\\.netty)\\.");
+
+  private final LongSupplier nanos;
+  private final ToLongFunction<Thread> processor;
+  private final Consumer<String> log;
+
+  // Written on the event loop.
+  private final AtomicLong since = new AtomicLong(IDLE);
+  private final AtomicReference<Object> holder = new AtomicReference<>("");
+  private volatile @Nullable Thread loop;
+
+  // Guarded by this object.
+  private long loggedAt;
+  private long suppressed;
+  private long lastTick;
+  private long lastSeen = IDLE;
+
+  /**
+   * When {@link #tick} first saw the present step, and how long the loop had used a processor by
+   * then.
+   */
+  private long firstSeenAt;
+
+  private long workedBefore;
+  private long counted = IDLE;
+  private long holds;
+
+  /** How long all holds have lasted, and how much of that is of the last one. */
+  private long heldNanos;
+
+  private long lastHeldNanos;
+  private @Nullable Hold worst;
+
+  /**
+   * A step that took too long.
+   *
+   * @param began when it began, which identifies it
+   * @param what what held the loop
+   * @param nanos how long, as far as is known
+   */
+  private record Hold(long began, String what, long nanos) {}
+
+  /** A handler that runs on the event loop. */
+  private record Handling(String name) {
+    @Override
+    public String toString() {
+      return name + " on the loop";
+    }
+  }
+
+  /**
+   * Makes a watch for an idle loop.
+   *
+   * @param nanos the time, as {@link System#nanoTime}
+   * @param processor returns for how many nanoseconds a thread has used a processor
+   * @param log takes a line for each hold, at most one a second
+   */
+  EventLoopWatchdog(LongSupplier nanos, ToLongFunction<Thread> processor, Consumer<String> log) {
+    this.nanos = nanos;
+    this.processor = processor;
+    this.log = log;
+    lastTick = nanos.getAsLong();
+    loggedAt = lastTick - LOG_INTERVAL_NANOS;
+  }
+
+  /** Returns a watch for the event loop of a real node. */
+  static EventLoopWatchdog ofProcess() {
+    ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+    boolean isKnown = threads.isThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled();
+    return new EventLoopWatchdog(
+        System::nanoTime,
+        thread -> isKnown ? threads.getThreadCpuTime(thread.getId()) : System.nanoTime(),
+        EventLog.TO_SLF4J);
+  }
+
+  /**
+   * Notes that a step begins. Called on the event loop.
+   *
+   * @param now the time
+   */
+  void begin(Step step, long now) {
+    if (loop == null) {
+      loop = Thread.currentThread();
+    }
+    holder.setRelease(step);
+    since.setRelease(now == IDLE ? 1 : now);
+  }
+
+  /** Notes which part of the step runs, to be named if it takes too long. */
+  void at(Object part) {
+    holder.setRelease(part);
+  }
+
+  /** Notes that the step has ended. */
+  void end() {
+    since.setRelease(IDLE);
+  }
+
+  /** Runs a handler, and notes its name if this is the event loop. */
+  void handler(String name, Runnable task) {
+    run(new Handling(name), task);
+  }
+
+  /** Runs a callback of a stage, and notes that if this is the event loop. */
+  void callback(Runnable task) {
+    run(CALLBACK, task);
+  }
+
+  private void run(Object part, Runnable task) {
+    if (Thread.currentThread() != loop) {
+      task.run();
+      return;
+    }
+    Object whole = holder.getPlain();
+    holder.setRelease(part);
+    try {
+      task.run();
+    } finally {
+      holder.setRelease(whole);
+    }
+  }
+
+  /** Looks at the loop. To be called every {@link #EVERY}, from any thread. */
+  synchronized void tick() {
+    long now = nanos.getAsLong();
+    boolean isLate = now - lastTick > EVERY.toNanos() + LATE_NANOS;
+    lastTick = now;
+    long began = since.getAcquire();
+    Thread thread = loop;
+    boolean isSeenAgain = began != IDLE && began == lastSeen;
+    lastSeen = isLate ? IDLE : began;
+    if (isLate || began == IDLE || thread == null) {
+      return;
+    }
+    if (!isSeenAgain) {
+      firstSeenAt = now;
+      workedBefore = processor.applyAsLong(thread);
+    } else if (now - began > LIMIT.toNanos() && (counted == began || !isStarved(thread, now))) {
+      held(began, now - began);
+    }
+  }
+
+  /**
+   * Returns whether the loop mostly waits for a processor. A thread that waits for a lock, or
+   * within a system call such as a disk access, is not starved.
+   */
+  private boolean isStarved(Thread thread, long now) {
+    long worked = processor.applyAsLong(thread) - workedBefore;
+    if (2 * worked >= now - firstSeenAt || thread.getState() != Thread.State.RUNNABLE) {
+      return false;
+    }
+    StackTraceElement[] frames = thread.getStackTrace();
+    return frames.length > 0 && !frames[0].isNativeMethod();
+  }
+
+  private void held(long began, long time) {
+    Object part = holder.getAcquire();
+    String what = describe(part);
+    if (counted != began) {
+      counted = began;
+      holds++;
+      lastHeldNanos = 0;
+      log(what, time);
+    }
+    if (time > lastHeldNanos) {
+      heldNanos += time - lastHeldNanos;
+      lastHeldNanos = time;
+    }
+    Hold known = worst;
+    if (known == null || known.began() == began || isOver(known) || known.nanos() < time) {
+      worst = new Hold(began, what, time);
+    }
+  }
+
+  private boolean isOver(Hold hold) {
+    return lastTick - hold.began() - hold.nanos() > REMEMBERED_NANOS;
+  }
+
+  private void log(String what, long time) {
+    if (lastTick - loggedAt < LOG_INTERVAL_NANOS) {
+      suppressed++;
+      return;
+    }
+    loggedAt = lastTick;
+    Event event = Event.of("loop-held").with("millis", millis(time)).with("by", what);
+    Optional<String> line = line();
+    if (line.isPresent()) {
+      event = event.with("line", line.get());
+    }
+    if (suppressed > 0) {
+      event = event.with("suppressed", suppressed);
+      suppressed = 0;
+    }
+    log.accept(EventLine.of(event));
+  }
+
+  private static String describe(Object part) {
+    return part instanceof Step step ? step.what() : part.toString();
+  }
+
+  /**
+   * Returns the line of code at which the loop is: the innermost of the application, else of
+   * Kringle.
+   */
+  private Optional<String> line() {
+    Thread thread = loop;
+    List<StackTraceElement> frames =
+        thread == null
+            ? List.of()
+            : Arrays.stream(thread.getStackTrace())
+                .filter(frame -> !LIBRARIES.matcher(frame.getClassName()).lookingAt())
+                .toList();
+    return frames.stream()
+        .filter(frame -> !frame.getClassName().startsWith("io.kringle."))
+        .findFirst()
+        .or(() -> frames.stream().findFirst())
+        .map(
+            frame ->
+                "%s.%s:%d"
+                    .formatted(frame.getClassName(), frame.getMethodName(), frame.getLineNumber()));
+  }
+
+  private static long millis(long nanos) {
+    return Duration.ofNanos(nanos).toMillis();
+  }
+
+  /**
+   * Describes the longest hold of the last minute, for the health of the node. May be called from
+   * any thread, also while the loop is held.
+   */
+  synchronized Optional<String> warning() {
+    Hold known = worst;
+    return known == null || isOver(known)
+        ? Optional.empty()
+        : Optional.of(
+            String.format(
+                Locale.ROOT,
+                "within the last minute the node's loop was held for %d ms by %s",
+                millis(known.nanos()),
+                known.what()));
+  }
+
+  /** Adds how often and how long the loop was held, and the longest hold of the last minute. */
+  synchronized void measure(MetricsSnapshot metrics) {
+    Hold known = worst;
+    metrics
+        .counter("loop.held", holds)
+        .counter("loop.held.seconds", Duration.ofNanos(heldNanos))
+        .gauge(
+            "loop.held.longest.seconds",
+            known == null || isOver(known) ? 0 : known.nanos() / NANOS_IN_A_SECOND);
+  }
+}

@@ -1,0 +1,89 @@
+package io.kringle.node.process;
+
+import java.lang.reflect.InvocationTargetException;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Threads for handlers: virtual threads where the JVM has them (JEP 444, JDK 21 and later), else
+ * threads that end after ten idle seconds. The byte code is that of Java 17, so the newer methods
+ * are found by reflection.
+ */
+final class HandlerThreads {
+  private static final Logger LOG = LoggerFactory.getLogger(HandlerThreads.class);
+  private static final long IDLE_SECONDS = 10;
+
+  private static final Optional<ThreadFactory> VIRTUAL = virtual();
+
+  private HandlerThreads() {}
+
+  /** Returns whether the JVM has virtual threads. */
+  static boolean areVirtual() {
+    return VIRTUAL.isPresent();
+  }
+
+  /** Returns an executor that runs each task at once on a thread of its own. */
+  static Executor start() {
+    return VIRTUAL.map(HandlerThreads::each).orElseGet(HandlerThreads::pooled);
+  }
+
+  private static Executor each(ThreadFactory factory) {
+    return task -> factory.newThread(task).start();
+  }
+
+  private static Executor pooled() {
+    return new ThreadPoolExecutor(
+        0,
+        Integer.MAX_VALUE,
+        IDLE_SECONDS,
+        TimeUnit.SECONDS,
+        new SynchronousQueue<>(),
+        task -> {
+          Thread thread = new Thread(task, "kringle-handler");
+          thread.setDaemon(true);
+          return thread;
+        });
+  }
+
+  /**
+   * Returns the application's executor, with threads of the node for tasks that it rejects. So no
+   * task is lost.
+   */
+  static Executor of(Executor application) {
+    Executor spare = start();
+    return task -> {
+      try {
+        application.execute(task);
+      } catch (RejectedExecutionException full) {
+        LOG.warn(
+            "the callback executor has rejected a task, which runs on a thread of the node", full);
+        spare.execute(task);
+      }
+    };
+  }
+
+  private static Optional<ThreadFactory> virtual() {
+    try {
+      Class<?> builder = Class.forName("java.lang.Thread$Builder$OfVirtual");
+      Object unnamed = Thread.class.getMethod("ofVirtual").invoke(null);
+      Object named =
+          builder
+              .getMethod("name", String.class, long.class)
+              .invoke(unnamed, "kringle-handler-", 1L);
+      return Optional.of((ThreadFactory) builder.getMethod("factory").invoke(named));
+    } catch (ClassNotFoundException
+        | NoSuchMethodException
+        | IllegalAccessException
+        | InvocationTargetException older) {
+      LOG.debug("no virtual threads here", older);
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,103 @@
+package io.kringle.node.process;
+
+import akka.actor.typed.ActorRef;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.Step;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Inbound;
+import io.kringle.ring.Message;
+import io.kringle.ring.OtherRing;
+import io.kringle.ring.Peer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * Collects what the transport reports in one turn of the event loop, and passes it to the node's
+ * actor in one message, in order. That saves most of the cost of the actor's mailbox. Used on the
+ * event loop only.
+ */
+final class InboundBatch implements Inbound {
+  private final CompletableFuture<ActorRef<Step>> node;
+  private final EventLoopWatchdog watch;
+  private List<Step> waiting = new ArrayList<>();
+
+  InboundBatch(CompletableFuture<ActorRef<Step>> node, EventLoopWatchdog watch) {
+    this.node = node;
+    this.watch = watch;
+  }
+
+  /** A message from a peer. */
+  private record Received(Peer from, Message message) implements Step {
+    @Override
+    public void run(ProtocolStack stack) {
+      stack.received(from, message);
+    }
+
+    @Override
+    public String what() {
+      return "a message " + message.getClass().getSimpleName();
+    }
+  }
+
+  @Override
+  public void received(Peer from, Message message) {
+    add(new Received(from, message));
+  }
+
+  @Override
+  public void unreachable(Peer peer, String reason) {
+    add(stack -> stack.unreachable(peer, reason));
+  }
+
+  @Override
+  public void contactFailed(Endpoint endpoint, String reason) {
+    add(stack -> stack.contactFailed(endpoint, reason));
+  }
+
+  @Override
+  public void contactRefused(Endpoint endpoint, String reason) {
+    add(stack -> stack.contactRefused(endpoint, reason));
+  }
+
+  @Override
+  public void otherRing(Endpoint endpoint, OtherRing ring, String reason) {
+    add(stack -> stack.otherRing(endpoint, ring, reason));
+  }
+
+  @Override
+  public void contactIsSelf(Endpoint endpoint) {
+    add(stack -> stack.contactIsSelf(endpoint));
+  }
+
+  @Override
+  public void cannotBeReached(Endpoint endpoint, boolean certain, String reason) {
+    add(stack -> stack.cannotBeReached(endpoint, certain, reason));
+  }
+
+  @Override
+  public void turnedAway(String remote, String reason) {
+    add(stack -> stack.turnedAway(remote, reason));
+  }
+
+  @Override
+  public void isDouble(String reason) {
+    add(stack -> stack.isDouble(reason));
+  }
+
+  private void add(Step step) {
+    waiting.add(step);
+    if (waiting.size() == 1) {
+      node.join().tell(this::enter);
+    }
+  }
+
+  private void enter(ProtocolStack stack) {
+    List<Step> entering = waiting;
+    waiting = new ArrayList<>();
+    for (Step step : entering) {
+      watch.at(step);
+      step.run(stack);
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package io.kringle.node.process;
+
+import io.kringle.Kringle;
+import io.kringle.KringleException;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.ring.Event;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.concurrent.TimeUnit;
+
+/** Logs the start and the end of a real node. Thread-safe. */
+final class LifecycleLog {
+  private final NodeConfig config;
+  private final long startNanos = System.nanoTime();
+
+  /** The id in the last start line; empty if the node never opened its ports. */
+  private volatile Optional<String> id = Optional.empty();
+
+  LifecycleLog(NodeConfig config) {
+    this.config = config;
+  }
+
+  void started(Kringle node, String securityMode) {
+    id = Optional.of(node.id());
+    Event event =
+        Event.of("node-started")
+            .with("node", node.id())
+            .with("version", version())
+            .with("at", node.endpoint())
+            .with("security", securityMode)
+            .with("http", node.httpEndpoint().orElse("-"))
+            .with("data", config.data().map(Object::toString).orElse("-"))
+            .with("durability", config.durability().name().toLowerCase(Locale.ROOT))
+            .with("java", Runtime.version())
+            .with("pid", ProcessHandle.current().pid());
+    EventLog.TO_SLF4J.accept(EventLine.of(event));
+  }
+
+  void ended(Optional<KringleException> failure) {
+    long seconds = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - startNanos);
+    id.map(
+            node ->
+                Event.of(failure.isPresent() ? "node-failed" : "node-stopped")
+                    .with("node", node)
+                    .with("uptime", seconds + "s"))
+        .map(
+            event ->
+                failure
+                    .map(cause -> event.with("reason", String.valueOf(cause.getMessage())))
+                    .orElse(event))
+        .map(EventLine::of)
+        .ifPresent(EventLog.TO_SLF4J);
+  }
+
+  private static String version() {
+    Properties build = new Properties();
+    try (InputStream in = LifecycleLog.class.getResourceAsStream("version.properties")) {
+      if (in != null) {
+        build.load(in);
+      }
+    } catch (IOException unreadable) {
+      throw new UncheckedIOException(unreadable);
+    }
+    return build.getProperty("version", "unknown");
+  }
+}

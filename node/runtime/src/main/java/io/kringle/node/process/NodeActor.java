@@ -1,0 +1,113 @@
+package io.kringle.node.process;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.javadsl.AbstractBehavior;
+import akka.actor.typed.javadsl.ActorContext;
+import akka.actor.typed.javadsl.Behaviors;
+import akka.actor.typed.javadsl.Receive;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.Step;
+import io.kringle.ring.World;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Hosts the stack of a node in an actor, which runs on the event loop of the node's sockets. Each
+ * message to the actor is one step. If a step throws, an invariant is broken: the stack runs no
+ * further step, and the actor ends.
+ */
+final class NodeActor extends AbstractBehavior<Step> {
+  private static final Logger LOG = LoggerFactory.getLogger(NodeActor.class);
+
+  private final ActorWorld world;
+  private final ProtocolStack stack;
+  private final EventLoopWatchdog watch;
+  private final BooleanSupplier over;
+  private final Consumer<Throwable> broken;
+
+  private NodeActor(
+      ActorContext<Step> context,
+      ActorWorld world,
+      ProtocolStack stack,
+      EventLoopWatchdog watch,
+      BooleanSupplier over,
+      Consumer<Throwable> broken) {
+    super(context);
+    this.watch = watch;
+    this.world = world;
+    this.stack = stack;
+    this.over = over;
+    this.broken = broken;
+  }
+
+  /**
+   * Makes the behaviour of a node.
+   *
+   * @param world makes the world for the actor's reference
+   * @param assemble makes the stack, within the actor
+   * @param watch notes what runs on the event loop
+   * @param over returns after each step whether it was the last
+   * @param broken takes the exception if a step throws; called once, on the event loop
+   */
+  static Behavior<Step> create(
+      Function<ActorRef<Step>, ActorWorld> world,
+      Function<World, ProtocolStack> assemble,
+      EventLoopWatchdog watch,
+      BooleanSupplier over,
+      Consumer<Throwable> broken) {
+    return Behaviors.setup(
+        context -> {
+          ActorWorld itsWorld = world.apply(context.getSelf());
+          return new NodeActor(context, itsWorld, assemble.apply(itsWorld), watch, over, broken);
+        });
+  }
+
+  /** Returns the message that ends the actor, after the messages that wait already. */
+  static Step end() {
+    return End.END;
+  }
+
+  @Override
+  public Receive<Step> createReceive() {
+    return newReceiveBuilder()
+        .onMessageEquals(End.END, this::onEnd)
+        .onMessage(Step.class, this::onStep)
+        .build();
+  }
+
+  private Behavior<Step> onEnd() {
+    world.close();
+    return Behaviors.stopped();
+  }
+
+  // Justification for catching everything: no invariant can be trusted after a throw, whatever was
+  // thrown.
+  @SuppressWarnings("IllegalCatch")
+  private Behavior<Step> onStep(Step step) {
+    watch.begin(step, world.beginStep());
+    try {
+      step.run(stack);
+      return over.getAsBoolean() ? onEnd() : this;
+    } catch (Throwable brokenInvariant) {
+      LOG.error("a step of the node failed; its state cannot be trusted any more", brokenInvariant);
+      world.close();
+      broken.accept(brokenInvariant);
+      return Behaviors.stopped();
+    } finally {
+      watch.end();
+    }
+  }
+
+  private enum End implements Step {
+    END;
+
+    @Override
+    public void run(ProtocolStack stack) {
+      throw new IllegalStateException("handled by the actor itself");
+    }
+  }
+}

@@ -1,0 +1,104 @@
+package io.kringle.node.process;
+
+import io.kringle.Kringle;
+import io.kringle.KringleBuilder;
+import io.kringle.KringleException;
+import io.kringle.node.LiveNode;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.config.NodeSettings;
+import io.kringle.node.spi.NodeFuture;
+import java.nio.file.Path;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+
+/** The {@link KringleBuilder} for nodes in this process. */
+public final class NodeBuilder implements KringleBuilder {
+  /** Settings that any other source overrides. */
+  private static final Map<String, String> DEFAULTS = Map.of("listen", "127.0.0.1:0", "http", "");
+
+  private final Map<String, Object> settings = new LinkedHashMap<>();
+
+  private Map<String, String> environment = Map.of();
+
+  private Optional<Path> file = Optional.empty();
+
+  private Optional<Executor> callbacks = Optional.empty();
+
+  private Consumer<Kringle> beforeJoin = node -> {};
+
+  @Override
+  public KringleBuilder set(String name, Object value) {
+    settings.put(name, value);
+    return this;
+  }
+
+  @Override
+  public KringleBuilder config(Path hocon) {
+    file = Optional.of(hocon);
+    return this;
+  }
+
+  @Override
+  public KringleBuilder environment(Map<String, String> variables) {
+    environment = Map.copyOf(variables);
+    return this;
+  }
+
+  @Override
+  public KringleBuilder callbackExecutor(Executor executor) {
+    callbacks = Optional.of(executor);
+    return this;
+  }
+
+  @Override
+  public KringleBuilder beforeJoin(Consumer<Kringle> setup) {
+    beforeJoin = beforeJoin.andThen(setup);
+    return this;
+  }
+
+  @Override
+  public CompletionStage<Kringle> start() {
+    return start(read().config(), callbacks, beforeJoin);
+  }
+
+  /** Checks first, so that a refused wait leaves no node running. */
+  @Override
+  public Kringle startAndWait() {
+    EventLoopThread.checkMayBlock();
+    return KringleBuilder.super.startAndWait();
+  }
+
+  @Override
+  public List<String> settings() {
+    return read().lines();
+  }
+
+  public NodeSettings read() {
+    return NodeSettings.read(
+        new NodeSettings.Sources("the builder", settings, environment, file, DEFAULTS));
+  }
+
+  /** Starts a node with settings that have been read already. */
+  public static CompletionStage<Kringle> start(NodeConfig config, Optional<Executor> callbacks) {
+    return start(config, callbacks, node -> {});
+  }
+
+  private static CompletionStage<Kringle> start(
+      NodeConfig config, Optional<Executor> callbacks, Consumer<Kringle> beforeJoin) {
+    try {
+      // Leaves the supervisor's thread, on which a callback that closes the node would deadlock.
+      return new LiveNode(config, new ProcessPlatform(config, callbacks))
+          .begin(beforeJoin)
+          .whenCompleteAsync((node, failure) -> {}, HandlerThreads.start());
+    } catch (KringleException refused) {
+      return new NodeFuture<Kringle>(EventLoopThread::checkMayBlock)
+          .follow(CompletableFuture.failedFuture(refused));
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.kringle.node.process;
+
+import akka.actor.typed.ActorRef;
+import akka.actor.typed.ActorSystem;
+import akka.actor.typed.Behavior;
+import akka.actor.typed.DispatcherSelector;
+import akka.actor.typed.javadsl.Behaviors;
+import com.typesafe.config.Config;
+import com.typesafe.config.ConfigFactory;
+import com.typesafe.config.ConfigValueFactory;
+import io.kringle.node.spi.Step;
+import io.netty.channel.EventLoop;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.epoll.Epoll;
+import io.netty.channel.epoll.EpollEventLoopGroup;
+import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * The threads of one node in this process: an event loop with one thread, and an actor system. The
+ * actor of the node runs on the event loop.
+ */
+final class NodeRuntime {
+  private static final AtomicInteger NUMBERS = new AtomicInteger();
+
+  private final String name = "kringle-" + NUMBERS.incrementAndGet();
+  private final AtomicInteger actors = new AtomicInteger();
+  private final EventLoopGroup group;
+  private final ActorSystem<Void> system;
+  private final EventLoopWatchdog watch = EventLoopWatchdog.ofProcess();
+
+  /** Looks at the loop from outside. */
+  private final ScheduledExecutorService watcher =
+      Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("kringle-watch", true));
+
+  NodeRuntime() {
+    ThreadFactory threads = EventLoopThread.factory(name);
+    group =
+        Epoll.isAvailable()
+            ? new EpollEventLoopGroup(1, threads)
+            : new NioEventLoopGroup(1, threads);
+    LoopExecutor.offer(name, group.next());
+    Config config =
+        ConfigFactory.parseResources(NodeRuntime.class.getClassLoader(), "kringle-akka.conf")
+            .withValue("kringle-loop.loop", ConfigValueFactory.fromAnyRef(name))
+            .withFallback(ConfigFactory.defaultReference(NodeRuntime.class.getClassLoader()))
+            .resolve();
+    system = ActorSystem.create(Behaviors.empty(), name, config);
+    long every = EventLoopWatchdog.EVERY.toNanos();
+    var unused = watcher.scheduleAtFixedRate(watch::tick, every, every, TimeUnit.NANOSECONDS);
+  }
+
+  /** Returns the watch that notices what blocks the event loop. */
+  EventLoopWatchdog watch() {
+    return watch;
+  }
+
+  /** Returns the event loop, which the node's sockets and its actor share. */
+  EventLoop loop() {
+    return group.next();
+  }
+
+  /** Starts a node's actor on the event loop. */
+  ActorRef<Step> spawn(Behavior<Step> node) {
+    return system.systemActorOf(
+        node, "node-" + actors.incrementAndGet(), DispatcherSelector.fromConfig("kringle-loop"));
+  }
+
+  /** Stops the actor system, then the event loop. */
+  CompletionStage<Void> stop() {
+    watcher.shutdownNow();
+    system.terminate();
+    return system
+        .getWhenTerminated()
+        .thenCompose(
+            done -> {
+              LoopExecutor.withdraw(name);
+              CompletableFuture<Void> ended = new CompletableFuture<>();
+              group
+                  .shutdownGracefully(0, 1, TimeUnit.SECONDS)
+                  .addListener(ignored -> ended.complete(null));
+              return ended;
+            });
+  }
+}

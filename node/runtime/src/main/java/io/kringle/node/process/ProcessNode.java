@@ -1,0 +1,531 @@
+package io.kringle.node.process;
+
+import akka.actor.typed.ActorRef;
+import io.kringle.KringleException;
+import io.kringle.node.NodeStack;
+import io.kringle.node.Schemas;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.config.StackConfig;
+import io.kringle.node.files.DamagedRecords;
+import io.kringle.node.files.DataDirectory;
+import io.kringle.node.files.Identity;
+import io.kringle.node.files.NodeSecurity;
+import io.kringle.node.files.PeersFile;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.Mailbox;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.Step;
+import io.kringle.replication.ArcStorage;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
+import io.kringle.ring.RingListener;
+import io.kringle.ring.identity.Revocation;
+import io.kringle.ring.membership.RememberedPeers;
+import io.kringle.ring.tcp.RingIdSource;
+import io.kringle.ring.tcp.TcpConfig;
+import io.kringle.ring.tcp.TcpIdentity;
+import io.kringle.ring.tcp.TcpTransport;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.storage.DamagedStorageException;
+import io.kringle.storage.RocksStorage;
+import io.kringle.storage.StorageOptions;
+import io.netty.util.concurrent.ScheduledFuture;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A real instance of a node: TCP, a storage engine, and the stack between them. Fields that are not
+ * final are used on the event loop only.
+ */
+final class ProcessNode implements NodeInstance {
+  private static final Duration CLOSE_WITHIN = Duration.ofSeconds(5);
+  private static final Duration CONCURRENCY = Duration.ofMillis(1);
+  private static final long PEERS_SAVED_INTERVAL_MILLIS = 1_000;
+  private static final long FILES_CLOSED_INTERVAL_MILLIS = 10_000;
+
+  /** A revocation is to hold in the whole ring within ten seconds. */
+  private static final long SECURITY_READ_INTERVAL_MILLIS = 2_000;
+
+  private final NodeConfig config;
+  private final NodeSecurity security;
+  private final NodeRuntime runtime;
+  private final Optional<DataDirectory> data;
+  private final Optional<PeersFile> peersFile;
+  private final Optional<Endpoint> endpointBefore;
+  private final Executor disk;
+  private final Consumer<Throwable> broken;
+  private final RememberedPeers remembered;
+  private final KryoCodec codec = new KryoCodec(Schemas.all());
+  private final CompletableFuture<ActorRef<Step>> node = new CompletableFuture<>();
+  private final ArcStorage storage;
+  private final TcpTransport transport;
+  private final CompletableFuture<Void> ringGivenUp = new CompletableFuture<>();
+  private final CompletableFuture<String> outdated = new CompletableFuture<>();
+  private final List<ScheduledFuture<?>> chores;
+  private Optional<Id> ringId;
+  private @Nullable NodeStack stack;
+  private @Nullable RingChoice choice;
+
+  /** Whether this instance has given up its ring, and runs no further step. */
+  private boolean retired;
+
+  private long savedPeers;
+
+  /**
+   * Opens the storage, then the socket.
+   *
+   * @param listen the address; the port is that of the earlier instance, if there was one
+   * @param security the node's identity towards its peers
+   * @param disk writes small files, one after the other
+   */
+  ProcessNode(
+      NodeConfig config,
+      Endpoint listen,
+      Identity identity,
+      NodeSecurity security,
+      NodeRuntime runtime,
+      Optional<DataDirectory> data,
+      Executor disk,
+      Consumer<Throwable> broken) {
+    this.config = config;
+    this.security = security;
+    this.runtime = runtime;
+    this.data = data;
+    this.disk = disk;
+    this.broken = broken;
+    config.advertise().ifPresent(ProcessNode::requireKnownHost);
+    ringId = identity.ringId();
+    peersFile = data.map(directory -> new PeersFile(directory.peers()));
+    remembered = peersFile.map(PeersFile::load).orElseGet(RememberedPeers::new);
+    savedPeers = remembered.version();
+    endpointBefore = data.flatMap(DataDirectory::endpointBefore);
+    storage = openRecords();
+    transport =
+        bind(
+            listen,
+            new TcpIdentity(
+                identity.id(),
+                identity.incarnation(),
+                config.advertise(),
+                security.identification()));
+    chores =
+        List.of(
+            every(PEERS_SAVED_INTERVAL_MILLIS, () -> inStep(this::savePeers)),
+            every(
+                FILES_CLOSED_INTERVAL_MILLIS,
+                () -> data.ifPresent(kept -> disk.execute(kept::closeNewFiles))),
+            every(SECURITY_READ_INTERVAL_MILLIS, () -> disk.execute(this::refreshSecurity)));
+  }
+
+  private ScheduledFuture<?> every(long millis, Runnable chore) {
+    return runtime.loop().scheduleAtFixedRate(chore, 0, millis, TimeUnit.MILLISECONDS);
+  }
+
+  /** Passes on to the ring what an operator has revoked. */
+  private void refreshSecurity() {
+    List<Revocation> fresh = security.refresh();
+    if (!fresh.isEmpty()) {
+      runtime.loop().execute(() -> transport.revoked(fresh));
+    }
+  }
+
+  private ArcStorage openRecords() {
+    try {
+      return config.storageProvider().open(data.map(this::placeOfRecords), storageOptions());
+    } catch (DamagedStorageException damage) {
+      return openDamaged(data.orElseThrow(), damage);
+    } catch (IOException unreadable) {
+      throw ApiFailures.cannotStart(String.valueOf(unreadable.getMessage()), unreadable);
+    }
+  }
+
+  private Path placeOfRecords(DataDirectory directory) {
+    return config.remembersRecords() ? directory.records() : directory.scratch();
+  }
+
+  private StorageOptions storageOptions() {
+    return new StorageOptions(
+        config.durability(),
+        config.storage().reserveBytes(),
+        (long) (Runtime.getRuntime().maxMemory() * config.storage().memoryShare()),
+        config.storage().rocksdb(),
+        this::inStep);
+  }
+
+  private ArcStorage openDamaged(DataDirectory directory, DamagedStorageException damage) {
+    try {
+      return damaged(directory).open(damage, storageOptions());
+    } catch (IOException unreadable) {
+      throw ApiFailures.cannotStart(String.valueOf(unreadable.getMessage()), unreadable);
+    }
+  }
+
+  private DamagedRecords damaged(DataDirectory directory) {
+    return new DamagedRecords(config, codec, directory, !remembered.snapshot().isEmpty());
+  }
+
+  private TcpConfig tcp(Endpoint listen) {
+    NodeConfig.Transport settings = config.transport();
+    return new TcpConfig(
+        listen, settings.limits(Runtime.getRuntime().maxMemory()), settings.timeouts());
+  }
+
+  /**
+   * Refuses an advertised name that this machine does not know, as other nodes will probably not
+   * know it either.
+   */
+  private static void requireKnownHost(Endpoint advertised) {
+    try {
+      InetAddress.getByName(advertised.host());
+    } catch (UnknownHostException unknown) {
+      throw ApiFailures.cannotStart(
+          "kringle.advertise has "
+              + advertised
+              + ", a host that this machine does not know: "
+              + unknown.getMessage(),
+          unknown);
+    }
+  }
+
+  /**
+   * Opens the socket and starts the actor in one turn of the event loop, so that the actor exists
+   * before the first message.
+   */
+  private TcpTransport bind(Endpoint listen, TcpIdentity identity) {
+    CompletionStage<TcpTransport> bound =
+        TcpTransport.bind(
+            runtime.loop(),
+            tcp(listen),
+            identity,
+            new RingIdSource() {
+              @Override
+              public Optional<Id> ringId() {
+                return ringIdNow();
+              }
+
+              @Override
+              public boolean isOnItsWay() {
+                NodeStack present = stack;
+                return present == null || !present.ring().isActive();
+              }
+
+              @Override
+              public boolean isProvisional() {
+                RingChoice present = choice;
+                return present != null && present.isProvisional();
+              }
+            },
+            codec,
+            new InboundBatch(node, runtime.watch()));
+    try {
+      return bound.thenApply(this::spawn).toCompletableFuture().join();
+    } catch (CompletionException failed) {
+      storage.close();
+      Throwable cause = failed.getCause() == null ? failed : failed.getCause();
+      throw ApiFailures.cannotStart(
+          "cannot listen on " + listen + ": " + cause.getMessage(), failed);
+    }
+  }
+
+  private TcpTransport spawn(TcpTransport bound) {
+    ActorWorld.Links links =
+        new ActorWorld.Links() {
+          @Override
+          public boolean send(Peer to, Message message) {
+            return bound.send(to, message);
+          }
+
+          @Override
+          public void contact(Endpoint to, Message message) {
+            bound.contact(to, message);
+          }
+        };
+    node.complete(
+        runtime.spawn(
+            NodeActor.create(
+                self ->
+                    new ActorWorld(
+                        self,
+                        runtime.loop(),
+                        new SplittableRandom(new SecureRandom().nextLong()),
+                        links),
+                world -> {
+                  NodeStack made =
+                      new NodeStack(
+                          world, codec, bound.self(), layers(bound.self()), storage, remembered);
+                  made.alsoMeasure(metrics -> TransportMetrics.add(bound.stats(), metrics));
+                  made.alsoMeasure(this::addSyncs);
+                  RingChoice choosing = new RingChoice(made, config, this::retire);
+                  made.ring().listen(choosing);
+                  made.ring().listen(new PeerRecorder(bound));
+                  choice = choosing;
+                  made.onOutdated(outdated::complete);
+                  bound.keep(made::companions);
+                  stack = made;
+                  return made;
+                },
+                runtime.watch(),
+                () -> retired,
+                broken)));
+    return bound;
+  }
+
+  private void addSyncs(MetricsSnapshot metrics) {
+    if (storage instanceof RocksStorage onDisk) {
+      metrics.counter("storage.syncs", onDisk.syncs());
+    }
+  }
+
+  private Optional<Id> ringIdNow() {
+    NodeStack present = stack;
+    return present == null ? ringId : present.ringId().or(() -> ringId);
+  }
+
+  private void retire() {
+    retired = true;
+    ringGivenUp.complete(null);
+  }
+
+  private void inStep(Runnable task) {
+    node.join().tell(ignored -> task.run());
+  }
+
+  private void savePeers() {
+    peersFile.ifPresent(
+        file -> {
+          if (remembered.version() != savedPeers) {
+            savedPeers = remembered.version();
+            List<RememberedPeers.Remembered> snapshot = remembered.snapshot();
+            disk.execute(() -> file.save(snapshot));
+          }
+        });
+  }
+
+  /** Returns the port at which this instance listens. */
+  int listeningPort() {
+    return transport.listening().port();
+  }
+
+  @Override
+  public Peer self() {
+    return transport.self();
+  }
+
+  @Override
+  public Mailbox mailbox() {
+    return node.join()::tell;
+  }
+
+  @Override
+  public CompletionStage<Id> enter() {
+    Optional<Id> known = isAloneWithoutMemory() ? Optional.empty() : ringId;
+    CompletionStage<Id> entered;
+    if (known.isPresent()) {
+      lookBack();
+      entered = ask((target, done) -> target.resume(known.get(), config.seeds(), done));
+    } else if (config.seeds().isEmpty()) {
+      entered = create();
+    } else if (config.expect() > 0) {
+      Id fresh = Id.random(new SecureRandom());
+      entered = ask((target, done) -> target.found(fresh, config.seeds(), config.expect(), done));
+    } else {
+      entered = ask((target, done) -> target.join(config.seeds(), done));
+      entered =
+          config.mayStartRing()
+              ? entered.handle(this::orCreate).thenCompose(Function.identity())
+              : entered;
+    }
+    return entered.thenApplyAsync(this::remember, disk);
+  }
+
+  /**
+   * Returns whether the ring of the earlier instance is gone: this node was alone in it, and has no
+   * records of it. There is no ring to return to, and no node to ask.
+   */
+  private boolean isAloneWithoutMemory() {
+    return !config.remembersRecords()
+        && knowsNoOther()
+        && data.filter(DataDirectory::holdsRecords).isEmpty();
+  }
+
+  /**
+   * Returns how the layers of this instance behave. There may be no other node to look for: if this
+   * one has never met any, and no copy of it runs where it was before, as it has that address.
+   */
+  private StackConfig layers(Peer self) {
+    StackConfig layers = StackConfig.of(config).withDefence(security.defence(self));
+    boolean isWhereItWas = endpointBefore.filter(self.endpoint()::equals).isPresent();
+    return isWhereItWas && knowsNoOther() ? layers.withResumeAlone(CONCURRENCY) : layers;
+  }
+
+  private boolean knowsNoOther() {
+    return config.seeds().isEmpty() && remembered.snapshot().isEmpty();
+  }
+
+  /**
+   * Starts a ring if no seed answered. A node that a ring refused must not start another one beside
+   * it.
+   */
+  private CompletionStage<Id> orCreate(@Nullable Id joined, @Nullable Throwable failure) {
+    if (failure == null && joined != null) {
+      return CompletableFuture.completedFuture(joined);
+    }
+    boolean wasRefused =
+        failure != null
+            && failure.getCause() instanceof KringleException known
+            && known.kind() == KringleException.Kind.REFUSED;
+    return wasRefused ? CompletableFuture.failedFuture(failure) : create();
+  }
+
+  private CompletionStage<Id> create() {
+    Id fresh = Id.random(new SecureRandom());
+    return ask((target, done) -> target.create(fresh, config.seeds(), done));
+  }
+
+  /**
+   * Looks for another node with this identity at the earlier address. If there is one, this node
+   * runs on a copy of its directory.
+   */
+  private void lookBack() {
+    endpointBefore
+        .filter(before -> !before.equals(self().endpoint()))
+        .ifPresent(before -> inStep(() -> transport.lookBack(before)));
+  }
+
+  private Id remember(Id ring) {
+    data.ifPresent(
+        directory -> {
+          directory.joinedRing(ring);
+          directory.servesAt(self().endpoint());
+        });
+    return ring;
+  }
+
+  private CompletionStage<Id> ask(BiConsumer<ProtocolStack, Consumer<Result<Id>>> request) {
+    CompletableFuture<Id> answer = new CompletableFuture<>();
+    node.join().tell(target -> request.accept(target, result -> entered(answer, result)));
+    return answer;
+  }
+
+  /**
+   * Stores the peers before the id of the ring: a node that knows its ring must also know a way
+   * back.
+   */
+  private void entered(CompletableFuture<Id> answer, Result<Id> result) {
+    savePeers();
+    complete(answer, result);
+  }
+
+  private static void complete(CompletableFuture<Id> answer, Result<Id> result) {
+    if (result instanceof Result.Ok<Id> ok) {
+      answer.complete(ok.value());
+    } else if (result instanceof Result.Failed<Id> failed) {
+      Failure failure = failed.failure();
+      answer.completeExceptionally(
+          ApiFailures.cannotStart(failure.message(), ApiFailures.of(failure)));
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> ringGivenUp() {
+    return ringGivenUp;
+  }
+
+  @Override
+  public CompletionStage<String> outdated() {
+    return outdated;
+  }
+
+  @Override
+  public void becomeNewMember(String reason) {
+    data.ifPresent(directory -> directory.becomeNewMember(reason, new SecureRandom()));
+  }
+
+  @Override
+  public boolean giveUpDamaged(String reason) {
+    boolean isReplaceable =
+        config.remembersRecords() && data.filter(this::isKeptByOthers).isPresent();
+    if (isReplaceable) {
+      becomeNewMember(reason);
+    }
+    return isReplaceable;
+  }
+
+  private boolean isKeptByOthers(DataDirectory directory) {
+    return damaged(directory).areKeptByOthers();
+  }
+
+  @Override
+  public void forgetRing() {
+    data.ifPresent(DataDirectory::leftRing);
+  }
+
+  @Override
+  public void leftForGood() {
+    data.ifPresent(directory -> directory.leftForGood(new SecureRandom().nextLong()));
+  }
+
+  /**
+   * Stores the peers that the ring reports, and notifies the transport when the node has joined.
+   */
+  private final class PeerRecorder implements RingListener {
+    private final TcpTransport bound;
+
+    PeerRecorder(TcpTransport bound) {
+      this.bound = bound;
+    }
+
+    @Override
+    public void joined() {
+      bound.enteredRing();
+    }
+
+    /** Ends this instance. Later ones learn the same when they join, and end as well. */
+    @Override
+    public void isDouble(String reason) {
+      broken.accept(ApiFailures.cannotStart(reason));
+    }
+
+    /**
+     * Stores the peer at once: a node that started its ring must not return as if it had been alone
+     * in it.
+     */
+    @Override
+    public void arrived(Peer peer) {
+      inStep(ProcessNode.this::savePeers);
+    }
+  }
+
+  @Override
+  public void close() {
+    chores.forEach(chore -> chore.cancel(false));
+    inStep(this::savePeers);
+    node.join().tell(NodeActor.end());
+    CompletableFuture.supplyAsync(transport::close, runtime.loop())
+        .thenCompose(Function.identity())
+        .completeOnTimeout(null, CLOSE_WITHIN.toMillis(), TimeUnit.MILLISECONDS)
+        .join();
+    CompletableFuture.runAsync(storage::close, runtime.loop()).join();
+  }
+}

@@ -1,0 +1,121 @@
+package io.kringle.node.process;
+
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.files.DataDirectory;
+import io.kringle.node.files.Identity;
+import io.kringle.node.files.NodeSecurity;
+import io.kringle.node.files.RecordsLostException;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Starts the instances of a real node, one after the other. They share the data directory and the
+ * port. A node that keeps no records when it stops gets a new incarnation each time: it has
+ * forgotten its votes, and log entries that a majority relies on.
+ */
+final class ProcessNodeFactory implements NodeInstance.Factory {
+  private final NodeConfig config;
+  private final NodeRuntime runtime;
+  private final SecureRandom random = new SecureRandom();
+  private final Id drawnId;
+
+  /** Read at the first start: files that cannot be used are a reason not to start. */
+  private volatile @Nullable NodeSecurity security;
+
+  private final ExecutorService disk =
+      Executors.newSingleThreadExecutor(
+          task -> {
+            Thread thread = new Thread(task, "kringle-disk");
+            thread.setDaemon(true);
+            return thread;
+          });
+  private Endpoint listen;
+  private @Nullable DataDirectory directory;
+
+  ProcessNodeFactory(NodeConfig config, NodeRuntime runtime) {
+    this.config = config;
+    this.runtime = runtime;
+    listen = config.listen();
+    drawnId = config.id().orElseGet(() -> Id.random(random));
+  }
+
+  /** The security warnings for the health of the node. */
+  List<String> warnings() {
+    NodeSecurity present = security;
+    return present == null ? List.of() : present.warnings();
+  }
+
+  /** Returns the effective value of {@code kringle.security.mode}. */
+  String securityMode() {
+    return security().mode().name().toLowerCase(Locale.ROOT);
+  }
+
+  private NodeSecurity security() {
+    NodeSecurity present = security;
+    if (present == null) {
+      present = new NodeSecurity(config);
+      security = present;
+    }
+    return present;
+  }
+
+  @Override
+  public NodeInstance begin(Consumer<Throwable> broken) {
+    Optional<DataDirectory> data = config.data().map(path -> open());
+    try {
+      return begin(data, broken);
+    } catch (RecordsLostException lost) {
+      data.orElseThrow().becomeNewMember(String.valueOf(lost.getMessage()), random);
+      return begin(data, broken);
+    }
+  }
+
+  private NodeInstance begin(Optional<DataDirectory> data, Consumer<Throwable> broken) {
+    Identity identity =
+        data.map(DataDirectory::identity)
+            .map(kept -> config.remembersRecords() ? kept : kept.withIncarnation(random.nextLong()))
+            .orElseGet(
+                () ->
+                    new Identity(
+                        security().idWithoutData(drawnId), random.nextLong(), Optional.empty()));
+    ProcessNode instance =
+        new ProcessNode(config, listen, identity, security(), runtime, data, disk, broken);
+    listen = new Endpoint(listen.host(), instance.listeningPort());
+    return instance;
+  }
+
+  private DataDirectory open() {
+    DataDirectory present = directory;
+    if (present == null) {
+      present = DataDirectory.open(config.data().orElseThrow(), config.id(), random);
+      directory = present;
+      security().settleId(present);
+    }
+    return present;
+  }
+
+  /** Closes the data directory, after the last instance. */
+  CompletionStage<Void> close() {
+    CompletionStage<Void> closed =
+        CompletableFuture.runAsync(
+            () -> {
+              DataDirectory present = directory;
+              if (present != null) {
+                present.close();
+              }
+            },
+            disk);
+    disk.shutdown();
+    return closed;
+  }
+}

@@ -1,0 +1,242 @@
+package io.kringle.node.process;
+
+import io.kringle.Health;
+import io.kringle.Kringle;
+import io.kringle.KringleClock;
+import io.kringle.KringleException;
+import io.kringle.Registration;
+import io.kringle.node.Frontends;
+import io.kringle.node.HandlerFailureLog;
+import io.kringle.node.HealthCheck;
+import io.kringle.node.InlineHandlers;
+import io.kringle.node.Platform;
+import io.kringle.node.Supervisor;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.Mailbox;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.ring.Endpoint;
+import io.kringle.spi.Frontend;
+import io.kringle.spi.FrontendContext;
+import io.kringle.spi.HttpSettings;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.jvm.JvmGcMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmMemoryMetrics;
+import io.micrometer.core.instrument.binder.jvm.JvmThreadMetrics;
+import io.micrometer.core.instrument.binder.system.FileDescriptorMetrics;
+import io.micrometer.core.instrument.binder.system.ProcessorMetrics;
+import io.micrometer.core.instrument.binder.system.UptimeMetrics;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The platform of a real node: an event loop, sockets and files. */
+final class ProcessPlatform implements Platform {
+  /** After this time without an answer, the event loop counts as blocked. */
+  private static final Duration STUCK = Duration.ofSeconds(1);
+
+  private final NodeConfig config;
+  private final NodeRuntime runtime = new NodeRuntime();
+  private final HandlerFailureLog failures = new HandlerFailureLog(System::nanoTime);
+  private final Executor callbacks;
+  private final Supplier<HandlerPool> newPool;
+  private final List<HandlerPool> pools = new CopyOnWriteArrayList<>();
+  private final KringleClock clock;
+  private final ProcessNodeFactory instances;
+  private final LifecycleLog lifecycle;
+
+  /** Counts garbage collections until the node ends. */
+  private final JvmGcMetrics collections = new JvmGcMetrics();
+
+  /**
+   * Makes a platform.
+   *
+   * @param application the application's executor for stages and handlers; empty to use the event
+   *     loop and threads of the node
+   */
+  ProcessPlatform(NodeConfig config, Optional<Executor> application) {
+    this.config = config;
+    lifecycle = new LifecycleLog(config);
+    Optional<Executor> given = application.map(HandlerThreads::of);
+    callbacks = given.orElse(runtime.watch()::callback);
+    int max =
+        HandlerThreads.areVirtual()
+            ? config.handlers().virtualThreads()
+            : config.handlers().threads();
+    Executor threads = given.orElseGet(HandlerThreads::start);
+    newPool =
+        () ->
+            new HandlerPool(
+                max, threads, this::onLoopAfter, new InlineHandlers(this::runOnLoop, failures));
+    clock = new LoopClock(handlers().inOrder("a task of the clock"));
+    instances = new ProcessNodeFactory(config, runtime);
+  }
+
+  // Justification for catching everything: a failure of the application's code, even an Error, must
+  // not end the node.
+  @SuppressWarnings("IllegalCatch")
+  private void runOnLoop(String handler, Runnable call) {
+    try {
+      runtime.watch().handler(handler, call);
+    } catch (Throwable mistake) {
+      failures.report(handler, mistake);
+    }
+  }
+
+  private void onLoopAfter(Duration delay, Runnable task) {
+    if (!runtime.loop().isShuttingDown()) {
+      var unused = runtime.loop().schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  @Override
+  public Executor loop() {
+    return runtime.loop();
+  }
+
+  @Override
+  public Executor callbacks() {
+    return callbacks;
+  }
+
+  @Override
+  public Handlers handlers() {
+    HandlerPool pool = newPool.get();
+    pools.add(pool);
+    return pool;
+  }
+
+  @Override
+  public CompletionStage<Void> quiesce(CompletionStage<Void> work) {
+    Duration timeout = config.stopTimeout().dividedBy(2);
+    Stream<CompletableFuture<Void>> quiet =
+        pools.stream().map(pool -> pool.quiesce(timeout).toCompletableFuture());
+    CompletableFuture<Void> idle =
+        work.toCompletableFuture()
+            .copy()
+            .completeOnTimeout(null, timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return CompletableFuture.allOf(
+        Stream.concat(quiet, Stream.of(idle)).toArray(CompletableFuture<?>[]::new));
+  }
+
+  @Override
+  public void bind(MeterRegistry registry) {
+    new JvmMemoryMetrics().bindTo(registry);
+    new JvmThreadMetrics().bindTo(registry);
+    new ProcessorMetrics().bindTo(registry);
+    new UptimeMetrics().bindTo(registry);
+    new FileDescriptorMetrics().bindTo(registry);
+    collections.bindTo(registry);
+  }
+
+  @Override
+  public void measure(MetricsSnapshot metrics) {
+    metrics
+        .gauge("handlers.running", pools.stream().mapToInt(HandlerPool::running).sum())
+        .gauge("handlers.waiting", pools.stream().mapToInt(HandlerPool::waiting).sum());
+    runtime.watch().measure(metrics);
+  }
+
+  @Override
+  public CompletionStage<Health> health(CompletionStage<Health> ofTheLayers) {
+    CompletableFuture<Health> stuck = new CompletableFuture<>();
+    stuck.completeOnTimeout(
+        HealthCheck.dead("the node has not answered for " + STUCK.toMillis() + " ms"),
+        STUCK.toNanos(),
+        TimeUnit.NANOSECONDS);
+    return ofTheLayers
+        .applyToEither(stuck, health -> health)
+        .thenApply(
+            health -> HealthCheck.warned(health, runtime.watch().warning().stream().toList()))
+        .thenApply(health -> HealthCheck.warned(health, instances.warnings()));
+  }
+
+  @Override
+  public KringleClock loopClock() {
+    return new LoopClock(Runnable::run);
+  }
+
+  @Override
+  public KringleClock clock() {
+    return clock;
+  }
+
+  @Override
+  public Supervisor supervisor(CallQueue calls, Consumer<Mailbox> begun, Runnable restarted) {
+    return new RestartingSupervisor(config, instances, calls, begun, restarted);
+  }
+
+  @Override
+  public Map<String, Frontend.Server> startFrontends(Kringle node) {
+    return Frontends.start(
+        new FrontendContext(node, config.data(), config.http().map(this::httpSettings)));
+  }
+
+  private HttpSettings httpSettings(Endpoint at) {
+    List<String> names = new ArrayList<>();
+    names.add(at.host());
+    config.advertise().map(Endpoint::host).ifPresent(names::add);
+    return new HttpSettings(
+        at.host(),
+        at.port(),
+        names,
+        config.requestLimits().maxValueBytes(),
+        config.requestLimits().timeout(),
+        config.gateway());
+  }
+
+  @Override
+  public void checkMayBlock() {
+    EventLoopThread.checkMayBlock();
+  }
+
+  @Override
+  public void started(Kringle node) {
+    lifecycle.started(node, instances.securityMode());
+  }
+
+  @Override
+  public void ended(Optional<KringleException> failure) {
+    lifecycle.ended(failure);
+  }
+
+  @Override
+  public CompletionStage<Void> release() {
+    pools.forEach(HandlerPool::interrupt);
+    collections.close();
+    return runtime.stop().thenCompose(stopped -> instances.close());
+  }
+
+  /** The system clock. Tasks run as handlers, one after the other. */
+  private final class LoopClock implements KringleClock {
+    private final Executor tasks;
+
+    LoopClock(Executor tasks) {
+      this.tasks = tasks;
+    }
+
+    @Override
+    public long nanos() {
+      return System.nanoTime();
+    }
+
+    @Override
+    public Registration after(Duration delay, Runnable task) {
+      Future<?> scheduled =
+          runtime.loop().schedule(() -> tasks.execute(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+      return () -> scheduled.cancel(false);
+    }
+  }
+}

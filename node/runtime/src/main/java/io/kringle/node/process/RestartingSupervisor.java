@@ -1,0 +1,330 @@
+package io.kringle.node.process;
+
+import io.kringle.DurationText;
+import io.kringle.KringleException;
+import io.kringle.node.Supervisor;
+import io.kringle.node.config.NodeConfig;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Mailbox;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.storage.DamagedStorageException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The supervisor of a real node. When a step throws, it closes the instance and starts a new one,
+ * up to {@code kringle.restarts} times within {@code kringle.restart-window}. The new instance
+ * shares nothing with the old one but the files. The supervisor has a thread of its own, on which
+ * it may block.
+ */
+final class RestartingSupervisor implements Supervisor {
+  private static final Logger LOG = LoggerFactory.getLogger(RestartingSupervisor.class);
+
+  /** The ring gives up joining by itself, and says why. The supervisor gives up this much later. */
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
+  private final NodeConfig config;
+  private final NodeInstance.Factory factory;
+  private final CallQueue calls;
+  private final Consumer<Mailbox> begun;
+  private final Runnable restarted;
+  private final Deque<Long> restarts = new ArrayDeque<>();
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(
+          task -> {
+            Thread own = new Thread(task, "kringle-supervisor");
+            own.setDaemon(true);
+            return own;
+          });
+  private volatile @Nullable NodeInstance current;
+  private boolean stopping;
+
+  /**
+   * Makes a supervisor without an instance.
+   *
+   * @param begun gets the mailbox of each instance before anything else is sent there
+   * @param restarted runs when a later instance has joined the ring
+   */
+  RestartingSupervisor(
+      NodeConfig config,
+      NodeInstance.Factory factory,
+      CallQueue calls,
+      Consumer<Mailbox> begun,
+      Runnable restarted) {
+    this.config = config;
+    this.factory = factory;
+    this.calls = calls;
+    this.begun = begun;
+    this.restarted = restarted;
+  }
+
+  @Override
+  public CompletionStage<NodeInstance> start() {
+    return CompletableFuture.supplyAsync(this::startInstance, thread);
+  }
+
+  @Override
+  public CompletionStage<Void> stop() {
+    return endBy(this::stopInOrder);
+  }
+
+  @Override
+  public CompletionStage<Void> endLeft() {
+    return endBy(this::closeForGood);
+  }
+
+  /** Runs the last task of the supervisor; a later one is dropped. */
+  private synchronized CompletionStage<Void> endBy(Runnable last) {
+    onOwnThread(last);
+    thread.shutdown();
+    return ended;
+  }
+
+  @Override
+  public CompletionStage<Void> ended() {
+    return ended;
+  }
+
+  @Override
+  public Peer self() {
+    return instance().self();
+  }
+
+  @Override
+  public Mailbox mailbox() {
+    return instance().mailbox();
+  }
+
+  private NodeInstance instance() {
+    NodeInstance present = current;
+    if (present == null) {
+      throw new IllegalStateException("the node was not started");
+    }
+    return present;
+  }
+
+  private NodeInstance startInstance() {
+    CompletableFuture<Id> joined = new CompletableFuture<>();
+    NodeInstance instance = factory.begin(thrown -> stepFailed(thrown, joined));
+    current = instance;
+    try {
+      begun.accept(instance.mailbox());
+      calls.connect(instance.mailbox());
+      instance.enter().whenComplete((ringId, failure) -> finish(joined, ringId, failure));
+      Duration timeout = config.startTimeout().plus(GRACE);
+      await(joined, timeout, "joining took longer than " + timeout.toSeconds() + " s");
+      var unusedChange =
+          instance.ringGivenUp().thenRun(() -> onOwnThread(() -> changeRing(instance)));
+      var unusedRenewal =
+          instance.outdated().thenAccept(why -> onOwnThread(() -> becomeNewMember(instance, why)));
+      return instance;
+    } catch (KringleException failed) {
+      current = null;
+      instance.close();
+      if (damage(failed).isPresent() && mayStartAgain() && giveUpDamaged(instance, failed)) {
+        return startInstance();
+      }
+      throw failed;
+    }
+  }
+
+  private static void finish(CompletableFuture<Id> joined, Id ringId, @Nullable Throwable failure) {
+    if (failure == null) {
+      joined.complete(ringId);
+    } else {
+      joined.completeExceptionally(failure);
+    }
+  }
+
+  /** Called on the node's event loop. */
+  private void stepFailed(Throwable thrown, CompletableFuture<Id> joined) {
+    boolean whileJoining = joined.completeExceptionally(thrown);
+    if (!whileJoining) {
+      onOwnThread(() -> restartAfter(thrown));
+    }
+  }
+
+  /** A task that fails, as on a full disk, leaves the node without an instance: the node ends. */
+  private synchronized void onOwnThread(Runnable task) {
+    if (!thread.isShutdown()) {
+      var unused =
+          CompletableFuture.runAsync(task, thread)
+              .whenComplete(
+                  (done, failure) -> {
+                    if (failure instanceof CompletionException failed) {
+                      giveUp(explain(failed, "closing or starting the node took too long"));
+                    }
+                  });
+    }
+  }
+
+  /** Starts again in the ring of the node's seeds, as it has given up its own. */
+  private void changeRing(NodeInstance old) {
+    if (stopping || old != current) {
+      return;
+    }
+    calls.disconnect();
+    old.close();
+    enterAnotherRing(old);
+  }
+
+  /**
+   * Tries again if that fails: each node names the others as its seeds, and the ring that this one
+   * was about to enter may have been given up for a third one meanwhile.
+   */
+  private void enterAnotherRing(NodeInstance old) {
+    old.forgetRing();
+    try {
+      startInstance();
+      restarted.run();
+    } catch (KringleException failed) {
+      if (mayStartAgain()) {
+        LOG.warn("the node looks for another ring again: {}", failed.getMessage());
+        enterAnotherRing(old);
+      } else {
+        giveUp(failed);
+      }
+    }
+  }
+
+  /** Starts again without records, which the other members of the groups have. */
+  private void becomeNewMember(NodeInstance old, String reason) {
+    if (stopping || old != current) {
+      return;
+    }
+    calls.disconnect();
+    old.close();
+    old.becomeNewMember(reason);
+    restart();
+  }
+
+  private void restartAfter(Throwable thrown) {
+    if (stopping) {
+      return;
+    }
+    calls.disconnect();
+    NodeInstance old = instance();
+    old.close();
+    if (!mayStartAgain()) {
+      giveUp(
+          new KringleException(
+              KringleException.Kind.CANNOT_START, "the node broke down too often", thrown));
+      return;
+    }
+    var unusedIsNewMember = giveUpDamaged(old, thrown);
+    LOG.warn("the node starts again, {} of {}", restarts.size(), config.restarts());
+    restart();
+  }
+
+  /** Counts a restart after a failure; false if there were too many lately. */
+  private boolean mayStartAgain() {
+    long now = System.nanoTime();
+    restarts.removeIf(at -> now - at > config.restartWindow().toNanos());
+    if (restarts.size() >= config.restarts()) {
+      return false;
+    }
+    restarts.add(now);
+    return true;
+  }
+
+  /** Returns whether the node starts as a new member next, because its records are damaged. */
+  private static boolean giveUpDamaged(NodeInstance closed, Throwable thrown) {
+    return damage(thrown).filter(closed::giveUpDamaged).isPresent();
+  }
+
+  /** Describes the damage, if damaged records are the reason of a failure. */
+  private static Optional<String> damage(Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+        .filter(DamagedStorageException.class::isInstance)
+        .findFirst()
+        .map(Throwable::getMessage);
+  }
+
+  private void restart() {
+    try {
+      startInstance();
+      restarted.run();
+    } catch (KringleException failed) {
+      giveUp(failed);
+    }
+  }
+
+  private void giveUp(KringleException why) {
+    stopping = true;
+    calls.close();
+    ended.completeExceptionally(why);
+  }
+
+  private void stopInOrder() {
+    if (stopping) {
+      return;
+    }
+    stopping = true;
+    NodeInstance present = current;
+    if (present != null) {
+      CompletableFuture<Boolean> left = new CompletableFuture<>();
+      present.mailbox().tell(stack -> stack.stop(() -> left.complete(true)));
+      try {
+        await(
+            left,
+            config.stopTimeout(),
+            "stopping in order took longer than " + DurationText.of(config.stopTimeout()));
+      } catch (KringleException late) {
+        LOG.warn("{}: the node ends at once", late.getMessage());
+      }
+      calls.close();
+      present.close();
+    }
+    ended.complete(null);
+  }
+
+  private void closeForGood() {
+    if (stopping) {
+      return;
+    }
+    stopping = true;
+    calls.close();
+    NodeInstance present = instance();
+    present.close();
+    present.leftForGood();
+    ended.complete(null);
+  }
+
+  private static <T> T await(CompletableFuture<T> future, Duration timeout, String otherwise) {
+    try {
+      return future.orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS).join();
+    } catch (CompletionException failed) {
+      throw explain(failed, otherwise);
+    }
+  }
+
+  private static KringleException explain(CompletionException failed, String late) {
+    Throwable cause = failed.getCause();
+    while (cause instanceof CompletionException && cause.getCause() != null) {
+      cause = cause.getCause();
+    }
+    if (cause instanceof KringleException known) {
+      return known;
+    }
+    return ApiFailures.cannotStart(
+        cause instanceof TimeoutException ? late : "a step of the node failed: " + cause, failed);
+  }
+}

@@ -1,0 +1,184 @@
+package io.kringle.node.process;
+
+import java.time.Duration;
+import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Threads that take tasks from one queue. Most tasks take microseconds, less than it takes to wake
+ * a thread: so a task is left to a worker that is about to look into the queue. Some tasks block:
+ * so a task gets a worker of its own at once if the others have been busy for {@value #BRISK_NANOS}
+ * ns, and within about {@link #TIMEOUT} in any case.
+ *
+ * <p>Invariants: there are at most {@code most} workers. While tasks wait, there are workers, and
+ * they are looked after.
+ */
+final class WorkerPool {
+  private static final long BRISK_NANOS = 100_000;
+  private static final Duration TIMEOUT = Duration.ofMillis(1);
+
+  private final int max;
+  private final Executor threads;
+  private final Alarm alarm;
+  private final LongSupplier nanos;
+  private final Runnable whenAllLeft;
+  private final Queue<Runnable> waiting = new ConcurrentLinkedQueue<>();
+  private final AtomicInteger waitingCount = new AtomicInteger();
+  private final AtomicInteger count = new AtomicInteger();
+  private final Set<Thread> running = ConcurrentHashMap.newKeySet();
+
+  /** Whether a worker was sent for that has not looked into the queue yet. */
+  private final AtomicBoolean coming = new AtomicBoolean();
+
+  /** Whether the alarm is set. */
+  private final AtomicBoolean watched = new AtomicBoolean();
+
+  /** When a worker took a task last, and when one found the queue empty. */
+  private volatile long taken;
+
+  private volatile long emptied;
+
+  /** Whether tasks that have not begun are dropped. */
+  private volatile boolean over;
+
+  /** Runs something a little later. */
+  interface Alarm {
+    void set(Duration delay, Runnable task);
+  }
+
+  /**
+   * Makes a queue without workers.
+   *
+   * @param max how many tasks run at a time; positive
+   * @param threads gives each worker a thread
+   * @param nanos the time
+   * @param whenAllLeft runs when no worker is left, and no task waits
+   */
+  WorkerPool(int max, Executor threads, Alarm alarm, LongSupplier nanos, Runnable whenAllLeft) {
+    this.max = max;
+    this.threads = threads;
+    this.alarm = alarm;
+    this.nanos = nanos;
+    this.whenAllLeft = whenAllLeft;
+  }
+
+  /** Adds a task, which must not throw. */
+  void add(Runnable task) {
+    waiting.add(task);
+    waitingCount.incrementAndGet();
+    boolean isExpected =
+        coming.get() || (count.get() > 0 && nanos.getAsLong() - taken < BRISK_NANOS);
+    if (isExpected) {
+      watch();
+    } else {
+      employ();
+    }
+  }
+
+  private void watch() {
+    if (!watched.get() && watched.compareAndSet(false, true)) {
+      alarm.set(TIMEOUT, this::look);
+    }
+  }
+
+  /** Tasks may have waited for long: they get more workers, unless one is on its way. */
+  private void look() {
+    watched.set(false);
+    int tasks = waitingCount.get();
+    if (tasks <= 0) {
+      return;
+    }
+    long now = nanos.getAsLong();
+    if (!coming.get()) {
+      if (now - taken >= BRISK_NANOS) {
+        // All workers are held up: twice as many, and so on, as long as that lasts.
+        for (int more = Math.min(tasks, Math.max(1, count.get())); more > 0; more--) {
+          employ();
+        }
+      } else if (now - emptied >= TIMEOUT.toNanos()) {
+        employ();
+      }
+    }
+    watch();
+  }
+
+  /** Starts one more worker, unless there are as many as allowed. */
+  private void employ() {
+    int now = count.get();
+    while (now < max && !count.compareAndSet(now, now + 1)) {
+      now = count.get();
+    }
+    if (now < max) {
+      start();
+    }
+  }
+
+  /** A worker that gets no thread does not count, or all tasks would wait for it. */
+  private void start() {
+    coming.set(true);
+    boolean isStarted = false;
+    try {
+      threads.execute(this::work);
+      isStarted = true;
+    } finally {
+      if (!isStarted) {
+        coming.set(false);
+        count.decrementAndGet();
+      }
+    }
+  }
+
+  private void work() {
+    Thread here = Thread.currentThread();
+    running.add(here);
+    coming.set(false);
+    for (Runnable next = take(); next != null; next = take()) {
+      if (!over) {
+        next.run();
+      }
+      // An interrupt that was meant for one task must not reach the next.
+      Thread.interrupted();
+    }
+    running.remove(here);
+    boolean isLast = count.decrementAndGet() == 0;
+    if (!waiting.isEmpty()) {
+      employ();
+    } else if (isLast) {
+      whenAllLeft.run();
+    }
+  }
+
+  private @Nullable Runnable take() {
+    Runnable next = waiting.poll();
+    if (next == null) {
+      emptied = nanos.getAsLong();
+    } else {
+      waitingCount.decrementAndGet();
+      taken = nanos.getAsLong();
+    }
+    return next;
+  }
+
+  /** Interrupts the tasks that run, and begins no more. */
+  void interrupt() {
+    over = true;
+    running.forEach(Thread::interrupt);
+  }
+
+  /** Returns how many workers there are. May be called from any thread. */
+  int count() {
+    return count.get();
+  }
+
+  /** Returns how many tasks wait for a worker. May be called from any thread. */
+  int waiting() {
+    return waitingCount.get();
+  }
+}

@@ -1,0 +1,76 @@
+package io.kringle.node.files;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Peer;
+import io.kringle.ring.identity.ProofOfWork;
+import io.kringle.ring.identity.SigningKey;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
+
+class PublicIdentityTest {
+
+  /** A try takes a millisecond here. */
+  @Test
+  void workThatTakesLongerThanASecondIsToldOf() {
+    Logger log = (Logger) LoggerFactory.getLogger(PublicIdentity.class);
+    log.setLevel(Level.INFO);
+    ListAppender<ILoggingEvent> told = new ListAppender<>();
+    told.start();
+    log.addAppender(told);
+    long[] tried = {0};
+    var progress =
+        new PublicIdentity.Progress(
+            new ProofOfWork(20), () -> Duration.ofMillis(tried[0]).toNanos());
+    while (tried[0] < 12_000) {
+      progress.accept(++tried[0]);
+    }
+    log.detachAppender(told);
+    log.setLevel(null);
+
+    assertThat(told.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsExactly(line(1_000), line(11_000));
+  }
+
+  private static String line(long tried) {
+    return "the node works for its id: %d nonces tried, and one in 1048576 will do (kringle.security.id-work = 20)"
+        .formatted(tried);
+  }
+
+  /** As after a start at which the clock was ahead. */
+  @Test
+  void aSignedAddressIsLaterThanTheLastOne(@TempDir Path data) throws IOException {
+    SigningKey key = SigningKey.create();
+    long ahead = System.currentTimeMillis() + Duration.ofDays(1).toMillis();
+    Files.writeString(data.resolve("node.nonce"), "1 " + ahead);
+    Peer self = new Peer(ProofOfWork.id(key, 1), new Endpoint("203.0.113.1", 7400), 1);
+
+    for (int start = 1; start <= 2; start++) {
+      PublicIdentity identity = new PublicIdentity(key, Optional.of(data), new ProofOfWork(0));
+      assertThat(identity.signatures(self).own().since()).isEqualTo(ahead + start);
+    }
+  }
+
+  @Test
+  void aStartThatIsInterruptedEnds() {
+    PublicIdentity endless =
+        new PublicIdentity(SigningKey.create(), Optional.empty(), new ProofOfWork(64));
+    Thread.currentThread().interrupt();
+
+    assertThatThrownBy(endless::credentials).hasMessageContaining("interrupted while");
+    assertThat(Thread.interrupted()).isTrue();
+  }
+}

@@ -1,0 +1,144 @@
+package io.kringle.node.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.Step;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Who holds the node's loop, in a time of the test's own. */
+final class EventLoopWatchdogTest {
+  private static final long START = Duration.ofDays(1).toNanos();
+
+  private long now = START;
+  private long worked;
+  private boolean isStarved;
+  private final List<String> lines = new ArrayList<>();
+  private final EventLoopWatchdog watch =
+      new EventLoopWatchdog(() -> now, thread -> isStarved ? worked : now, lines::add);
+
+  private static Step step(String what) {
+    return new Step() {
+      @Override
+      public void run(ProtocolStack stack) {
+        throw new AssertionError("not to be run");
+      }
+
+      @Override
+      public String what() {
+        return what;
+      }
+    };
+  }
+
+  /** Time goes by, with the ticks that belong to it. */
+  private void pass(Duration time) {
+    long end = now + time.toNanos();
+    while (now + EventLoopWatchdog.EVERY.toNanos() <= end) {
+      now += EventLoopWatchdog.EVERY.toNanos();
+      watch.tick();
+    }
+    now = end;
+  }
+
+  private long held() {
+    MetricsSnapshot metrics = new MetricsSnapshot();
+    watch.measure(metrics);
+    return metrics.counters().get("kringle.loop.held").longValue();
+  }
+
+  @Test
+  void aStepThatIsShortIsNotNamed() {
+    for (int i = 0; i < 100; i++) {
+      watch.begin(step("short"), now);
+      pass(Duration.ofMillis(49));
+      watch.end();
+      pass(Duration.ofMillis(1));
+    }
+    assertThat(watch.warning()).isEmpty();
+    assertThat(held()).isZero();
+  }
+
+  @Test
+  void theTaskThatHoldsTheLoopIsNamedWhileItDoes() {
+    watch.begin(step("a message Append"), now);
+    pass(Duration.ofMillis(600));
+    assertThat(watch.warning())
+        .contains("within the last minute the node's loop was held for 600 ms by a message Append");
+    watch.end();
+    assertThat(held()).isEqualTo(1);
+  }
+
+  @Test
+  void theHandlerWithinAStepIsNamed() {
+    watch.begin(step("a message Hop"), now);
+    watch.handler("service 'slow'", () -> pass(Duration.ofMillis(75)));
+    watch.end();
+    assertThat(watch.warning().orElseThrow()).contains("75 ms by service 'slow' on the loop");
+  }
+
+  @Test
+  void theWorstOfTheLastMinuteIsTold() {
+    watch.begin(step("worst"), now);
+    pass(Duration.ofSeconds(1));
+    watch.end();
+    pass(Duration.ofSeconds(30));
+    watch.begin(step("less"), now);
+    pass(Duration.ofMillis(100));
+    watch.end();
+    assertThat(watch.warning().orElseThrow()).contains("1000 ms by worst");
+    pass(Duration.ofSeconds(61));
+    assertThat(watch.warning()).isEmpty();
+    assertThat(held()).isEqualTo(2);
+    MetricsSnapshot metrics = new MetricsSnapshot();
+    watch.measure(metrics);
+    assertThat(metrics.counters()).containsEntry("kringle.loop.held.seconds", 1.1);
+  }
+
+  @Test
+  void aPauseOfTheWholeProcessIsNobodysDoing() {
+    watch.begin(step("unlucky"), now);
+    pass(Duration.ofMillis(25));
+    now += Duration.ofSeconds(5).toNanos();
+    watch.tick();
+    watch.end();
+    assertThat(watch.warning()).isEmpty();
+  }
+
+  @Test
+  void aLoopThatGetsNoProcessorIsHeldByNoTask() {
+    isStarved = true;
+    watch.begin(step("unlucky"), now);
+    pass(Duration.ofMillis(600));
+    watch.end();
+    assertThat(watch.warning()).isEmpty();
+    assertThat(held()).isZero();
+    assertThat(lines).isEmpty();
+  }
+
+  @Test
+  void thereIsALineASecondAtTheMostWhateverHoldsTheLoop() {
+    for (int i = 0; i < 30; i++) {
+      watch.begin(step("a message of kind " + i), now);
+      pass(Duration.ofMillis(100));
+      watch.end();
+    }
+    assertThat(held()).isEqualTo(30);
+    assertThat(lines).hasSize(3);
+    assertThat(lines.get(0)).startsWith("loop-held millis=75 by=\"a message of kind 0\" line=");
+    assertThat(lines.get(1)).contains("by=\"a message of kind 10\"").endsWith(" suppressed=9");
+  }
+
+  @Test
+  void elsewhereThanOnTheLoopNothingIsNamed() throws InterruptedException {
+    watch.begin(step("the loop's own"), now);
+    Thread other = new Thread(() -> watch.handler("elsewhere", () -> pass(Duration.ofMillis(600))));
+    other.start();
+    other.join();
+    assertThat(watch.warning().orElseThrow()).contains("the loop's own");
+  }
+}

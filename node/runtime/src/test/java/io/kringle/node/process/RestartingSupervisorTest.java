@@ -1,0 +1,182 @@
+package io.kringle.node.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.KringleException;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Mailbox;
+import io.kringle.node.spi.OperationTimes;
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.testkit.Await;
+import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.Test;
+
+/**
+ * What happens to calls when a node changes from one instance to the next. The instances are fakes.
+ */
+final class RestartingSupervisorTest {
+  private static final Id RING = Id.ofKey("ring");
+
+  private final CallQueue calls =
+      new CallQueue(
+          16,
+          Runnable::run,
+          Runnable::run,
+          () -> {},
+          System::nanoTime,
+          new OperationTimes(new SimpleMeterRegistry()));
+  private CompletableFuture<Void> ringGivenUp = new CompletableFuture<>();
+  private Runnable closing = () -> {};
+
+  /** Takes every step at once. */
+  private final class Instance implements NodeInstance {
+    private final CompletionStage<Id> entered;
+    private final Runnable forgets;
+    private final CompletableFuture<Void> givenUp = ringGivenUp;
+
+    Instance(CompletionStage<Id> entered, Runnable forgets) {
+      this.entered = entered;
+      this.forgets = forgets;
+    }
+
+    @Override
+    public Peer self() {
+      return new Peer(Id.ofKey("node"), new Endpoint("node", 1), 1);
+    }
+
+    @Override
+    public Mailbox mailbox() {
+      return step -> step.run(null);
+    }
+
+    @Override
+    public CompletionStage<Id> enter() {
+      return entered;
+    }
+
+    @Override
+    public CompletionStage<Void> ringGivenUp() {
+      return givenUp;
+    }
+
+    @Override
+    public CompletionStage<String> outdated() {
+      return new CompletableFuture<>();
+    }
+
+    @Override
+    public void becomeNewMember(String reason) {
+      throw new AssertionError("not asked for");
+    }
+
+    @Override
+    public boolean giveUpDamaged(String reason) {
+      return false;
+    }
+
+    @Override
+    public void forgetRing() {
+      forgets.run();
+    }
+
+    @Override
+    public void leftForGood() {
+      throw new AssertionError("not asked for");
+    }
+
+    @Override
+    public void close() {
+      closing.run();
+    }
+  }
+
+  private RestartingSupervisor supervisor(Supplier<Instance> instances, Runnable restarted) {
+    return new RestartingSupervisor(
+        new NodeBuilder().read().config(),
+        broken -> instances.get(),
+        calls,
+        mailbox -> {},
+        restarted);
+  }
+
+  /** Three nodes that start together: the second gives its ring up while the third enters it. */
+  @Test
+  void aNodeWhoseNextRingIsGivenUpLooksForAnother() {
+    CompletionStage<Id> entered = CompletableFuture.completedFuture(RING);
+    Deque<CompletionStage<Id>> rings =
+        new ArrayDeque<>(
+            List.of(
+                entered,
+                CompletableFuture.failedFuture(ApiFailures.cannotStart("other ring id")),
+                entered));
+    CompletableFuture<Void> restarted = new CompletableFuture<>();
+    RestartingSupervisor supervisor =
+        supervisor(() -> new Instance(rings.remove(), () -> {}), () -> restarted.complete(null));
+    Await.join(supervisor.start());
+
+    CompletableFuture<Void> first = ringGivenUp;
+    ringGivenUp = new CompletableFuture<>();
+    first.complete(null);
+
+    Await.join(restarted);
+    assertThat(rings).isEmpty();
+    assertThat(supervisor.ended().toCompletableFuture()).isNotDone();
+  }
+
+  @Test
+  void aNodeThatCannotStartAgainEndsAndFailsItsCalls() {
+    RestartingSupervisor supervisor =
+        supervisor(
+            () ->
+                new Instance(
+                    CompletableFuture.completedFuture(RING),
+                    () -> {
+                      throw ApiFailures.cannotStart("no space left on the device");
+                    }),
+            () -> {});
+    Await.join(supervisor.start());
+    CompletionStage<String> asked = calls.ask((stack, done) -> {});
+
+    ringGivenUp.complete(null);
+
+    assertThatThrownBy(() -> Await.join(supervisor.ended())).hasMessageContaining("no space left");
+    assertThatThrownBy(() -> Await.join(asked)).hasCauseInstanceOf(KringleException.class);
+    assertThatThrownBy(() -> Await.join(calls.read(stack -> "read")))
+        .hasMessageContaining("closed");
+  }
+
+  @Test
+  void aNodeThatHasLeftEndsThoughItCannotCloseItsFiles() {
+    RestartingSupervisor supervisor =
+        supervisor(() -> new Instance(CompletableFuture.completedFuture(RING), () -> {}), () -> {});
+    Await.join(supervisor.start());
+    closing =
+        () -> {
+          throw new IllegalStateException("the disk is gone");
+        };
+
+    assertThatThrownBy(() -> Await.join(supervisor.endLeft()))
+        .hasCauseInstanceOf(KringleException.class)
+        .hasMessageContaining("the disk is gone");
+  }
+
+  @Test
+  void aCallThatComesWhileTheNodeClosesIsRefused() {
+    calls.connect(step -> step.run(null));
+    calls.close();
+
+    CompletionStage<String> asked = calls.ask((stack, done) -> {});
+
+    assertThat(asked.toCompletableFuture()).isCompletedExceptionally();
+  }
+}

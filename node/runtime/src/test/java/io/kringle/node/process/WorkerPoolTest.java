@@ -1,0 +1,106 @@
+package io.kringle.node.process;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Test;
+
+/** How many threads are woken for how many tasks. Threads and time are the test's. */
+final class WorkerPoolTest {
+  private static final Duration LONG = Duration.ofMillis(1);
+
+  /** Workers that were sent for and have not come. */
+  private final Deque<Runnable> coming = new ArrayDeque<>();
+
+  private final Deque<Runnable> alarms = new ArrayDeque<>();
+  private final AtomicInteger done = new AtomicInteger();
+
+  /** How many workers were sent for in each millisecond. */
+  private final List<Integer> sentFor = new ArrayList<>();
+
+  private long now = 1_000_000_000;
+  private final WorkerPool workers =
+      new WorkerPool(8, coming::add, (delay, task) -> alarms.add(task), () -> now, () -> {});
+
+  private void pass(Duration time) {
+    now += time.toNanos();
+    for (int due = alarms.size(); due > 0; due--) {
+      alarms.remove().run();
+    }
+  }
+
+  /** A task that blocks until those that come for the others are done. */
+  private void block() {
+    int before = coming.size();
+    pass(LONG);
+    sentFor.add(coming.size() - before);
+    while (!coming.isEmpty()) {
+      coming.remove().run();
+    }
+    done.incrementAndGet();
+  }
+
+  @Test
+  void oneWorkerComesForManyShortTasks() {
+    for (int i = 0; i < 100; i++) {
+      workers.add(done::incrementAndGet);
+    }
+    assertThat(coming).hasSize(1);
+    pass(LONG);
+    assertThat(coming).as("it has not got a processor yet; another would not either").hasSize(1);
+    coming.remove().run();
+    assertThat(done).hasValue(100);
+    assertThat(workers.count()).isZero();
+    assertThat(workers.waiting()).isZero();
+  }
+
+  @Test
+  void tasksThatBlockGetTwiceAsManyWorkersEachMillisecond() {
+    for (int i = 0; i < 20; i++) {
+      workers.add(this::block);
+    }
+    assertThat(coming).hasSize(1);
+    coming.remove().run();
+    assertThat(sentFor).startsWith(1, 2, 4).as("and no more than eight").contains(0);
+    assertThat(done).hasValue(20);
+  }
+
+  @Test
+  void aThreadThatCannotBeStartedHoldsUpNoLaterTask() {
+    AtomicInteger starts = new AtomicInteger();
+    WorkerPool one =
+        new WorkerPool(
+            1,
+            worker -> {
+              if (starts.getAndIncrement() == 0) {
+                throw new IllegalStateException("no more threads");
+              }
+              coming.add(worker);
+            },
+            (delay, task) -> alarms.add(task),
+            () -> now,
+            () -> {});
+    assertThatThrownBy(() -> one.add(done::incrementAndGet)).hasMessage("no more threads");
+    one.add(done::incrementAndGet);
+    coming.remove().run();
+    assertThat(done).hasValue(2);
+  }
+
+  @Test
+  void aTaskThatFindsAllWorkersBusyGetsOneAtOnce() {
+    workers.add(
+        () -> {
+          now += LONG.toNanos();
+          workers.add(done::incrementAndGet);
+          assertThat(coming).hasSize(1);
+        });
+    coming.remove().run();
+    assertThat(done).hasValue(1);
+  }
+}

@@ -1,0 +1,103 @@
+package io.kringle.node.spi;
+
+import io.kringle.KringleException;
+import io.kringle.UnfinishedException;
+import io.kringle.ring.Failure;
+import io.kringle.spi.ClientFailureException;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.stream.Stream;
+
+/** Translates failures within a node into exceptions of the Java API. */
+public final class ApiFailures {
+  /** Two descriptions fit into the 1 000 characters that a failure may have on the wire. */
+  private static final int MAX_DESCRIPTION_LENGTH = 450;
+
+  /** Causes may form a cycle. */
+  private static final int MAX_CAUSES = 100;
+
+  private ApiFailures() {}
+
+  /** Translates the failure of a protocol layer. */
+  public static KringleException of(Failure failure) {
+    return new KringleException(kind(failure), failure.message());
+  }
+
+  /** Translates a failure that an exception of the application has caused. */
+  static KringleException of(Failure failure, Throwable cause) {
+    return new KringleException(kind(failure), failure.message(), cause);
+  }
+
+  /** Returns the exception with which a stage of the Java API has failed. */
+  public static KringleException of(Throwable thrown) {
+    Throwable cause = cause(thrown);
+    return cause instanceof KringleException failure
+        ? failure
+        : new KringleException(
+            KringleException.Kind.OUTCOME_UNKNOWN, String.valueOf(cause.getMessage()), cause);
+  }
+
+  private static KringleException.Kind kind(Failure failure) {
+    return KringleException.Kind.valueOf(failure.kind().name());
+  }
+
+  /** Removes the wrapper that a dependent stage puts around an exception. */
+  public static Throwable cause(Throwable thrown) {
+    return thrown instanceof CompletionException && thrown.getCause() != null
+        ? thrown.getCause()
+        : thrown;
+  }
+
+  /** Returns the innermost cause, or the exception itself if it has none. */
+  public static Throwable rootCause(Throwable thrown) {
+    return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
+        .limit(MAX_CAUSES)
+        .reduce(thrown, (outer, inner) -> inner);
+  }
+
+  /** Returns whether an exception only carries the outcome of work that a handler has passed on. */
+  public static boolean isRelayed(Throwable thrown) {
+    Throwable cause = cause(thrown);
+    return cause instanceof UnfinishedException || cause instanceof ClientFailureException;
+  }
+
+  /** What a handler says of work without an outcome; empty if it has failed in another way. */
+  public static Optional<UnfinishedException> unfinished(Throwable thrown) {
+    return cause(thrown) instanceof UnfinishedException unfinished
+        ? Optional.of(unfinished)
+        : Optional.empty();
+  }
+
+  /** Describes a failure of application code: class and message, and those of its root cause. */
+  public static String reason(Throwable thrown) {
+    Throwable cause = cause(thrown);
+    if (isRelayed(cause)) {
+      return String.valueOf(cause.getMessage());
+    }
+    Throwable root = rootCause(cause);
+    return cause.getCause() == null
+        ? describe(cause)
+        : describe(cause) + "; caused by " + describe(root);
+  }
+
+  private static String describe(Throwable exception) {
+    String text = exception.toString();
+    return text.length() <= MAX_DESCRIPTION_LENGTH
+        ? text
+        : text.substring(0, MAX_DESCRIPTION_LENGTH) + "...";
+  }
+
+  /**
+   * Makes the exception of a node that cannot start or go on. The message has one line, and names
+   * the reason.
+   */
+  public static KringleException cannotStart(String message) {
+    return new KringleException(KringleException.Kind.CANNOT_START, message);
+  }
+
+  /** Makes the same exception with a cause. */
+  public static KringleException cannotStart(String message, Throwable cause) {
+    return new KringleException(KringleException.Kind.CANNOT_START, message, cause);
+  }
+}

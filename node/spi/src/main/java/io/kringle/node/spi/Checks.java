@@ -1,0 +1,33 @@
+package io.kringle.node.spi;
+
+import io.kringle.DurationText;
+import java.time.Duration;
+import java.util.Objects;
+
+/**
+ * Checks arguments of the Java API on the caller's thread. Within the node, a wrong argument would
+ * look like a broken invariant.
+ */
+public final class Checks {
+  private Checks() {}
+
+  public static String key(String key) {
+    return Objects.requireNonNull(key, "the key is null");
+  }
+
+  public static String topic(String topic) {
+    return Objects.requireNonNull(topic, "the topic is null");
+  }
+
+  public static byte[] bytes(byte[] bytes) {
+    return Objects.requireNonNull(bytes, "the value is null");
+  }
+
+  public static Duration timeout(Duration timeout) {
+    if (timeout.isNegative() || timeout.isZero()) {
+      throw new IllegalArgumentException(
+          "a timeout must be positive, was " + DurationText.of(timeout));
+    }
+    return timeout;
+  }
+}

@@ -1,0 +1,30 @@
+package io.kringle.node.spi;
+
+import io.kringle.KringleException;
+import io.kringle.ring.Failure;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/** Collects the details of one call's failure that a {@link Failure} cannot carry. Thread-safe. */
+public final class FailureDetails {
+  private volatile @Nullable Duration retryAfter;
+  private volatile @Nullable Throwable cause;
+
+  public void setRetryAfter(Duration time) {
+    retryAfter = time;
+  }
+
+  public void setCause(Throwable thrown) {
+    cause = thrown;
+  }
+
+  /** Returns the exception with which the call's stage fails. */
+  public KringleException exception(Failure failure) {
+    Duration time = retryAfter;
+    if (time != null) {
+      return KringleException.overloaded(failure.message(), time);
+    }
+    Throwable thrown = cause;
+    return thrown == null ? ApiFailures.of(failure) : ApiFailures.of(failure, thrown);
+  }
+}

@@ -1,0 +1,40 @@
+package io.kringle.node.spi;
+
+import io.kringle.ring.Schema;
+import io.kringle.ring.settings.SettingsReader;
+import java.util.List;
+
+/**
+ * A service that is built on the ring, such as the store or topics. A node runs every feature that
+ * {@link java.util.ServiceLoader} finds on its class path.
+ *
+ * <p>A feature has two parts. Its {@link Layer} is the deterministic protocol, and its {@link
+ * FeatureRuntime} implements the Java API on top of that layer. Default settings go into the
+ * module's {@code reference.conf}, and help texts of metrics into {@code
+ * META-INF/kringle/meters.properties}.
+ *
+ * <p>Implementations are stateless: one instance serves all nodes of a JVM.
+ */
+public interface Feature {
+  /** Returns the position of this feature: layers are created and called in ascending order. */
+  int order();
+
+  /** Registers the messages of this feature, with numbers that no other feature uses. */
+  default void messages(Schema schema) {}
+
+  /**
+   * Reads and validates the settings of this feature.
+   *
+   * @return records that {@link FeatureSettings#get} then provides
+   * @throws IllegalArgumentException if a setting is invalid
+   */
+  default List<Record> settings(SettingsReader reader) {
+    return List.of();
+  }
+
+  /** Creates the protocol layer. Called at the start of a node, and again at each restart. */
+  Layer layer(LayerContext context);
+
+  /** Creates the implementation of the Java API. Called once for each node, before it starts. */
+  FeatureRuntime runtime(NodeContext context);
+}

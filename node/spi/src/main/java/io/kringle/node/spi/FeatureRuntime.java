@@ -1,0 +1,31 @@
+package io.kringle.node.spi;
+
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * The Java API of a {@link Feature} on one node. It is thread-safe, and outlives the restarts that
+ * replace the feature's {@link Layer}.
+ */
+public interface FeatureRuntime {
+  /** Returns the objects that {@code Kringle.feature} provides, by their interface. */
+  Map<Class<?>, Object> apis();
+
+  /** Connects to a new instance of the node. Called in its first step, before it joins the ring. */
+  default void attach(ProtocolStack stack) {}
+
+  /** Restores subscriptions and similar state after a restarted instance has rejoined the ring. */
+  default void restarted() {}
+
+  /** Adds the metrics of the API. Called in a step of the node. */
+  default void metrics(ProtocolStack stack, MetricsSnapshot metrics) {}
+
+  /** Rejects new work because the node stops. Completes when all running work has finished. */
+  default CompletionStage<Void> drain() {
+    return CompletableFuture.completedFuture(null);
+  }
+
+  /** Releases the remaining state. Called after {@link #drain} and after HTTP has stopped. */
+  default void close() {}
+}

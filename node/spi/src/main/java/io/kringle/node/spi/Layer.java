@@ -1,0 +1,47 @@
+package io.kringle.node.spi;
+
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import java.util.List;
+
+/**
+ * The protocol of a {@link Feature} on one instance of a node. A layer is deterministic: it is
+ * called in steps of the node, one at a time, and reaches its environment only through {@link
+ * LayerContext}.
+ */
+public interface Layer {
+  /**
+   * Handles a direct message. Every layer sees every feature's messages and ignores the others'.
+   */
+  default void received(Peer from, Message message) {}
+
+  /** Handles the loss of the connection to a peer. */
+  default void unreachable(Peer peer, String reason) {}
+
+  /**
+   * Finishes the layer's work before the node hands over its arcs, then calls {@code done} once.
+   */
+  default void stop(Runnable done) {
+    done.run();
+  }
+
+  /** Returns the warnings that this layer adds to the health of the node. */
+  default List<String> health() {
+    return List.of();
+  }
+
+  /** Adds the counters and gauges of this layer. */
+  default void metrics(MetricsSnapshot metrics) {}
+
+  /** Returns the queues led here, which the node includes when it describes itself to peers. */
+  default List<String> ledQueues() {
+    return List.of();
+  }
+
+  /**
+   * Checks the invariants that hold after every step. Called by simulations.
+   *
+   * @throws IllegalStateException if an invariant is violated
+   */
+  default void checkInvariants() {}
+}

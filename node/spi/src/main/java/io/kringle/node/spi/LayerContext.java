@@ -1,0 +1,20 @@
+package io.kringle.node.spi;
+
+import io.kringle.replication.ItemCollections;
+import io.kringle.replication.Ledgers;
+import io.kringle.replication.Records;
+import io.kringle.ring.Codec;
+import io.kringle.ring.RingView;
+import io.kringle.ring.World;
+import io.kringle.routing.Routing;
+
+/** The core layers and the settings on which a {@link Layer} is built. */
+public record LayerContext(
+    World world,
+    Codec codec,
+    RingView ring,
+    Routing routing,
+    Records records,
+    Ledgers ledgers,
+    ItemCollections collections,
+    FeatureSettings settings) {}

@@ -1,0 +1,38 @@
+package io.kringle.node.spi;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+
+/** The metrics of a node at one moment, by name. */
+public final class MetricsSnapshot {
+  private final Map<String, Double> counters = new LinkedHashMap<>();
+  private final Map<String, Double> gauges = new LinkedHashMap<>();
+
+  /** Adds a value that only grows. */
+  public MetricsSnapshot counter(String name, long value) {
+    counters.put("kringle." + name, (double) value);
+    return this;
+  }
+
+  /** Adds a time that only grows, in seconds. */
+  public MetricsSnapshot counter(String name, Duration time) {
+    counters.put("kringle." + name, time.toNanos() / 1e9);
+    return this;
+  }
+
+  /** Adds a value that can grow and shrink. */
+  public MetricsSnapshot gauge(String name, double value) {
+    gauges.put("kringle." + name, value);
+    return this;
+  }
+
+  public Map<String, Double> counters() {
+    return Collections.unmodifiableMap(counters);
+  }
+
+  public Map<String, Double> gauges() {
+    return Collections.unmodifiableMap(gauges);
+  }
+}

@@ -1,0 +1,25 @@
+package io.kringle.node.spi;
+
+import io.kringle.Kringle;
+import io.kringle.KringleClock;
+import io.kringle.node.spi.admission.AdmissionController;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.function.Supplier;
+
+/**
+ * The services of a node that a {@link FeatureRuntime} is built on.
+ *
+ * @param node the node itself; must not be called before it has started
+ * @param calls passes calls from any thread to the layers
+ * @param handlerPools creates a separate thread pool for one kind of application handler
+ * @param admission reserves processors, memory and other resources for handlers
+ * @param loopClock runs its tasks on the event loop, where no handler can delay them
+ */
+public record NodeContext(
+    Kringle node,
+    CallQueue calls,
+    Supplier<Handlers> handlerPools,
+    AdmissionController admission,
+    KringleClock loopClock,
+    MeterRegistry meters,
+    FeatureSettings settings) {}

@@ -1,0 +1,42 @@
+package io.kringle.node.spi;
+
+import io.kringle.ring.Result;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Measures how long operations take, by name and outcome. The number of series is bounded by the
+ * operations in the code and the kinds of failures. Thread-safe.
+ */
+public final class OperationTimes {
+  private static final String OK = "ok";
+
+  private final MeterRegistry registry;
+  private final Map<String, Map<String, Timer>> timers = new ConcurrentHashMap<>();
+
+  public OperationTimes(MeterRegistry registry) {
+    this.registry = registry;
+  }
+
+  /**
+   * Records an operation.
+   *
+   * @param name one of the few names in the code
+   */
+  void over(String name, Result<?> result, long nanos) {
+    String outcome =
+        result instanceof Result.Failed<?> failed
+            ? failed.failure().kind().name().toLowerCase(Locale.ROOT)
+            : OK;
+    timers
+        .computeIfAbsent(name, each -> new ConcurrentHashMap<>())
+        .computeIfAbsent(
+            outcome,
+            each -> registry.timer("kringle.operation", "operation", name, "outcome", outcome))
+        .record(nanos, TimeUnit.NANOSECONDS);
+  }
+}

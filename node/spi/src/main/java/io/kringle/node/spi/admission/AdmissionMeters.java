@@ -1,0 +1,52 @@
+package io.kringle.node.spi.admission;
+
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Tags;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.DoubleSupplier;
+
+/** The meters of {@link AdmissionController}. Not thread-safe. */
+final class AdmissionMeters {
+  /** So many pairs of service and resource have a counter of their own; all further share one. */
+  static final int MAX_LABELS = 200;
+
+  private final MeterRegistry registry;
+  private final Map<Tags, Counter> refusals = new HashMap<>();
+  private final Counter further;
+
+  AdmissionMeters(MeterRegistry registry) {
+    this.registry = registry;
+    further = counter(labels("*", "*"));
+  }
+
+  /** Shows a resource; {@code used} is asked on any thread. */
+  void show(String resource, double declared, DoubleSupplier used) {
+    Gauge.builder("kringle.capacity.declared", () -> declared)
+        .tag("resource", resource)
+        .register(registry);
+    Gauge.builder("kringle.capacity.used", used::getAsDouble)
+        .tag("resource", resource)
+        .register(registry);
+  }
+
+  void refused(String service, String resource) {
+    Tags labels = labels(service, resource);
+    Counter counter =
+        refusals.size() < MAX_LABELS
+            ? refusals.computeIfAbsent(labels, this::counter)
+            : refusals.getOrDefault(labels, further);
+    counter.increment();
+  }
+
+  private Counter counter(Tags labels) {
+    // MeterRegistry.counter(String, Tags) is missing from the Micrometer of Spring Boot 3.5.
+    return Counter.builder("kringle.refused").tags(labels).register(registry);
+  }
+
+  private static Tags labels(String service, String resource) {
+    return Tags.of("service", service, "resource", resource);
+  }
+}

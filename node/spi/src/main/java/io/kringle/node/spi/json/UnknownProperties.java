@@ -1,0 +1,101 @@
+package io.kringle.node.spi.json;
+
+import com.fasterxml.jackson.core.JsonGenerator;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.util.JsonGeneratorDelegate;
+import com.fasterxml.jackson.databind.DeserializationContext;
+import com.fasterxml.jackson.databind.JsonDeserializer;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectReader;
+import com.fasterxml.jackson.databind.deser.DeserializationProblemHandler;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.github.benmanes.caffeine.cache.Caffeine;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Hears from Jackson which properties of one document its type does not have, and copies these into
+ * another. Nothing else is copied: what the type hides, cleans or fills in is as the type writes
+ * it. A property belongs to the object that it was read for and not to a place in the document,
+ * since a set writes its elements in another order than it read them.
+ */
+final class UnknownProperties extends DeserializationProblemHandler {
+  /** By identity, as weak keys are. Only looked into, so its order shows nowhere. */
+  private final Map<Object, Map<String, JsonNode>> byOwner =
+      Caffeine.newBuilder()
+          .weakKeys()
+          .executor(Runnable::run)
+          .<Object, Map<String, JsonNode>>build()
+          .asMap();
+
+  /** The same reader, which tells this of each unknown property. */
+  ObjectReader listenTo(ObjectReader reader) {
+    return reader.withHandler(this).withAttribute(UnknownProperties.class, this);
+  }
+
+  @Override
+  public boolean handleUnknownProperty(
+      DeserializationContext context,
+      JsonParser parser,
+      JsonDeserializer<?> deserializer,
+      Object owner,
+      String name)
+      throws IOException {
+    JsonNode value = JsonTrees.read(parser);
+    byOwner.computeIfAbsent(owner, none -> new LinkedHashMap<>()).put(name, value);
+    return true;
+  }
+
+  /** What was read for a builder belongs to what that has built. */
+  void built(Object builder, Object value) {
+    Optional.ofNullable(byOwner.remove(builder)).ifPresent(unknown -> byOwner.put(value, unknown));
+  }
+
+  /** The same generator, which begins each object that was read with its unknown properties. */
+  JsonGenerator addingTo(JsonGenerator plain) {
+    return new JsonGeneratorDelegate(plain, false) {
+      @Override
+      public void writeStartObject(Object owner) throws IOException {
+        super.writeStartObject(owner);
+        for (Map.Entry<String, JsonNode> field :
+            byOwner.getOrDefault(owner, Collections.emptyMap()).entrySet()) {
+          plain.writeObjectField(field.getKey(), field.getValue());
+        }
+      }
+    };
+  }
+
+  /**
+   * Adds them to {@code after}; in an array, to the elements that have not changed.
+   *
+   * @param whole what was read, as it is written with its unknown properties
+   * @param known the same without them
+   */
+  static void copy(JsonNode whole, JsonNode known, JsonNode after) {
+    if (known.isObject() && after instanceof ObjectNode into) {
+      for (Map.Entry<String, JsonNode> field : whole.properties()) {
+        if (known.has(field.getKey())) {
+          copy(field.getValue(), known.get(field.getKey()), after.path(field.getKey()));
+        } else {
+          into.putIfAbsent(field.getKey(), field.getValue());
+        }
+      }
+    } else if (known.isArray() && after.isArray()) {
+      Map<JsonNode, Deque<Integer>> places = new HashMap<>();
+      for (int i = 0; i < known.size(); i++) {
+        places.computeIfAbsent(known.get(i), none -> new ArrayDeque<>()).add(i);
+      }
+      for (JsonNode element : after) {
+        Optional.ofNullable(places.get(element))
+            .map(Deque::poll)
+            .ifPresent(i -> copy(whole.path(i), known.get(i), element));
+      }
+    }
+  }
+}

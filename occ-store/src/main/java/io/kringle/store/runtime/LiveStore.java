@@ -1,0 +1,310 @@
+package io.kringle.store.runtime;
+
+import io.kringle.KeyResult;
+import io.kringle.KringleObjects;
+import io.kringle.KringleStore;
+import io.kringle.NearCacheOptions;
+import io.kringle.StoreChange;
+import io.kringle.StoreEntry;
+import io.kringle.StorePage;
+import io.kringle.StoreWatch;
+import io.kringle.StoreWrite;
+import io.kringle.WriteCondition;
+import io.kringle.WriteResult;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Checks;
+import io.kringle.node.spi.FailureDetails;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.replication.WatchTarget;
+import io.kringle.replication.Write;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import io.kringle.store.KeyValues;
+import io.kringle.store.UpdateOptions;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+
+/** The {@link KringleStore} of a node in this process. */
+final class LiveStore implements KringleStore {
+  /** How many entries {@link #forEach} reads at a time. */
+  private static final int PAGE = 500;
+
+  private final CallQueue calls;
+  private final StoreWatches watches;
+
+  /** The store of a stack, or a cache in front of it. */
+  private final Function<ProtocolStack, KeyValues> values;
+
+  /** Runs the changes of updates, and the consumers of {@link #forEach}. */
+  private final Handlers handlers;
+
+  private final Handlers watchers;
+
+  LiveStore(
+      CallQueue calls,
+      StoreWatches watches,
+      Function<ProtocolStack, KeyValues> values,
+      Handlers handlers,
+      Handlers watchers) {
+    this.calls = calls;
+    this.watches = watches;
+    this.values = values;
+    this.handlers = handlers;
+    this.watchers = watchers;
+  }
+
+  @Override
+  public KringleStore onLoop() {
+    return new LiveStore(calls, watches, values, handlers.onLoop(), watchers.onLoop());
+  }
+
+  @Override
+  public CompletionStage<StoreEntry> get(String key) {
+    Checks.key(key);
+    return calls
+        .<KeyValues.Entry>ask("get", (stack, done) -> values.apply(stack).get(key, done))
+        .thenApply(LiveStore::entry);
+  }
+
+  @Override
+  public CompletionStage<StoreEntry> getStale(String key) {
+    Checks.key(key);
+    return calls
+        .<KeyValues.Entry>ask("get_stale", (stack, done) -> values.apply(stack).getStale(key, done))
+        .thenApply(LiveStore::entry);
+  }
+
+  @Override
+  public CompletionStage<StorePage> scan(Optional<String> after, String prefix, int limit) {
+    Checks.key(prefix);
+    return calls
+        .<KeyValues.Page>ask(
+            "scan", (stack, done) -> values.apply(stack).scan(after, prefix, limit, done))
+        .thenApply(
+            page ->
+                new StorePage(page.entries().stream().map(LiveStore::entry).toList(), page.next()));
+  }
+
+  @Override
+  public CompletionStage<Long> forEach(String prefix, Consumer<StoreEntry> each) {
+    return walk(Optional.empty(), prefix, each, 0);
+  }
+
+  private CompletionStage<Long> walk(
+      Optional<String> after, String prefix, Consumer<StoreEntry> each, long before) {
+    return scan(after, prefix, PAGE)
+        .thenComposeAsync(
+            page -> {
+              page.entries().forEach(each);
+              long met = before + page.entries().size();
+              return page.next().isPresent()
+                  ? walk(page.next(), prefix, each, met)
+                  : CompletableFuture.completedFuture(met);
+            },
+            task -> handlers.run("a walk over all keys", task));
+  }
+
+  @Override
+  public CompletionStage<List<KeyResult<StoreEntry>>> getAll(Collection<String> keys) {
+    List<String> asked = List.copyOf(keys);
+    return calls
+        .<List<Result<KeyValues.Entry>>>ask(
+            "get_all", (stack, done) -> StoreLayer.store(stack).getAll(asked, done))
+        .thenApply(
+            found ->
+                IntStream.range(0, asked.size())
+                    .mapToObj(i -> result(asked.get(i), found.get(i), LiveStore::entry))
+                    .toList());
+  }
+
+  @Override
+  public CompletionStage<List<KeyResult<WriteResult>>> writeAll(List<StoreWrite> writes) {
+    List<Write> asked = writes.stream().map(LiveStore::write).toList();
+    return calls
+        .<List<Result<WriteOutcome>>>ask(
+            "write_all", (stack, done) -> StoreLayer.store(stack).writeAll(asked, done))
+        .thenApply(
+            outcomes ->
+                IntStream.range(0, asked.size())
+                    .mapToObj(i -> result(asked.get(i), outcomes.get(i)))
+                    .toList());
+  }
+
+  private static KeyResult<WriteResult> result(Write write, Result<WriteOutcome> outcome) {
+    return result(write.key(), outcome, done -> result(done, write.value().isPresent()));
+  }
+
+  private static Write write(StoreWrite write) {
+    return new Write(
+        Checks.key(write.key()),
+        write.condition(),
+        write.value().map(value -> Bytes.of(Checks.bytes(value))),
+        write.timeToLive(),
+        write.contentType());
+  }
+
+  @Override
+  public CompletionStage<WriteResult> delete(String key) {
+    return delete(key, WriteCondition.PRESENT);
+  }
+
+  @Override
+  public CompletionStage<WriteResult> deleteIfVersion(String key, long version) {
+    return delete(key, WriteCondition.version(version));
+  }
+
+  @Override
+  public CompletionStage<StoreEntry> update(
+      String key, Function<Optional<byte[]>, Optional<byte[]>> change) {
+    Checks.key(key);
+    Objects.requireNonNull(change, "the change is null");
+    KeyValues.Resolver resolver =
+        entry -> change.apply(entry.value().map(Bytes::array)).map(Bytes::of);
+    FailureDetails details = new FailureDetails();
+    return calls
+        .<KeyValues.Updated>ask(
+            "update",
+            details::exception,
+            (stack, done) ->
+                values
+                    .apply(stack)
+                    .update(key, elsewhere(stack, resolver, details), UpdateOptions.DEFAULT, done))
+        .thenApply(updated -> entry(updated.entry()));
+  }
+
+  /**
+   * Returns a resolver that runs as a handler, and brings its result back into the stack.
+   *
+   * @param details takes the exception if the resolver throws
+   */
+  KeyValues.AsyncResolver elsewhere(
+      ProtocolStack stack, KeyValues.Resolver resolver, FailureDetails details) {
+    return (current, done) ->
+        handlers.run(
+            "a change of '" + current.key() + "'",
+            () -> {
+              Result<Optional<Bytes>> made = resolve(resolver, current, details);
+              calls.enter(stack, () -> done.accept(made));
+            });
+  }
+
+  // Justification for the broad catch: the caller of the update gets the exception as a cause.
+  @SuppressWarnings("IllegalCatch")
+  private static Result<Optional<Bytes>> resolve(
+      KeyValues.Resolver resolver, KeyValues.Entry current, FailureDetails details) {
+    try {
+      return Result.ok(resolver.resolve(current));
+    } catch (Throwable thrown) {
+      details.setCause(thrown);
+      return Result.failed(Failure.Kind.REFUSED, "threw " + ApiFailures.reason(thrown));
+    }
+  }
+
+  @Override
+  public <T> KringleObjects<T> of(Class<T> type) {
+    return new LiveObjects<>(this, calls, values, type);
+  }
+
+  @Override
+  public CompletionStage<StoreWatch> watch(String key, Consumer<StoreChange> listener) {
+    Checks.key(key);
+    return watchEach(WatchTarget.key(key), listener);
+  }
+
+  @Override
+  public CompletionStage<StoreWatch> watchPrefix(String prefix, Consumer<StoreChange> listener) {
+    Checks.key(prefix);
+    return watchEach(WatchTarget.prefix(prefix), listener);
+  }
+
+  @Override
+  public CompletionStage<StoreWatch> watch(
+      String what, boolean isPrefix, Function<List<StoreChange>, CompletionStage<?>> listener) {
+    Checks.key(what);
+    Objects.requireNonNull(listener, "the listener is null");
+    return watches.open(
+        isPrefix ? WatchTarget.prefix(what) : WatchTarget.key(what), listener, watchers);
+  }
+
+  // Justification for the broad catch: one failure must not cost the listener the rest of a batch.
+  @SuppressWarnings("IllegalCatch")
+  private CompletionStage<StoreWatch> watchEach(WatchTarget what, Consumer<StoreChange> listener) {
+    Objects.requireNonNull(listener, "the listener is null");
+    return watches.open(
+        what,
+        changes -> {
+          for (StoreChange change : changes) {
+            try {
+              listener.accept(change);
+            } catch (Throwable thrown) {
+              watchers.failed(LiveWatch.name(what), thrown);
+            }
+          }
+          return CompletableFuture.completedFuture(null);
+        },
+        watchers);
+  }
+
+  @Override
+  public KringleStore nearCache(NearCacheOptions options) {
+    return new LiveStore(calls, watches, new NearCacheProvider(options), handlers, watchers);
+  }
+
+  @Override
+  public CompletionStage<WriteResult> put(
+      String key,
+      byte[] value,
+      WriteCondition condition,
+      Optional<Duration> timeToLive,
+      Optional<String> contentType) {
+    Write write =
+        new Write(
+            Checks.key(key),
+            condition,
+            Optional.of(Bytes.of(Checks.bytes(value))),
+            timeToLive,
+            contentType);
+    return calls
+        .<WriteOutcome>ask("put", (stack, done) -> values.apply(stack).put(write, done))
+        .thenApply(outcome -> result(outcome, true));
+  }
+
+  private CompletionStage<WriteResult> delete(String key, WriteCondition condition) {
+    Checks.key(key);
+    return calls
+        .<WriteOutcome>ask(
+            "delete", (stack, done) -> values.apply(stack).delete(key, condition, done))
+        .thenApply(outcome -> result(outcome, false));
+  }
+
+  private static <T, R> KeyResult<R> result(String key, Result<T> result, Function<T, R> meaning) {
+    return result.fold(
+        value -> new KeyResult<>(key, Optional.of(meaning.apply(value)), Optional.empty()),
+        failure -> new KeyResult<R>(key, Optional.empty(), Optional.of(ApiFailures.of(failure))));
+  }
+
+  private static StoreEntry entry(KeyValues.Entry entry) {
+    return new StoreEntry(
+        entry.key(), entry.version(), entry.value().map(Bytes::array), entry.contentType());
+  }
+
+  private static WriteResult result(WriteOutcome outcome, boolean presentThen) {
+    if (outcome instanceof WriteOutcome.Conflict conflict) {
+      return new WriteResult(false, conflict.version(), conflict.present(), false);
+    }
+    WriteOutcome.Written written = (WriteOutcome.Written) outcome;
+    return new WriteResult(true, written.version(), presentThen, presentThen && written.created());
+  }
+}

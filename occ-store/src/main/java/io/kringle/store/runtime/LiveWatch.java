@@ -1,0 +1,169 @@
+package io.kringle.store.runtime;
+
+import io.kringle.StoreChange;
+import io.kringle.StoreWatch;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.replication.Watch;
+import io.kringle.replication.WatchEvent;
+import io.kringle.replication.WatchListener;
+import io.kringle.replication.WatchTarget;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Id;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A watch in the Java API. When the node starts again, the watch begins again: the listener gets a
+ * reset for all keys, and then all that exist.
+ */
+final class LiveWatch implements StoreWatch {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveWatch.class);
+
+  private final CallQueue calls;
+  private final Handlers handlers;
+  private final Executor lane;
+  private final WatchTarget what;
+  private final Function<List<StoreChange>, CompletionStage<?>> listener;
+  private final Consumer<LiveWatch> whenClosed;
+  private volatile @Nullable Watch current;
+  private volatile boolean closed;
+
+  /** Completes when the listener has taken the latest list. Used in steps of the node only. */
+  private CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
+
+  LiveWatch(
+      CallQueue calls,
+      Handlers handlers,
+      WatchTarget what,
+      Function<List<StoreChange>, CompletionStage<?>> listener,
+      Consumer<LiveWatch> whenClosed) {
+    this.calls = calls;
+    this.handlers = handlers;
+    this.lane = handlers.inOrder(name(what));
+    this.what = what;
+    this.listener = listener;
+    this.whenClosed = whenClosed;
+  }
+
+  /** Describes a watcher in log lines. */
+  static String name(WatchTarget what) {
+    return "a watcher of '" + what.text() + "'";
+  }
+
+  CompletionStage<Watch> open() {
+    return calls
+        .<Watch>ask((stack, done) -> done.accept(StoreLayer.store(stack).watch(what, at(stack))))
+        .thenApply(this::opened);
+  }
+
+  void reopen() {
+    var unused =
+        calls
+            .<Watch>ask(
+                (stack, done) -> {
+                  deliver(stack, List.of(new ArcReset(Arc.CIRCLE)), () -> {});
+                  done.accept(StoreLayer.store(stack).watch(what, at(stack)));
+                })
+            .thenApply(this::opened)
+            .exceptionally(
+                failure -> {
+                  LOG.warn("cannot watch '{}' again: {}", what.text(), failure.getMessage());
+                  throw new CompletionException(failure);
+                });
+  }
+
+  /** Closes at once if {@link #close} was called meanwhile. */
+  private Watch opened(Watch watch) {
+    current = watch;
+    if (closed) {
+      var unused = close();
+    }
+    return watch;
+  }
+
+  private WatchListener at(ProtocolStack stack) {
+    return (events, taken) -> deliver(stack, changes(events), taken);
+  }
+
+  /** Runs after all earlier calls, also those of an earlier stack. */
+  private void deliver(ProtocolStack stack, List<StoreChange> changes, Runnable taken) {
+    delivered = delivered.thenComposeAsync(before -> take(changes), lane);
+    var unused = delivered.whenComplete((done, mistake) -> calls.enter(stack, taken));
+  }
+
+  // Justification for the broad catch: a failure of the application must not end the node.
+  @SuppressWarnings("IllegalCatch")
+  private CompletionStage<Void> take(List<StoreChange> changes) {
+    CompletionStage<?> taking = CompletableFuture.completedFuture(null);
+    try {
+      taking =
+          closed ? taking : Objects.requireNonNull(listener.apply(changes), "it returned null");
+    } catch (Throwable mistake) {
+      taking = CompletableFuture.failedFuture(mistake);
+    }
+    return taking.handle(
+        (done, mistake) -> {
+          if (mistake != null) {
+            handlers.failed(name(what), mistake);
+          }
+          return null;
+        });
+  }
+
+  private static List<StoreChange> changes(List<WatchEvent> events) {
+    List<StoreChange> changes = new ArrayList<>(events.size());
+    for (WatchEvent event : events) {
+      if (event instanceof WatchEvent.Changed changed) {
+        changes.add(
+            new StoreChange.Entry(
+                changed.key(),
+                changed.version(),
+                changed.value().map(Bytes::array),
+                changed.contentType()));
+      } else if (event instanceof WatchEvent.Reset reset) {
+        changes.add(new ArcReset(reset.arc()));
+      } else {
+        changes.add(new StoreChange.Current());
+      }
+    }
+    return changes;
+  }
+
+  @Override
+  public CompletionStage<Void> close() {
+    closed = true;
+    whenClosed.accept(this);
+    Watch ending = current;
+    current = null;
+    return ending == null
+        ? calls.expose(CompletableFuture.completedFuture(null))
+        : calls
+            .<Boolean>read(
+                stack -> {
+                  ending.close();
+                  return true;
+                })
+            .thenApply(ended -> null);
+  }
+
+  /** A reset of all keys in an arc. */
+  private record ArcReset(Arc arc) implements StoreChange.Reset {
+    @Override
+    public boolean affects(String key) {
+      return arc.contains(Id.ofKey(key));
+    }
+  }
+}

@@ -1,0 +1,55 @@
+package io.kringle.store.runtime;
+
+import io.kringle.KringleStore;
+import io.kringle.node.spi.Feature;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.ring.settings.SettingsReader;
+import io.kringle.store.Store;
+import io.kringle.store.StoreConfig;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/** Installs the key-value store in a node. */
+public final class StoreFeature implements Feature {
+  @Override
+  public int order() {
+    return 100;
+  }
+
+  @Override
+  public List<Record> settings(SettingsReader reader) {
+    return List.of(reader.read("store.", StoreConfig.class));
+  }
+
+  @Override
+  public Layer layer(LayerContext context) {
+    StoreConfig config = context.settings().get(StoreConfig.class);
+    return new StoreLayer(context.world(), new Store(context.world(), context.records(), config));
+  }
+
+  @Override
+  public FeatureRuntime runtime(NodeContext context) {
+    StoreWatches watches = new StoreWatches(context.calls());
+    Supplier<Handlers> pools = context.handlerPools();
+    return new Api(
+        new LiveStore(context.calls(), watches, StoreLayer::store, pools.get(), pools.get()),
+        watches);
+  }
+
+  private record Api(KringleStore store, StoreWatches watches) implements FeatureRuntime {
+    @Override
+    public Map<Class<?>, Object> apis() {
+      return Map.of(KringleStore.class, store);
+    }
+
+    @Override
+    public void restarted() {
+      watches.reopen();
+    }
+  }
+}

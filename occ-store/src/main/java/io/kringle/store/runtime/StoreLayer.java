@@ -1,0 +1,21 @@
+package io.kringle.store.runtime;
+
+import io.kringle.NearCacheOptions;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.ring.World;
+import io.kringle.store.KeyValues;
+import io.kringle.store.NearCache;
+import io.kringle.store.Store;
+
+/** The key-value store as a layer of a node. */
+public record StoreLayer(World world, Store store) implements Layer {
+  /** Returns the store of a node. */
+  public static KeyValues store(ProtocolStack stack) {
+    return stack.layer(StoreLayer.class).store;
+  }
+
+  NearCache nearCache(NearCacheOptions options) {
+    return new NearCache(world, store, options);
+  }
+}

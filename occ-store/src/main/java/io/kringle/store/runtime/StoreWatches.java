@@ -1,0 +1,41 @@
+package io.kringle.store.runtime;
+
+import io.kringle.StoreChange;
+import io.kringle.StoreWatch;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Handlers;
+import io.kringle.replication.WatchTarget;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+
+/** The open watches of the Java API. They stay open when the node starts again. */
+final class StoreWatches {
+  private final CallQueue calls;
+  private final Set<LiveWatch> open = ConcurrentHashMap.newKeySet();
+
+  StoreWatches(CallQueue calls) {
+    this.calls = calls;
+  }
+
+  CompletionStage<StoreWatch> open(
+      WatchTarget what,
+      Function<List<StoreChange>, CompletionStage<?>> listener,
+      Handlers handlers) {
+    LiveWatch watch = new LiveWatch(calls, handlers, what, listener, open::remove);
+    return watch
+        .open()
+        .thenApply(
+            opened -> {
+              open.add(watch);
+              return watch;
+            });
+  }
+
+  /** Opens all watches again at a new stack. */
+  void reopen() {
+    open.forEach(LiveWatch::reopen);
+  }
+}

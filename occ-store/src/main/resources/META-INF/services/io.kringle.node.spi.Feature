@@ -1,0 +1,1 @@
+io.kringle.store.runtime.StoreFeature

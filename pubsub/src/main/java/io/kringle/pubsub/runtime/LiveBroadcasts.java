@@ -1,0 +1,167 @@
+package io.kringle.pubsub.runtime;
+
+import io.kringle.BroadcastMessage;
+import io.kringle.BroadcastReach;
+import io.kringle.KringleBroadcasts;
+import io.kringle.Registration;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Checks;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.pubsub.BroadcastOperations;
+import io.kringle.ring.Bytes;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@link KringleBroadcasts} of a node in this process. */
+final class LiveBroadcasts implements KringleBroadcasts {
+  /** How many messages may wait for a slow listener. */
+  private static final int MAX_WAITING = 1_024;
+
+  /** How many bytes they may have together. A single message may have more. */
+  private static final long MAX_WAITING_BYTES = 4 << 20;
+
+  private static final Logger LOG = LoggerFactory.getLogger(KringleBroadcasts.class);
+
+  private final CallQueue calls;
+  private final Handlers where;
+  private final Listeners listeners;
+
+  LiveBroadcasts(CallQueue calls, Handlers where) {
+    this(calls, where, new Listeners());
+  }
+
+  private LiveBroadcasts(CallQueue calls, Handlers where, Listeners listeners) {
+    this.calls = calls;
+    this.where = where;
+    this.listeners = listeners;
+  }
+
+  /** The listeners of this node. */
+  private static final class Listeners {
+    private final AtomicInteger count = new AtomicInteger();
+    private final List<Handler> all = new CopyOnWriteArrayList<>();
+    private final AtomicLong dropped = new AtomicLong();
+  }
+
+  @Override
+  public KringleBroadcasts onLoop() {
+    return new LiveBroadcasts(calls, where.onLoop(), listeners);
+  }
+
+  @Override
+  public Registration listen(Consumer<BroadcastMessage> handler) {
+    Handler added = new Handler(Objects.requireNonNull(handler, "the handler is null"), where);
+    if (listeners.count.incrementAndGet() > MAX_LISTENERS) {
+      listeners.count.decrementAndGet();
+      throw new IllegalStateException(MAX_LISTENERS + " handlers of broadcasts are enough");
+    }
+    listeners.all.add(added);
+    return () -> {
+      if (listeners.all.remove(added)) {
+        listeners.count.decrementAndGet();
+      }
+    };
+  }
+
+  @Override
+  public CompletionStage<BroadcastReach> broadcast(byte[] payload, Duration timeout) {
+    Bytes bytes = Bytes.of(Checks.bytes(payload));
+    Checks.timeout(timeout);
+    return calls.ask(
+        "broadcast",
+        (stack, done) -> TopicsLayer.broadcasts(stack).broadcast(bytes, timeout, done));
+  }
+
+  @Override
+  public CompletionStage<Integer> flood(byte[] payload, int hops) {
+    Bytes bytes = Bytes.of(Checks.bytes(payload));
+    return calls.ask((stack, done) -> TopicsLayer.broadcasts(stack).flood(bytes, hops, done));
+  }
+
+  /** Takes the broadcasts that arrive at a stack. */
+  void attach(ProtocolStack stack) {
+    TopicsLayer.broadcasts(stack).listen(this::heard);
+  }
+
+  private void heard(BroadcastOperations.Received heard) {
+    if (listeners.all.isEmpty()) {
+      return;
+    }
+    BroadcastMessage message =
+        new BroadcastMessage(heard.origin().id().toString(), heard.payload().array());
+    for (Handler each : listeners.all) {
+      if (!each.offer(message)) {
+        drop();
+      }
+    }
+  }
+
+  /** Logs one line for a burst. */
+  private void drop() {
+    long before = listeners.dropped.getAndIncrement();
+    if (before % MAX_WAITING == 0) {
+      LOG.warn("a handler of broadcasts is slow: {} messages were dropped", before + 1);
+    }
+  }
+
+  /** Returns how many messages were dropped because a listener was slow. */
+  long dropped() {
+    return listeners.dropped.get();
+  }
+
+  /** A registration of a listener; the same listener may have several. */
+  private static final class Handler {
+    private static final String NAME = "a handler of broadcasts";
+
+    private final Consumer<BroadcastMessage> handler;
+    private final Handlers where;
+    private final Executor lane;
+    private final AtomicInteger waiting = new AtomicInteger();
+    private final AtomicLong waitingBytes = new AtomicLong();
+
+    private Handler(Consumer<BroadcastMessage> handler, Handlers where) {
+      this.handler = handler;
+      this.where = where;
+      this.lane = where.inOrder(NAME);
+    }
+
+    /** Called in steps of the node only. */
+    private boolean offer(BroadcastMessage message) {
+      int size = message.payload().length;
+      boolean isAlone = waiting.get() == 0;
+      if (!isAlone
+          && (waiting.get() >= MAX_WAITING || waitingBytes.get() + size > MAX_WAITING_BYTES)) {
+        return false;
+      }
+      waiting.incrementAndGet();
+      waitingBytes.addAndGet(size);
+      lane.execute(
+          () -> {
+            waiting.decrementAndGet();
+            waitingBytes.addAndGet(-size);
+            tell(message);
+          });
+      return true;
+    }
+
+    // Justification for the broad catch: a failure of the application must not end the node.
+    @SuppressWarnings("IllegalCatch")
+    private void tell(BroadcastMessage message) {
+      try {
+        handler.accept(message);
+      } catch (RuntimeException mistake) {
+        where.failed(NAME, mistake);
+      }
+    }
+  }
+}

@@ -1,0 +1,173 @@
+package io.kringle.pubsub.runtime;
+
+import io.kringle.GroupMembership;
+import io.kringle.GroupOptions;
+import io.kringle.KringleException;
+import io.kringle.TopicHandler;
+import io.kringle.TopicMessage;
+import io.kringle.UnfinishedException;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.pubsub.TopicOperations;
+import io.kringle.ring.Result;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A member of a group in the Java API. It joins again when the node starts again. Messages that the
+ * handler had not acknowledged by then are delivered again, to it or to another member.
+ */
+final class LiveMembership implements GroupMembership {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveMembership.class);
+
+  private final CallQueue calls;
+  private final Executor lane;
+  private final Consumer<Throwable> logFailure;
+  private final String topic;
+  private final String group;
+  private final TopicHandler handler;
+  private final GroupOptions options;
+  private final Consumer<LiveMembership> over;
+  private volatile TopicOperations.@Nullable Membership current;
+  private volatile boolean closed;
+
+  /**
+   * Makes a member that has not joined.
+   *
+   * @param over runs when the member has left, or its membership has ended
+   */
+  LiveMembership(
+      CallQueue calls,
+      Handlers handlers,
+      String topic,
+      String group,
+      TopicHandler handler,
+      GroupOptions options,
+      Consumer<LiveMembership> over) {
+    this.calls = calls;
+    String name = "a member of '" + group + "' of '" + topic + "'";
+    this.lane = handlers.inOrder(name);
+    this.logFailure = thrown -> handlers.failed(name, thrown);
+    this.topic = topic;
+    this.group = group;
+    this.handler = handler;
+    this.options = options;
+    this.over = over;
+  }
+
+  CompletionStage<GroupMembership> open() {
+    return calls
+        .<TopicOperations.Membership>ask(
+            (stack, done) ->
+                TopicsLayer.topics(stack).join(topic, group, member(stack), options, done))
+        .thenApply(this::opened);
+  }
+
+  /** Leaves at once if {@link #leave} was called meanwhile. */
+  private GroupMembership opened(TopicOperations.Membership membership) {
+    current = membership;
+    if (closed) {
+      var unused = leave();
+    }
+    return this;
+  }
+
+  /** Joins again at a new stack. That may take a while, as the node has to find its ring first. */
+  void reopen() {
+    open()
+        .whenComplete(
+            (membership, failure) -> {
+              if (failure != null) {
+                notReopened(ApiFailures.of(failure));
+              }
+            });
+  }
+
+  /** If the new stack broke down as well, the next one joins again. */
+  private void notReopened(KringleException failure) {
+    LOG.warn("cannot join '{}' of '{}' again: {}", group, topic, failure.getMessage());
+    KringleException.Kind kind = failure.kind();
+    if (kind == KringleException.Kind.TIMEOUT && !closed) {
+      reopen();
+    } else if (kind != KringleException.Kind.OUTCOME_UNKNOWN && !closed) {
+      closed = true;
+      over.accept(this);
+      lane.execute(() -> handler.ended(failure));
+    }
+  }
+
+  @Override
+  public CompletionStage<Void> leave() {
+    closed = true;
+    over.accept(this);
+    TopicOperations.Membership ending = current;
+    current = null;
+    return ending == null
+        ? calls.expose(CompletableFuture.completedFuture(null))
+        : calls
+            .<Boolean>ask((stack, done) -> ending.leave(() -> done.accept(Result.ok(true))))
+            .thenApply(left -> null);
+  }
+
+  /**
+   * A slow handler is not buried in repetitions: a message waits for it once, and not at all if an
+   * earlier delivery has succeeded meanwhile.
+   */
+  private TopicOperations.Member member(ProtocolStack stack) {
+    Map<Long, Runnable> waiting = new ConcurrentHashMap<>();
+    return (event, handled) -> {
+      long sequence = event.sequence();
+      Consumer<Boolean> answer =
+          well -> {
+            if (well) {
+              waiting.remove(sequence);
+            }
+            calls.enter(stack, () -> handled.accept(well));
+          };
+      TopicMessage message =
+          new TopicMessage(
+              event.topic(), event.sequence(), event.payload().array(), event.delivery());
+      if (waiting.put(sequence, () -> deliver(message, answer)) == null) {
+        lane.execute(() -> Optional.ofNullable(waiting.remove(sequence)).ifPresent(Runnable::run));
+      }
+    };
+  }
+
+  private void deliver(TopicMessage message, Consumer<Boolean> answer) {
+    Handlers.call(
+        () ->
+            take(message)
+                .whenComplete(
+                    (done, failure) -> {
+                      if (failure != null) {
+                        logFailure.accept(failure);
+                      }
+                      answer.accept(failure == null);
+                    }),
+        error -> answer.accept(false));
+  }
+
+  // Justification for the broad catch: a failure of the application gives the message back, and
+  // must not end the node.
+  @SuppressWarnings("IllegalCatch")
+  private CompletionStage<?> take(TopicMessage message) {
+    try {
+      return closed
+          ? CompletableFuture.failedFuture(UnfinishedException.notStarted("it has left"))
+          : Objects.requireNonNull(handler.accept(message), "it returned null");
+    } catch (RuntimeException mistake) {
+      return CompletableFuture.failedFuture(mistake);
+    }
+  }
+}

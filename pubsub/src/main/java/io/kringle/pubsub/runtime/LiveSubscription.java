@@ -1,0 +1,288 @@
+package io.kringle.pubsub.runtime;
+
+import io.kringle.KringleException;
+import io.kringle.MissedMessages;
+import io.kringle.SubscribeOptions;
+import io.kringle.SubscribeOptions.Start;
+import io.kringle.TopicHandler;
+import io.kringle.TopicMessage;
+import io.kringle.TopicSubscription;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.pubsub.TopicOperations;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A subscriber in the Java API. It subscribes again when the node starts again, and goes on with
+ * the first message that it has not acknowledged. No message is delivered twice.
+ */
+final class LiveSubscription implements TopicSubscription {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveSubscription.class);
+
+  /**
+   * How many anycasts may wait for a slow handler. More are refused, so that another subscriber
+   * gets them.
+   */
+  private static final int MAX_UNDECIDED = 256;
+
+  private final CallQueue calls;
+  private final Executor lane;
+  private final Consumer<Throwable> logFailure;
+  private final String topic;
+  private final TopicHandler handler;
+  private final SubscribeOptions options;
+  private final Consumer<LiveSubscription> over;
+  private volatile TopicOperations.@Nullable Subscription current;
+  private volatile boolean closed;
+
+  private final DeliveryTracker tracker = new DeliveryTracker();
+  private volatile long first;
+
+  /** Anycasts that the handler has not decided. */
+  private final AtomicInteger undecided = new AtomicInteger();
+
+  /**
+   * Makes a subscriber that has not subscribed.
+   *
+   * @param over runs when the subscription is cancelled or has ended
+   */
+  LiveSubscription(
+      CallQueue calls,
+      Handlers handlers,
+      String topic,
+      TopicHandler handler,
+      SubscribeOptions options,
+      Consumer<LiveSubscription> over) {
+    this.calls = calls;
+    String name = "a subscriber of '" + topic + "'";
+    this.lane = handlers.inOrder(name);
+    this.logFailure = thrown -> handlers.failed(name, thrown);
+    this.topic = topic;
+    this.handler = handler;
+    this.options = options;
+    this.over = over;
+  }
+
+  CompletionStage<TopicOperations.Subscription> open() {
+    return calls.<TopicOperations.Subscription>ask(this::open).thenApply(this::opened);
+  }
+
+  private void open(ProtocolStack stack, Consumer<Result<TopicOperations.Subscription>> done) {
+    SubscribeOptions now =
+        tracker.hasBegun() ? options.from(new Start.Resume(tracker.settled())) : options;
+    TopicsLayer.topics(stack)
+        .subscribe(topic, subscriber(stack), now, result -> done.accept(result.map(this::placed)));
+  }
+
+  /**
+   * Notes where the subscription begins. The subscriber still learns what it misses before that.
+   */
+  private TopicOperations.Subscription placed(TopicOperations.Subscription subscription) {
+    tracker.begin(subscription.settled() + 1);
+    first = first == 0 ? subscription.next() : first;
+    return subscription;
+  }
+
+  /** Cancels at once if {@link #cancel} was called meanwhile. */
+  private TopicOperations.Subscription opened(TopicOperations.Subscription subscription) {
+    current = subscription;
+    if (closed) {
+      var unused = cancel();
+    }
+    return subscription;
+  }
+
+  /**
+   * Subscribes again at a new stack. That may take a while, as the node has to find its ring first.
+   */
+  void reopen() {
+    open()
+        .whenComplete(
+            (subscription, failure) -> {
+              if (failure != null) {
+                notReopened(ApiFailures.of(failure));
+              }
+            });
+  }
+
+  /** If the new stack broke down as well, the next one subscribes again. */
+  private void notReopened(KringleException failure) {
+    LOG.warn("cannot subscribe to '{}' again: {}", topic, failure.getMessage());
+    KringleException.Kind kind = failure.kind();
+    if (kind == KringleException.Kind.TIMEOUT && !closed) {
+      reopen();
+    } else if (kind != KringleException.Kind.OUTCOME_UNKNOWN && !closed) {
+      deliver(() -> end(failure));
+    }
+  }
+
+  private void end(KringleException reason) {
+    closed = true;
+    over.accept(this);
+    handler.ended(reason);
+  }
+
+  boolean isDurable() {
+    return options.durable().isPresent();
+  }
+
+  @Override
+  public long first() {
+    return first;
+  }
+
+  @Override
+  public CompletionStage<Void> cancel() {
+    closed = true;
+    over.accept(this);
+    TopicOperations.Subscription ending = current;
+    current = null;
+    return ending == null
+        ? calls.expose(CompletableFuture.completedFuture(null))
+        : calls
+            .<Boolean>ask((stack, done) -> ending.cancel(() -> done.accept(Result.ok(true))))
+            .thenApply(ended -> null);
+  }
+
+  private TopicOperations.Subscriber subscriber(ProtocolStack stack) {
+    return new TopicOperations.Subscriber() {
+      @Override
+      public void received(TopicOperations.Event event) {
+        received(event, () -> {});
+      }
+
+      @Override
+      public void received(TopicOperations.Event event, Runnable done) {
+        tracker.take(event.sequence(), () -> deliver(event), () -> calls.enter(stack, done));
+      }
+
+      @Override
+      public void missed(MissedMessages some) {
+        long end = some.from() + some.count();
+        if (!tracker.isPast(end - 1)) {
+          long from = tracker.skip(some.from(), end);
+          deliver(() -> handler.missed(new MissedMessages(topic, from, end - from)));
+        }
+      }
+
+      @Override
+      public void ended(Failure reason) {
+        deliver(() -> end(ApiFailures.of(reason)));
+      }
+
+      @Override
+      public void offered(TopicOperations.Event event, Consumer<Result<Bytes>> decide) {
+        if (undecided.incrementAndGet() > MAX_UNDECIDED) {
+          undecided.decrementAndGet();
+          decide.accept(LiveTopics.refused("too many anycasts wait for it"));
+          return;
+        }
+        Consumer<Result<Bytes>> decided =
+            verdict -> {
+              undecided.decrementAndGet();
+              calls.enter(stack, () -> decide.accept(verdict));
+            };
+        lane.execute(
+            () ->
+                Handlers.call(
+                    () -> offer(message(event)).thenAccept(decided),
+                    error -> decided.accept(refusal(error))));
+      }
+    };
+  }
+
+  /** Completes when the handler has acknowledged the message. */
+  private CompletionStage<Void> deliver(TopicOperations.Event event) {
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    deliver(
+        () ->
+            Handlers.call(
+                () ->
+                    take(message(event))
+                        .whenComplete(
+                            (ok, failure) -> {
+                              if (failure != null) {
+                                logFailure.accept(failure);
+                              }
+                              done.complete(null);
+                            }),
+                error -> done.complete(null)));
+    return done;
+  }
+
+  /** Runs after all earlier calls, also those of an earlier stack. */
+  private void deliver(Runnable call) {
+    lane.execute(() -> guarded(call));
+  }
+
+  // Justification for the broad catches: a failure of the application must not end the node.
+  @SuppressWarnings("IllegalCatch")
+  private void guarded(Runnable call) {
+    try {
+      call.run();
+    } catch (RuntimeException mistake) {
+      logFailure.accept(mistake);
+    }
+  }
+
+  @SuppressWarnings("IllegalCatch")
+  private CompletionStage<?> take(TopicMessage message) {
+    try {
+      return closed ? CompletableFuture.completedFuture(null) : taken(message);
+    } catch (RuntimeException mistake) {
+      return CompletableFuture.failedFuture(mistake);
+    }
+  }
+
+  private CompletionStage<?> taken(TopicMessage message) {
+    return Objects.requireNonNull(handler.accept(message), "it returned null");
+  }
+
+  /** Asks the handler about an anycast. The stage never fails. */
+  private CompletionStage<Result<Bytes>> offer(TopicMessage message) {
+    return offered(message)
+        .thenApply(LiveSubscription::verdict)
+        .exceptionally(
+            failure -> {
+              logFailure.accept(failure);
+              return refusal(failure);
+            });
+  }
+
+  private static Result<Bytes> refusal(Throwable thrown) {
+    return LiveTopics.refused("failed: " + ApiFailures.reason(thrown));
+  }
+
+  @SuppressWarnings("IllegalCatch")
+  private CompletionStage<Optional<byte[]>> offered(TopicMessage message) {
+    try {
+      return Objects.requireNonNull(handler.offered(message), "it returned null");
+    } catch (RuntimeException mistake) {
+      return CompletableFuture.failedFuture(mistake);
+    }
+  }
+
+  private static Result<Bytes> verdict(Optional<byte[]> reply) {
+    return reply
+        .map(bytes -> Result.ok(Bytes.of(bytes)))
+        .orElseGet(() -> LiveTopics.refused("refused"));
+  }
+
+  private static TopicMessage message(TopicOperations.Event event) {
+    return new TopicMessage(event.topic(), event.sequence(), event.payload().array());
+  }
+}

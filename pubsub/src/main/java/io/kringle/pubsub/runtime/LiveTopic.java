@@ -1,0 +1,60 @@
+package io.kringle.pubsub.runtime;
+
+import io.kringle.GroupMembership;
+import io.kringle.GroupOptions;
+import io.kringle.KringleTopic;
+import io.kringle.KringleTopics;
+import io.kringle.PublishResult;
+import io.kringle.SubscribeOptions;
+import io.kringle.TopicHandler;
+import io.kringle.TopicMessage;
+import io.kringle.TopicSubscription;
+import io.kringle.node.spi.Checks;
+import io.kringle.node.spi.json.PayloadType;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+
+/** The {@link KringleTopic} of a node in this process: it turns messages into bytes and back. */
+final class LiveTopic<M> implements KringleTopic<M> {
+  private final KringleTopics topics;
+  private final String name;
+  private final PayloadType<M> messages;
+
+  LiveTopic(KringleTopics topics, String name, Class<M> type) {
+    this.topics = topics;
+    this.name = Checks.topic(name);
+    this.messages = PayloadType.of(type);
+  }
+
+  @Override
+  public CompletionStage<PublishResult> publish(M message) {
+    return topics.publish(name, write(message));
+  }
+
+  @Override
+  public CompletionStage<PublishResult> publishOnce(String key, M message) {
+    return topics.publishOnce(name, key, write(message));
+  }
+
+  private byte[] write(M message) {
+    return messages.write(Objects.requireNonNull(message, "the message is null"));
+  }
+
+  @Override
+  public CompletionStage<TopicSubscription> subscribe(
+      BiConsumer<M, TopicMessage> handler, SubscribeOptions options) {
+    return topics.subscribe(name, reading(handler), options);
+  }
+
+  @Override
+  public CompletionStage<GroupMembership> join(
+      String group, BiConsumer<M, TopicMessage> handler, GroupOptions options) {
+    return topics.join(name, group, reading(handler), options);
+  }
+
+  private TopicHandler reading(BiConsumer<M, TopicMessage> handler) {
+    Objects.requireNonNull(handler, "the handler is null");
+    return message -> handler.accept(messages.read(message.payload()), message);
+  }
+}

@@ -1,0 +1,239 @@
+package io.kringle.pubsub.runtime;
+
+import io.kringle.AnycastOptions;
+import io.kringle.GroupMembership;
+import io.kringle.GroupOptions;
+import io.kringle.KringleTopic;
+import io.kringle.KringleTopics;
+import io.kringle.ManycastReplies;
+import io.kringle.PublishResult;
+import io.kringle.Retention;
+import io.kringle.SubscribeOptions;
+import io.kringle.TopicEvent;
+import io.kringle.TopicHandler;
+import io.kringle.TopicMessage;
+import io.kringle.TopicSubscription;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Checks;
+import io.kringle.node.spi.Handlers;
+import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.ManycastResult;
+import io.kringle.pubsub.TopicOperations;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Id;
+import io.kringle.ring.Result;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Flow;
+
+/** The {@link KringleTopics} of a node in this process. */
+final class LiveTopics implements KringleTopics {
+  private final CallQueue calls;
+  private final Handlers handlers;
+  private final Set<LiveSubscription> subscriptions;
+  private final Set<LiveMembership> memberships;
+
+  LiveTopics(CallQueue calls, Handlers handlers) {
+    this(calls, handlers, ConcurrentHashMap.newKeySet(), ConcurrentHashMap.newKeySet());
+  }
+
+  private LiveTopics(
+      CallQueue calls,
+      Handlers handlers,
+      Set<LiveSubscription> subscriptions,
+      Set<LiveMembership> memberships) {
+    this.calls = calls;
+    this.handlers = handlers;
+    this.subscriptions = subscriptions;
+    this.memberships = memberships;
+  }
+
+  @Override
+  public KringleTopics onLoop() {
+    return new LiveTopics(calls, handlers.onLoop(), subscriptions, memberships);
+  }
+
+  @Override
+  public <M> KringleTopic<M> topic(String name, Class<M> type) {
+    return new LiveTopic<>(this, name, type);
+  }
+
+  @Override
+  public CompletionStage<TopicSubscription> subscribe(
+      String topic, TopicHandler handler, SubscribeOptions options) {
+    Checks.topic(topic);
+    Objects.requireNonNull(handler, "the handler is null");
+    Objects.requireNonNull(options, "the options are null");
+    LiveSubscription subscription =
+        new LiveSubscription(calls, handlers, topic, handler, options, subscriptions::remove);
+    return subscription
+        .open()
+        .thenApply(
+            opened -> {
+              subscriptions.add(subscription);
+              return subscription;
+            });
+  }
+
+  @Override
+  public CompletionStage<GroupMembership> join(
+      String topic, String group, TopicHandler handler, GroupOptions options) {
+    Checks.topic(topic);
+    Objects.requireNonNull(group, "the group is null");
+    Objects.requireNonNull(handler, "the handler is null");
+    Objects.requireNonNull(options, "the options are null");
+    LiveMembership membership =
+        new LiveMembership(calls, handlers, topic, group, handler, options, memberships::remove);
+    return membership
+        .open()
+        .thenApply(
+            opened -> {
+              memberships.add(membership);
+              return opened;
+            });
+  }
+
+  @Override
+  public CompletionStage<PublishResult> publish(String topic, byte[] payload) {
+    return publish(topic, Optional.empty(), payload);
+  }
+
+  @Override
+  public CompletionStage<PublishResult> publishOnce(String topic, String key, byte[] payload) {
+    return publish(topic, Optional.of(Checks.key(key)), payload);
+  }
+
+  private CompletionStage<PublishResult> publish(
+      String topic, Optional<String> once, byte[] payload) {
+    Checks.topic(topic);
+    Bytes bytes = Bytes.of(Checks.bytes(payload));
+    return calls.ask(
+        "publish", (stack, done) -> TopicsLayer.topics(stack).publish(topic, once, bytes, done));
+  }
+
+  @Override
+  public String deadLetterTopic(String topic, String group) {
+    return new GroupName(Checks.topic(topic), Objects.requireNonNull(group)).deadLetters();
+  }
+
+  @Override
+  public CompletionStage<List<TopicMessage>> deadLetters(String topic, String group, long after) {
+    String dead = deadLetterTopic(topic, group);
+    return calls
+        .<List<TopicOperations.Event>>ask(
+            (stack, done) -> TopicsLayer.topics(stack).read(dead, after, done))
+        .thenApply(
+            found ->
+                found.stream()
+                    .map(
+                        one -> new TopicMessage(one.topic(), one.sequence(), one.payload().array()))
+                    .toList());
+  }
+
+  @Override
+  public CompletionStage<Optional<PublishResult>> republish(
+      String topic, String group, long number) {
+    String once = "dead letter " + number + " of " + group;
+    return deadLetters(topic, group, number - 1)
+        .thenCompose(
+            found ->
+                found.stream()
+                    .filter(one -> one.sequence() == number)
+                    .findFirst()
+                    .map(
+                        one ->
+                            publish(topic, Optional.of(shortened(once)), one.payload())
+                                .thenApply(Optional::of))
+                    .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty())));
+  }
+
+  /** Returns a key that is not too long. */
+  private static String shortened(String key) {
+    return key.length() <= TopicOperations.MAX_KEY_LENGTH ? key : Id.ofKey(key).toString();
+  }
+
+  @Override
+  public CompletionStage<byte[]> anycast(String topic, byte[] payload, AnycastOptions options) {
+    Checks.topic(topic);
+    Objects.requireNonNull(options, "the options are null");
+    Bytes bytes = Bytes.of(Checks.bytes(payload));
+    return calls
+        .<Bytes>ask(
+            "anycast",
+            (stack, done) -> TopicsLayer.topics(stack).anycast(topic, bytes, options, done))
+        .thenApply(Bytes::array);
+  }
+
+  @Override
+  public CompletionStage<ManycastReplies> manycast(
+      String topic, byte[] payload, int acceptors, AnycastOptions options) {
+    Checks.topic(topic);
+    Objects.requireNonNull(options, "the options are null");
+    Bytes bytes = Bytes.of(Checks.bytes(payload));
+    return calls
+        .<ManycastResult>ask(
+            "manycast",
+            (stack, done) ->
+                TopicsLayer.topics(stack).manycast(topic, bytes, acceptors, options, done))
+        .thenApply(LiveTopics::replies);
+  }
+
+  @Override
+  public Flow.Publisher<TopicEvent> publisher(String topic, SubscribeOptions options) {
+    Checks.topic(topic);
+    return new TopicPublisher(this, topic, Objects.requireNonNull(options, "the options are null"));
+  }
+
+  @Override
+  public CompletionStage<Retention> setRetention(String topic, Retention retention) {
+    Checks.topic(topic);
+    Objects.requireNonNull(retention, "the retention is null");
+    return calls.ask(
+        (stack, done) -> TopicsLayer.topics(stack).setRetention(topic, retention, done));
+  }
+
+  @Override
+  public CompletionStage<Boolean> deleteSubscription(String topic, String name) {
+    Checks.topic(topic);
+    Objects.requireNonNull(name, "the name is null");
+    return calls.ask(
+        (stack, done) -> TopicsLayer.topics(stack).deleteSubscription(topic, name, done));
+  }
+
+  /**
+   * Cancels the durable subscriptions, which stores their places, because the node is about to
+   * stop. Does not wait.
+   */
+  void leave() {
+    subscriptions.stream().filter(LiveSubscription::isDurable).forEach(LiveSubscription::cancel);
+  }
+
+  /** Subscribes again when the node has started again. */
+  void resubscribe() {
+    subscriptions.forEach(LiveSubscription::reopen);
+    memberships.forEach(LiveMembership::reopen);
+  }
+
+  /** Returns the number of subscriptions and memberships. */
+  int count() {
+    return subscriptions.size() + memberships.size();
+  }
+
+  static <T> Result<T> refused(String reason) {
+    return Result.failed(io.kringle.ring.Failure.Kind.REFUSED, reason);
+  }
+
+  private static ManycastReplies replies(ManycastResult acceptors) {
+    return new ManycastReplies(
+        acceptors.requested(),
+        acceptors.replies().stream().map(Bytes::array).toList(),
+        acceptors.refused(),
+        acceptors.unknown(),
+        acceptors.exhausted());
+  }
+}

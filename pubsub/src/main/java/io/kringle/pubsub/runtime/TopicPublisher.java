@@ -1,0 +1,192 @@
+package io.kringle.pubsub.runtime;
+
+import io.kringle.KringleException;
+import io.kringle.KringleTopics;
+import io.kringle.MissedMessages;
+import io.kringle.SubscribeOptions;
+import io.kringle.TopicEvent;
+import io.kringle.TopicHandler;
+import io.kringle.TopicMessage;
+import io.kringle.TopicSubscription;
+import io.kringle.node.spi.ApiFailures;
+import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Flow;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A topic as a reactive stream. Each subscriber of the stream has a subscription of its own. */
+final class TopicPublisher implements Flow.Publisher<TopicEvent> {
+  private static final Logger LOG = LoggerFactory.getLogger(TopicPublisher.class);
+
+  private final KringleTopics topics;
+  private final String topic;
+  private final SubscribeOptions options;
+
+  TopicPublisher(KringleTopics topics, String topic, SubscribeOptions options) {
+    this.topics = topics;
+    this.topic = topic;
+    this.options = options;
+  }
+
+  @Override
+  public void subscribe(Flow.Subscriber<? super TopicEvent> subscriber) {
+    new Delivery(Objects.requireNonNull(subscriber, "the subscriber is null")).begin();
+  }
+
+  /** An event that the subscriber has not requested yet. */
+  private record Waiting(TopicEvent event, CompletableFuture<Void> done) {}
+
+  /**
+   * One subscription. The events that wait are bounded by the options, except for notices of missed
+   * messages, of which there is at most one between two messages.
+   *
+   * <p>Signals must be serial. The thread that raises {@code signals} from 0 delivers its own
+   * signal, and all that other threads add meanwhile.
+   */
+  private final class Delivery implements TopicHandler, Flow.Subscription {
+    private final Queue<Waiting> waiting = new ConcurrentLinkedQueue<>();
+    private final AtomicLong demand = new AtomicLong();
+    private final AtomicInteger signals = new AtomicInteger();
+    private final CompletableFuture<TopicSubscription> opened = new CompletableFuture<>();
+    private volatile Flow.@Nullable Subscriber<? super TopicEvent> subscriber;
+    private volatile @Nullable Throwable failure;
+    private volatile boolean isOver;
+
+    /** Whether events that wait are dropped because of the failure. */
+    private volatile boolean isUrgent;
+
+    private Delivery(Flow.Subscriber<? super TopicEvent> subscriber) {
+      this.subscriber = subscriber;
+    }
+
+    private void begin() {
+      Flow.Subscriber<? super TopicEvent> to = subscriber;
+      if (to != null) {
+        to.onSubscribe(this);
+      }
+      topics
+          .subscribe(topic, this, options)
+          .whenComplete(
+              (subscription, refusal) -> {
+                if (refusal == null) {
+                  opened.complete(subscription);
+                } else {
+                  fail(ApiFailures.of(refusal), false);
+                }
+              });
+    }
+
+    @Override
+    public void request(long more) {
+      if (more <= 0) {
+        fail(new IllegalArgumentException("rule 3.9: asked for " + more + " events"), true);
+      } else {
+        demand.getAndUpdate(now -> now + more < 0 ? Long.MAX_VALUE : now + more);
+        signal();
+      }
+    }
+
+    @Override
+    public void cancel() {
+      isOver = true;
+      release();
+      signal();
+    }
+
+    @Override
+    public void received(TopicMessage message) {
+      accept(message);
+    }
+
+    @Override
+    public CompletionStage<?> accept(TopicMessage message) {
+      return put(message);
+    }
+
+    @Override
+    public void missed(MissedMessages some) {
+      put(some);
+    }
+
+    @Override
+    public void ended(KringleException reason) {
+      fail(reason, false);
+    }
+
+    private CompletionStage<Void> put(TopicEvent event) {
+      Waiting next = new Waiting(event, new CompletableFuture<>());
+      waiting.add(next);
+      signal();
+      return next.done();
+    }
+
+    /** Cancels the subscription, as soon as it exists. */
+    private void release() {
+      var unused = opened.thenCompose(TopicSubscription::cancel);
+    }
+
+    private void fail(Throwable reason, boolean isNow) {
+      failure = reason;
+      isUrgent = isNow;
+      signal();
+    }
+
+    private void signal() {
+      int caused = signals.getAndIncrement() == 0 ? 1 : 0;
+      while (caused > 0) {
+        deliver();
+        caused = signals.addAndGet(-caused);
+      }
+    }
+
+    private void deliver() {
+      boolean goesOn = true;
+      while (goesOn && !isOver) {
+        Throwable reason = failure;
+        if (reason != null && (isUrgent || waiting.isEmpty())) {
+          end(reason);
+        }
+        goesOn = !isOver && demand.get() > 0 && next();
+      }
+      if (isOver) {
+        waiting.clear();
+        subscriber = null;
+      }
+    }
+
+    private void end(Throwable reason) {
+      Flow.Subscriber<? super TopicEvent> to = subscriber;
+      isOver = true;
+      release();
+      if (to != null) {
+        to.onError(reason);
+      }
+    }
+
+    // Justification for the broad catch: by rule 2.13, a subscriber that throws has cancelled.
+    @SuppressWarnings("IllegalCatch")
+    private boolean next() {
+      Waiting next = waiting.poll();
+      Flow.Subscriber<? super TopicEvent> to = subscriber;
+      if (next == null || to == null) {
+        return false;
+      }
+      demand.getAndUpdate(now -> now == Long.MAX_VALUE ? now : now - 1);
+      try {
+        to.onNext(next.event());
+      } catch (RuntimeException mistake) {
+        LOG.warn("a subscriber of '{}' threw, and is taken to have cancelled", topic, mistake);
+        cancel();
+      }
+      next.done().complete(null);
+      return true;
+    }
+  }
+}

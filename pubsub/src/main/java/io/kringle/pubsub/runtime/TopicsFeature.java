@@ -1,0 +1,82 @@
+package io.kringle.pubsub.runtime;
+
+import io.kringle.KringleBroadcasts;
+import io.kringle.KringleTopics;
+import io.kringle.node.spi.Feature;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.messages.TopicWireNumbers;
+import io.kringle.pubsub.protocol.Broadcasts;
+import io.kringle.pubsub.protocol.Topics;
+import io.kringle.ring.Schema;
+import io.kringle.ring.settings.SettingsReader;
+import java.util.List;
+import java.util.Map;
+
+/** Installs topics and broadcasts in a node. */
+public final class TopicsFeature implements Feature {
+  @Override
+  public int order() {
+    return 200;
+  }
+
+  @Override
+  public void messages(Schema schema) {
+    TopicWireNumbers.register(schema);
+  }
+
+  @Override
+  public List<Record> settings(SettingsReader reader) {
+    return List.of(reader.read("topics.", TopicsConfig.class));
+  }
+
+  @Override
+  public Layer layer(LayerContext context) {
+    TopicsConfig config = context.settings().get(TopicsConfig.class);
+    return new TopicsLayer(
+        new Topics(context.world(), context.ring(), context.routing(), context.ledgers(), config),
+        new Broadcasts(
+            context.world(), context.ring(), context.routing(), TopicsConfig.MAX_PAYLOAD_BYTES));
+  }
+
+  @Override
+  public FeatureRuntime runtime(NodeContext context) {
+    return new Api(
+        new LiveTopics(context.calls(), context.handlerPools().get()),
+        new LiveBroadcasts(context.calls(), context.handlerPools().get()));
+  }
+
+  private record Api(LiveTopics topics, LiveBroadcasts broadcasts) implements FeatureRuntime {
+    @Override
+    public Map<Class<?>, Object> apis() {
+      return Map.of(KringleTopics.class, topics, KringleBroadcasts.class, broadcasts);
+    }
+
+    @Override
+    public void attach(ProtocolStack stack) {
+      broadcasts.attach(stack);
+    }
+
+    @Override
+    public void restarted() {
+      topics.resubscribe();
+    }
+
+    @Override
+    public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
+      metrics
+          .gauge("api.subscriptions", topics.count())
+          .counter("handlers.broadcasts.dropped", broadcasts.dropped());
+    }
+
+    @Override
+    public void close() {
+      topics.leave();
+    }
+  }
+}

@@ -1,0 +1,92 @@
+package io.kringle.calls.runtime;
+
+import io.kringle.KringleClock;
+import io.kringle.KringleServices;
+import io.kringle.calls.CallWireNumbers;
+import io.kringle.calls.IdempotencyStore;
+import io.kringle.calls.RingIdempotencyStore;
+import io.kringle.node.spi.Feature;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.replication.collection.CollectionContext;
+import io.kringle.ring.Schema;
+import io.kringle.ring.settings.SettingsReader;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletionStage;
+
+/** Installs service calls in a node. */
+public final class CallsFeature implements Feature {
+  @Override
+  public int order() {
+    return 400;
+  }
+
+  @Override
+  public void messages(Schema schema) {
+    schema
+        .addCarried(250, CallMessage.ServiceRequest.class)
+        .addCarried(251, CallMessage.ServiceReply.class)
+        .addCarried(257, CallMessage.ServiceRefused.class)
+        .addCarried(258, CallMessage.Misdirected.class)
+        .addCarried(259, CallMessage.ServiceStopping.class);
+    CallWireNumbers.register(schema);
+  }
+
+  @Override
+  public List<Record> settings(SettingsReader reader) {
+    return List.of(reader.read("handlers.", CallsConfig.class));
+  }
+
+  @Override
+  public Layer layer(LayerContext context) {
+    RingIdempotencyStore store =
+        new RingIdempotencyStore(
+            new CollectionContext(
+                context.world(), context.codec(), context.ring(), context.collections()));
+    context.collections().register(IdempotencyStore.KIND, store);
+    return new CallsLayer(store);
+  }
+
+  @Override
+  public FeatureRuntime runtime(NodeContext context) {
+    KringleClock clock = context.loopClock();
+    ServiceDispatcher dispatcher =
+        new ServiceDispatcher(
+            context.calls(),
+            context.settings().get(CallsConfig.class),
+            context.admission(),
+            clock::nanos);
+    ServiceCalls outgoing = new ServiceCalls(clock::nanos, context.meters());
+    return new Api(
+        new LiveServices(context.calls(), dispatcher, context.handlerPools().get(), outgoing),
+        dispatcher);
+  }
+
+  private record Api(LiveServices services, ServiceDispatcher dispatcher)
+      implements FeatureRuntime {
+    @Override
+    public Map<Class<?>, Object> apis() {
+      return Map.of(KringleServices.class, services);
+    }
+
+    @Override
+    public void attach(ProtocolStack stack) {
+      dispatcher.attach(stack);
+    }
+
+    @Override
+    public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
+      metrics.gauge("handlers.requests", dispatcher.waiting());
+    }
+
+    @Override
+    public CompletionStage<Void> drain() {
+      return services.stop();
+    }
+  }
+}

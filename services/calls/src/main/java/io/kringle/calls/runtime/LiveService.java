@@ -1,0 +1,111 @@
+package io.kringle.calls.runtime;
+
+import io.kringle.CallContext;
+import io.kringle.CallOptions;
+import io.kringle.KringleService;
+import io.kringle.Registration;
+import io.kringle.ResourceRequest;
+import io.kringle.node.spi.Checks;
+import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.node.spi.json.PayloadType;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+
+/** The {@link KringleService} of a node in this process: it turns objects into bytes and back. */
+final class LiveService<Q, A> implements KringleService<Q, A> {
+  private final LiveServices services;
+  private final String name;
+  private final PayloadType<Q> requests;
+  private final PayloadType<A> answers;
+  private final ServiceOptions terms;
+
+  LiveService(LiveServices services, String name, Class<Q> request, Class<A> answer) {
+    this(
+        services,
+        Objects.requireNonNull(name),
+        PayloadType.of(request),
+        PayloadType.of(answer),
+        ServiceOptions.USUAL);
+  }
+
+  private LiveService(
+      LiveServices services,
+      String name,
+      PayloadType<Q> requests,
+      PayloadType<A> answers,
+      ServiceOptions terms) {
+    this.services = services;
+    this.name = name;
+    this.requests = requests;
+    this.answers = answers;
+    this.terms = terms;
+  }
+
+  @Override
+  public KringleService<Q, A> deduplicated(Duration keep) {
+    return new LiveService<>(services, name, requests, answers, terms.keeping(keep));
+  }
+
+  @Override
+  public KringleService<Q, A> idempotent() {
+    return new LiveService<>(services, name, requests, answers, terms.idempotent());
+  }
+
+  @Override
+  public KringleService<Q, A> needs(ResourceRequest... needs) {
+    return new LiveService<>(services, name, requests, answers, terms.needing(List.of(needs)));
+  }
+
+  @Override
+  public KringleService<Q, A> anywhere() {
+    return new LiveService<>(services, name, requests, answers, terms.anywhere());
+  }
+
+  /** A request that does not fit the type of this node. */
+  static final class UnfitRequestException extends RuntimeException {
+    UnfitRequestException(MalformedEntityException misfit) {
+      super(misfit.getMessage(), misfit);
+    }
+  }
+
+  @Override
+  public Registration handle(BiFunction<Q, CallContext, A> handler) {
+    return handleAsync(
+        (request, call) ->
+            CompletableFuture.completedFuture(
+                Objects.requireNonNull(handler.apply(request, call), "it returned null")));
+  }
+
+  @Override
+  public Registration handleAsync(BiFunction<Q, CallContext, CompletionStage<A>> handler) {
+    Objects.requireNonNull(handler);
+    return services.register(
+        name,
+        terms,
+        (bytes, call) -> {
+          Q request = read(bytes);
+          return handler
+              .apply(request, call.get())
+              .thenApply(
+                  answer -> answers.write(Objects.requireNonNull(answer, "it is null"), request));
+        });
+  }
+
+  private Q read(byte[] request) {
+    try {
+      return requests.read(request);
+    } catch (MalformedEntityException misfit) {
+      throw new UnfitRequestException(misfit);
+    }
+  }
+
+  @Override
+  public CompletionStage<A> call(String key, Q request, CallOptions how) {
+    byte[] bytes = requests.write(Objects.requireNonNull(request, "the request is null"));
+    return services.call(Checks.key(key), name, bytes, how, answers::read);
+  }
+}

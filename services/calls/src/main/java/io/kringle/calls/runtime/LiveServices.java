@@ -1,0 +1,173 @@
+package io.kringle.calls.runtime;
+
+import io.kringle.CallOptions;
+import io.kringle.KringleService;
+import io.kringle.KringleServices;
+import io.kringle.Registration;
+import io.kringle.ServiceHandler;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Checks;
+import io.kringle.node.spi.FailureDetails;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.json.MalformedEntityException;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.Result;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+
+/** The {@link KringleServices} of a node in this process. */
+final class LiveServices implements KringleServices {
+  private final CallQueue calls;
+  private final ServiceDispatcher dispatcher;
+  private final Handlers handlers;
+  private final ServiceCalls outgoing;
+
+  /** The calls of this node's application that a stop waits for. */
+  private final InFlightRequests inFlight;
+
+  LiveServices(
+      CallQueue calls, ServiceDispatcher dispatcher, Handlers handlers, ServiceCalls outgoing) {
+    this(calls, dispatcher, handlers, outgoing, new InFlightRequests());
+  }
+
+  private LiveServices(
+      CallQueue calls,
+      ServiceDispatcher dispatcher,
+      Handlers handlers,
+      ServiceCalls outgoing,
+      InFlightRequests inFlight) {
+    this.inFlight = inFlight;
+    this.calls = calls;
+    this.dispatcher = dispatcher;
+    this.handlers = handlers;
+    this.outgoing = outgoing;
+  }
+
+  @Override
+  public KringleServices onLoop() {
+    return new LiveServices(calls, dispatcher, handlers.onLoop(), outgoing, inFlight);
+  }
+
+  /**
+   * Sends further requests on to other nodes, because this one is about to stop.
+   *
+   * @return completes when all earlier requests, to this node and from it, are answered
+   */
+  CompletionStage<Void> stop() {
+    return dispatcher.stop().runAfterBoth(inFlight.stop(), () -> {});
+  }
+
+  @Override
+  public <Q, A> KringleService<Q, A> service(String name, Class<Q> request, Class<A> answer) {
+    return new LiveService<>(this, name, request, answer);
+  }
+
+  @Override
+  public Registration register(String service, ServiceHandler handler) {
+    Objects.requireNonNull(handler, "the handler is null");
+    return register(service, ServiceOptions.USUAL, (request, call) -> handler.handle(request));
+  }
+
+  Registration register(
+      String service, ServiceOptions terms, ServiceDispatcher.Answering answering) {
+    if (!dispatcher.add(service, answering, terms, handlers)) {
+      throw new IllegalArgumentException(
+          "there is a service '" + service + "' at this node already");
+    }
+    return () -> dispatcher.remove(service, answering);
+  }
+
+  @Override
+  public CompletionStage<byte[]> ask(String key, String service, byte[] request, Duration timeout) {
+    return ask(Id.ofKey(Checks.key(key)), service, request, timeout);
+  }
+
+  @Override
+  public CompletionStage<byte[]> askId(
+      String id, String service, byte[] request, Duration timeout) {
+    return ask(Id.ofHex(id), service, request, timeout);
+  }
+
+  private CompletionStage<byte[]> ask(Id id, String service, byte[] request, Duration timeout) {
+    CallMessage.ServiceRequest message =
+        new CallMessage.ServiceRequest(
+            Objects.requireNonNull(service), Bytes.of(Checks.bytes(request)));
+    return ask(id, stack -> message, timeout, bytes -> bytes);
+  }
+
+  /**
+   * Sends a request with what its handler is to know of it.
+   *
+   * @param answer reads the answer; throws {@link MalformedEntityException} if it does not fit
+   */
+  <A> CompletionStage<A> call(
+      String key, String service, byte[] request, CallOptions how, Function<byte[], A> answer) {
+    return ask(
+        Id.ofKey(key),
+        stack ->
+            new CallMessage.ServiceRequest(
+                service,
+                Bytes.of(request),
+                key,
+                how.idempotencyKey().orElseGet(() -> stack.drawId().toString()),
+                how.timeout().toMillis(),
+                how.idempotencyKey().isPresent(),
+                how.priority(),
+                BootIds.ANY),
+        how.timeout(),
+        answer);
+  }
+
+  private <A> CompletionStage<A> ask(
+      Id id,
+      Function<ProtocolStack, CallMessage.ServiceRequest> message,
+      Duration timeout,
+      Function<byte[], A> answer) {
+    Duration within = Checks.timeout(timeout);
+    FailureDetails details = new FailureDetails();
+    CompletionStage<A> answered =
+        calls.<A>ask(
+            "ask",
+            details::exception,
+            (stack, done) -> {
+              CallMessage.ServiceRequest request = message.apply(stack);
+              outgoing.call(
+                  stack,
+                  id,
+                  request,
+                  within,
+                  details::setRetryAfter,
+                  reply -> {
+                    if (reply instanceof Result.Failed<Message> failed) {
+                      Id self = stack.ring().self().id();
+                      LocalCauses.get(
+                              new LocalCauses.FailedCall(self, request, failed.failure().message()))
+                          .ifPresent(details::setCause);
+                    }
+                    done.accept(reply.then(each -> read(each, answer)));
+                  });
+            });
+    if (inFlight.owe()) {
+      answered.whenComplete((value, failure) -> inFlight.sent());
+    }
+    return answered;
+  }
+
+  private static <A> Result<A> read(Message reply, Function<byte[], A> answer) {
+    if (!(reply instanceof CallMessage.ServiceReply given)) {
+      return Result.failed(Failure.Kind.INVALID, "a service answered with " + reply);
+    }
+    try {
+      return Result.ok(answer.apply(given.payload().array()));
+    } catch (MalformedEntityException misfit) {
+      return Result.failed(
+          Failure.Kind.INVALID, "the answer of the service: " + misfit.getMessage());
+    }
+  }
+}

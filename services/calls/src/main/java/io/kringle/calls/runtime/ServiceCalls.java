@@ -1,0 +1,369 @@
+package io.kringle.calls.runtime;
+
+import io.kringle.calls.runtime.CallMessage.Misdirected;
+import io.kringle.calls.runtime.CallMessage.ServiceRefused;
+import io.kringle.calls.runtime.CallMessage.ServiceRequest;
+import io.kringle.calls.runtime.CallMessage.ServiceStopping;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.LeafSet;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
+import io.kringle.routing.AskOptions;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+
+/**
+ * Sends the requests of this node to services: to the owner of the key, unless {@link
+ * OverloadedPeers} speak against it. Then a node near the key stands in, if the service allows
+ * that, or the request is refused here. A node that is stopping names the next owners of the key,
+ * and the first of them that is not stopping too takes its place. Used in steps of the node.
+ *
+ * <p>Invariants: apart from nodes that are stopping, a request goes to the owner and to three
+ * others at the most, to each once; to the next only when the last has said that it did nothing,
+ * and {@link RetryBudget} pays. A call to a service with needs fails as {@code OVERLOADED} only if
+ * each of its {@link BootIds} has refused it.
+ */
+final class ServiceCalls {
+  private static final int MAX_OTHERS = 3;
+
+  /** Twice as many as a call takes that meets each of its nodes for the first time. */
+  private static final int MAX_MISDIRECTED = 2 * (1 + MAX_OTHERS);
+
+  /** Bounds the detours of one call while many nodes stop at once. */
+  private static final int MAX_DETOURS = 8;
+
+  private final LongSupplier nanos;
+  private final OverloadedPeers refusals;
+  private final RetryBudget budget;
+  private final BootIds addressees = new BootIds();
+
+  ServiceCalls(LongSupplier nanos, MeterRegistry registry) {
+    this.nanos = nanos;
+    refusals = new OverloadedPeers(nanos);
+    budget = new RetryBudget(registry);
+  }
+
+  /**
+   * Sends a request to the service of the node that owns an id.
+   *
+   * @param retryAfter is told when to come back, before {@code done} is told that there is no room
+   */
+  void call(
+      ProtocolStack stack,
+      Id id,
+      ServiceRequest request,
+      Duration timeout,
+      Consumer<Duration> retryAfter,
+      Consumer<Result<Message>> done) {
+    new Call(stack, id, request, timeout, retryAfter, done).begin();
+  }
+
+  /** One request, until a node has handled it. */
+  private final class Call {
+    private final ProtocolStack stack;
+    private final Id key;
+    private final ServiceRequest request;
+    private final Duration timeout;
+    private final long begun = nanos.getAsLong();
+    private final Consumer<Duration> retryAfter;
+    private final Consumer<Result<Message>> done;
+
+    /** Nodes that may still be asked, the nearest to the key first. */
+    private final List<Peer> untried = new ArrayList<>();
+
+    /** Addressees for which another node has answered: they may have handled the request. */
+    private final List<Long> unheard = new ArrayList<>();
+
+    /** Of the try that is under way. */
+    private long addressee;
+
+    private int misdirected;
+
+    /** Nodes that are stopping or could not be reached: no detour leads to them. */
+    private final List<Peer> unavailable = new ArrayList<>();
+
+    private int detours;
+
+    /** Whether a next owner was lost after it may have received the request. */
+    private boolean isPossiblyHandled;
+
+    /** The last refusal by the owner, remembered or new. Only the first fills {@code untried}. */
+    private Optional<OverloadedPeers.Refused> ofOwner = Optional.empty();
+
+    Call(
+        ProtocolStack stack,
+        Id key,
+        ServiceRequest request,
+        Duration timeout,
+        Consumer<Duration> retryAfter,
+        Consumer<Result<Message>> done) {
+      this.stack = stack;
+      this.key = key;
+      this.request = request;
+      this.timeout = timeout;
+      this.retryAfter = retryAfter;
+      this.done = done;
+    }
+
+    void begin() {
+      Optional<Peer> owner = nearOwner();
+      refusals.of(owner.map(Peer::id).orElse(key), request).ifPresent(this::plan);
+      Optional<Peer> best = ofOwner.flatMap(any -> refusals.best(untried, request));
+      if (ofOwner.isPresent() && best.isEmpty()) {
+        giveUp();
+      } else {
+        budget.earn(request.service());
+        best.ifPresentOrElse(node -> ask(node, timeout), () -> askOwner(owner, timeout));
+      }
+    }
+
+    /** The owner of the key, if it is among the leaves. */
+    private Optional<Peer> nearOwner() {
+      LeafSet leaves = stack.ring().leafSet();
+      return leaves.covers(key) ? Optional.of(leaves.closest(key)) : Optional.empty();
+    }
+
+    private void plan(OverloadedPeers.Refused refused) {
+      ofOwner = Optional.of(refused);
+      Peer owner = refused.refusal().by();
+      List<Peer> named = refused.refusal().others();
+      LeafSet leaves = stack.ring().leafSet();
+      // A remembered refusal was for another key, and may name nodes that have gone since.
+      List<Peer> near =
+          !named.isEmpty() && leaves.covers(key) ? leaves.closest(key, MAX_OTHERS + 1) : named;
+      untried.add(owner);
+      near.stream()
+          .filter(node -> !node.id().equals(owner.id()))
+          .distinct()
+          .limit(MAX_OTHERS)
+          .filter(node -> refusals.mayStandIn(node, request.service()))
+          .forEach(untried::add);
+    }
+
+    private void ask(Peer node, Duration left) {
+      untried.remove(node);
+      if (node.equals(ofOwner.orElseThrow().refusal().by())) {
+        askOwner(nearOwner().or(() -> Optional.of(node)), left);
+      } else {
+        askStandIn(node, left);
+      }
+    }
+
+    private void askStandIn(Peer node, Duration left) {
+      askDirectly(node, left, result -> standInAnswered(node, result));
+    }
+
+    private void askDirectly(Peer node, Duration left, Consumer<Result<Message>> answered) {
+      addressee = addressees.of(node);
+      stack.routing().ask(node, request.to(addressee, left), AskOptions.within(left), answered);
+    }
+
+    private void askOwner(Optional<Peer> owner, Duration left) {
+      addressee = owner.map(addressees::of).orElse(BootIds.UNKNOWN);
+      stack
+          .routing()
+          .ask(key, request.to(addressee, left), AskOptions.within(left), this::ownerAnswered);
+    }
+
+    private void ownerAnswered(Result<Message> result) {
+      if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
+        OverloadedPeers.Refused refused = refusals.remember(refusal.by().id(), request, refusal);
+        if (!stack.ring().leafSet().covers(key)) {
+          // The owner of a far key is not known before it answers, so the key stands for it.
+          refusals.remember(key, request, refusal);
+        }
+        if (ofOwner.isEmpty()) {
+          plan(refused);
+        }
+        ofOwner = Optional.of(refused);
+        untried.remove(refusal.by());
+        goOn();
+      } else if (result instanceof Result.Ok<Message> ok
+          && ok.value() instanceof Misdirected other) {
+        redirect(other, left -> askOwner(Optional.of(other.reached()), left));
+      } else if (result instanceof Result.Ok<Message> ok
+          && ok.value() instanceof ServiceStopping stopping) {
+        bypass(stopping);
+      } else {
+        end(result);
+      }
+    }
+
+    private void bypass(ServiceStopping stopping) {
+      noteStopping(stopping);
+      Optional<Peer> next =
+          stopping.nextOwners().stream().filter(node -> !unavailable.contains(node)).findFirst();
+      if (next.isPresent()) {
+        detour(left -> askNextOwner(next.get(), left));
+      } else {
+        endUnserved("node " + stopping.by() + " is stopping, and no other node takes its place");
+      }
+    }
+
+    private void noteStopping(ServiceStopping stopping) {
+      unavailable.add(stopping.by());
+      if (addressee != stopping.life()) {
+        noteUnheard();
+      }
+    }
+
+    private void detour(Consumer<Duration> askAgain) {
+      Duration left = left();
+      if (left.toMillis() <= 0) {
+        endTimedOut();
+      } else if (++detours > MAX_DETOURS) {
+        endUnserved("the nodes near its key are stopping");
+      } else {
+        askAgain.accept(left);
+      }
+    }
+
+    private void askNextOwner(Peer node, Duration left) {
+      askDirectly(node, left, result -> nextOwnerAnswered(node, result));
+    }
+
+    /** The loss of the next owner is that of an owner: the request goes to the key again. */
+    private void nextOwnerAnswered(Peer node, Result<Message> result) {
+      if (result instanceof Result.Ok<Message> ok && ok.value() instanceof Misdirected other) {
+        redirect(other, left -> askNextOwner(node, left));
+      } else if (result instanceof Result.Failed<Message> failed
+          && failed.failure().kind() == Failure.Kind.UNAVAILABLE) {
+        unavailable.add(node);
+        isPossiblyHandled = true;
+        noteUnheard();
+        detour(left -> askOwner(nearOwner(), left));
+      } else {
+        ownerAnswered(result);
+      }
+    }
+
+    private void endUnserved(String reason) {
+      if (isPossiblyHandled || !unheard.isEmpty()) {
+        endInDoubt(reason);
+      } else {
+        boolean isClosing = unavailable.contains(stack.ring().self());
+        end(Result.failed(isClosing ? Failure.Kind.CLOSED : Failure.Kind.UNAVAILABLE, reason));
+      }
+    }
+
+    private void noteUnheard() {
+      if (addressee != BootIds.UNKNOWN) {
+        unheard.add(addressee);
+      }
+    }
+
+    private void redirect(Misdirected other, Consumer<Duration> askAgain) {
+      noteUnheard();
+      addressees.learn(other);
+      Duration left = left();
+      if (left.toMillis() <= 0) {
+        endTimedOut();
+      } else if (unheard.contains(other.life()) || ++misdirected > MAX_MISDIRECTED) {
+        endInDoubt("the owner of its key keeps changing");
+      } else {
+        askAgain.accept(left);
+      }
+    }
+
+    private void standInAnswered(Peer node, Result<Message> result) {
+      if (result instanceof Result.Ok<Message> ok && ok.value() instanceof ServiceRefused refusal) {
+        refusals.remember(node.id(), request, refusal);
+        goOn();
+      } else if (result instanceof Result.Ok<Message> ok
+          && ok.value() instanceof Misdirected other) {
+        redirect(other, left -> askStandIn(node, left));
+      } else if (result instanceof Result.Ok<Message> ok
+          && ok.value() instanceof ServiceStopping stopping) {
+        noteStopping(stopping);
+        goOn();
+      } else if (result instanceof Result.Failed<Message> failed) {
+        standInFailed(node, failed.failure());
+      } else {
+        end(result);
+      }
+    }
+
+    private void standInFailed(Peer node, Failure failure) {
+      switch (failure.kind()) {
+        case NO_SERVICE -> {
+          noteUnheard();
+          refusals.failedToStandIn(node, request.service());
+          goOn();
+        }
+        case TIMEOUT -> {
+          refusals.failedToStandIn(node, request.service());
+          end(Result.failed(failure));
+        }
+        case UNAVAILABLE -> {
+          // The connection may have been lost after the request had arrived.
+          refusals.failedToStandIn(node, request.service());
+          end(Result.failed(Failure.Kind.OUTCOME_UNKNOWN, failure.message()));
+        }
+        default -> end(Result.failed(failure));
+      }
+    }
+
+    private void goOn() {
+      untried.removeIf(node -> unheard.contains(addressees.of(node)));
+      Optional<Peer> next = refusals.best(untried, request);
+      Duration left = left();
+      if (next.isPresent() && left.toMillis() > 0 && budget.spend(request.service())) {
+        ask(next.get(), left);
+      } else {
+        giveUp();
+      }
+    }
+
+    private void giveUp() {
+      OverloadedPeers.Refused refused = ofOwner.orElseThrow();
+      long closed = Math.max(0, refused.closedUntil() - nanos.getAsLong());
+      // Rounded up, so that the owner is closed no more by then.
+      long millis = Duration.ofNanos(closed).toMillis() + 1;
+      if (unheard.isEmpty()) {
+        retryAfter.accept(Duration.ofMillis(millis));
+      }
+      end(
+          Result.failed(
+              Failure.Kind.OVERLOADED,
+              "node %s has no room for a request to '%s': %s. Try again in %d ms"
+                  .formatted(
+                      refused.refusal().by(),
+                      request.service(),
+                      refused.refusal().reason(),
+                      millis)));
+    }
+
+    private Duration left() {
+      return timeout.minusNanos(nanos.getAsLong() - begun);
+    }
+
+    private void end(Result<Message> result) {
+      if (!unheard.isEmpty()
+          && result instanceof Result.Failed<Message> failed
+          && failed.failure().kind() == Failure.Kind.OVERLOADED) {
+        endInDoubt(failed.failure().message());
+      } else {
+        done.accept(result);
+      }
+    }
+
+    private void endTimedOut() {
+      end(Result.failed(Failure.Kind.TIMEOUT, "no answer within " + timeout.toMillis() + " ms"));
+    }
+
+    private void endInDoubt(String reason) {
+      done.accept(
+          Result.failed(
+              Failure.Kind.OUTCOME_UNKNOWN,
+              "a node that has not answered may have handled the request, and " + reason));
+    }
+  }
+}

@@ -1,0 +1,425 @@
+package io.kringle.calls.runtime;
+
+import io.kringle.CallContext;
+import io.kringle.CallOptions;
+import io.kringle.calls.IdempotencyStore;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.AdmissionController;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
+import io.kringle.routing.Delivery;
+import io.kringle.routing.Responder;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Passes requests from other nodes to the application's services, and sends the answers back.
+ *
+ * <p>Invariant: the number of requests without an answer, and their size together, are within the
+ * configured limits. Further requests are refused.
+ */
+final class ServiceDispatcher {
+  /** So many other nodes may be asked instead of this one. */
+  private static final int OTHERS = 3;
+
+  private static final Duration MAX_CALL = CallOptions.MAX_TIMEOUT;
+
+  private final Map<String, Service> services = new ConcurrentHashMap<>();
+  private final CallQueue calls;
+  private final CallsConfig limits;
+  private final AdmissionController admission;
+  private final LongSupplier nanos;
+
+  /** Requests without an answer. */
+  private final AtomicInteger requests = new AtomicInteger();
+
+  private final AtomicLong bytes = new AtomicLong();
+
+  /**
+   * Requests that wait until the present instance of the node may handle them. If it ends before,
+   * they never begin, and count no more.
+   */
+  private final Set<Answer> asking = new HashSet<>();
+
+  private final InFlightRequests owed = new InFlightRequests();
+
+  /** Of the present instance of the node; drawn when it is first needed. */
+  private long life = BootIds.UNKNOWN;
+
+  /** Answers the requests of one service. */
+  @FunctionalInterface
+  interface Answering {
+    /**
+     * Answers a request.
+     *
+     * @param call tells what is known of the request; asked for when the handler begins, if at all
+     */
+    CompletionStage<byte[]> answer(byte[] request, Supplier<CallContext> call);
+  }
+
+  /** A service, and the threads on which it runs. */
+  private record Service(
+      Answering answering, ServiceOptions terms, Executor where, Consumer<Throwable> logFailure) {}
+
+  /** A request that the node has accepted. */
+  private record Job(
+      ProtocolStack stack,
+      Id key,
+      Id caller,
+      Service service,
+      CallMessage.ServiceRequest request,
+      Supplier<CallContext> call,
+      Answer answer) {}
+
+  /**
+   * Knows of no service yet.
+   *
+   * @param nanos a clock
+   */
+  ServiceDispatcher(
+      CallQueue calls, CallsConfig limits, AdmissionController admission, LongSupplier nanos) {
+    this.calls = calls;
+    this.limits = limits;
+    this.admission = admission;
+    this.nanos = nanos;
+  }
+
+  /** Adds a service; false if there is one of that name. */
+  boolean add(String service, Answering answering, ServiceOptions terms, Handlers where) {
+    String name = "service '" + service + "'";
+    Service added =
+        new Service(
+            answering, terms, where.concurrency(name), thrown -> where.failed(name, thrown));
+    return services.putIfAbsent(service, added) == null;
+  }
+
+  /** Removes a service. */
+  void remove(String service, Answering answering) {
+    services.computeIfPresent(
+        service, (name, entry) -> entry.answering() == answering ? null : entry);
+  }
+
+  /**
+   * Refers further requests to the next owners of their keys, because the node is about to stop. So
+   * callers do not wait while it finishes its work and hands over its arcs.
+   *
+   * @return completes when all earlier requests are answered
+   */
+  CompletionStage<Void> stop() {
+    return owed.stop();
+  }
+
+  /** Takes the requests that arrive at a stack. */
+  void attach(ProtocolStack stack) {
+    asking.forEach(Answer::release);
+    asking.clear();
+    owed.forget();
+    life = BootIds.UNKNOWN;
+    stack
+        .routing()
+        .onDeliver(
+            CallMessage.ServiceRequest.class,
+            (delivery, request, responder) -> serve(stack, delivery, request, responder));
+  }
+
+  private void serve(
+      ProtocolStack stack,
+      Delivery delivery,
+      CallMessage.ServiceRequest request,
+      Responder responder) {
+    Service service = services.get(request.service());
+    if (owed.isStopping()) {
+      responder.reply(stopping(stack, delivery.key()));
+    } else if (service == null) {
+      responder.fail(
+          Failure.of(
+              Failure.Kind.NO_SERVICE,
+              "node " + stack.ring().self() + " has no service '" + request.service() + "'"));
+    } else if (request.once() && !service.terms().remembers()) {
+      responder.fail(
+          Failure.of(
+              Failure.Kind.INVALID,
+              "service '" + request.service() + "' does not remember what it has answered"));
+    } else if (!service.terms().needs().isEmpty() && !isAddressee(stack, request)) {
+      responder.reply(new CallMessage.Misdirected(stack.ring().self(), life));
+    } else if (owed.owe()) {
+      accept(stack, delivery, service, request, responder);
+    } else {
+      responder.reply(stopping(stack, delivery.key()));
+    }
+  }
+
+  private CallMessage.ServiceStopping stopping(ProtocolStack stack, Id key) {
+    return new CallMessage.ServiceStopping(stack.ring().self(), life, others(stack, key));
+  }
+
+  /** Returns the other nodes that are closest to a key, the closest first. */
+  private static List<Peer> others(ProtocolStack stack, Id key) {
+    return stack.ring().leafSet().closest(key, OTHERS + 1).stream()
+        .filter(node -> !node.equals(stack.ring().self()))
+        .limit(OTHERS)
+        .toList();
+  }
+
+  private boolean isAddressee(ProtocolStack stack, CallMessage.ServiceRequest request) {
+    if (life == BootIds.UNKNOWN) {
+      life = BootIds.draw(stack);
+    }
+    return request.addressee() == life || request.addressee() == BootIds.ANY;
+  }
+
+  private void accept(
+      ProtocolStack stack,
+      Delivery delivery,
+      Service service,
+      CallMessage.ServiceRequest request,
+      Responder responder) {
+    if (take(request.payload().size())) {
+      long until = nanos.getAsLong() + TimeUnit.MILLISECONDS.toNanos(request.withinMillis());
+      Answer answer = new Answer(responder, request.payload().size());
+      Supplier<CallContext> call = () -> describe(delivery, request, until);
+      Job job =
+          new Job(stack, delivery.key(), delivery.origin().id(), service, request, call, answer);
+      if (service.terms().remembers() && !request.id().isEmpty()) {
+        admitOnce(job);
+      } else {
+        admit(job, answer::give);
+      }
+    } else {
+      responder.fail(
+          Failure.of(
+              Failure.Kind.OVERLOADED,
+              "node "
+                  + stack.ring().self()
+                  + " has not answered "
+                  + requests.get()
+                  + " requests yet, of "
+                  + bytes.get()
+                  + " bytes"));
+      owed.sent();
+    }
+  }
+
+  /**
+   * Counts a request; false if it is over a limit. A single request is never too large. Called in
+   * steps of the node only.
+   */
+  private boolean take(int size) {
+    if (requests.get() >= limits.requests()
+        || (requests.get() > 0 && bytes.get() + size > limits.requestBytes())) {
+      return false;
+    }
+    requests.incrementAndGet();
+    bytes.addAndGet(size);
+    return true;
+  }
+
+  private CallContext describe(Delivery delivery, CallMessage.ServiceRequest request, long until) {
+    return new CallContext(
+        request.key().isEmpty() ? delivery.key().toString() : request.key(),
+        request.id(),
+        delivery.origin().id().toString(),
+        Duration.ofNanos(Math.max(0, until - nanos.getAsLong())));
+  }
+
+  /** Only a request that is to be handled needs room: not one that gets the answer of another. */
+  private void admitOnce(Job job) {
+    CallMessage.ServiceRequest request = job.request();
+    ServiceOptions terms = job.service().terms();
+    long within = Math.min(Math.max(1, request.withinMillis()), MAX_CALL.toMillis());
+    asking.add(job.answer());
+    CallsLayer.replies(job.stack())
+        .once(
+            request.key(),
+            request.service() + '\n' + request.id(),
+            new IdempotencyStore.Memory(
+                terms.keep(), terms.isIdempotent(), Duration.ofMillis(within)),
+            given -> admit(job, given),
+            job.answer()::give);
+  }
+
+  /** Handles a request as soon as there is room; it has that until its handler has ended. */
+  private void admit(Job job, Consumer<Result<Bytes>> given) {
+    if (job.service().terms().needs().isEmpty()) {
+      handle(job, given);
+      return;
+    }
+    asking.add(job.answer());
+    admission.enter(
+        new AdmissionController.Entrant(
+            job.request().service(),
+            job.service().terms().needs(),
+            job.request().priority(),
+            job.request().withinMillis(),
+            end -> {
+              job.answer().whenReleased(end);
+              calls.enter(job.stack(), () -> handle(job, given));
+            },
+            refusal -> calls.enter(job.stack(), () -> refuse(job, refusal, given))));
+  }
+
+  private static void refuse(
+      Job job, AdmissionController.Refusal refusal, Consumer<Result<Bytes>> given) {
+    Peer self = job.stack().ring().self();
+    List<Peer> others =
+        job.service().terms().isAnywhere() ? others(job.stack(), job.key()) : List.of();
+    job.answer().refusal =
+        new CallMessage.ServiceRefused(
+            self, refusal.reason(), Math.max(1, refusal.retryAfter().toMillis()), others);
+    given.accept(Result.failed(Failure.Kind.OVERLOADED, refusal.reason()));
+  }
+
+  /** Has the handler run, and what came of it given in a step of the node. */
+  private void handle(Job job, Consumer<Result<Bytes>> given) {
+    asking.remove(job.answer());
+    begin(
+        job,
+        result -> {
+          job.answer().release();
+          calls.enter(job.stack(), () -> given.accept(result));
+        });
+  }
+
+  /** Has the handler run; {@code done} is told once, on any thread. */
+  private static void begin(Job job, Consumer<Result<Bytes>> done) {
+    Service service = job.service();
+    byte[] request = job.request().payload().array();
+    service
+        .where()
+        .execute(
+            () ->
+                Handlers.call(
+                    () ->
+                        answer(service.answering(), request, job.call())
+                            .whenComplete(
+                                (reply, failure) -> done.accept(result(job, reply, failure))),
+                    error -> done.accept(failed(job, error))));
+  }
+
+  // Justification for the broad catch: a handler's mistake is an answer, and must not end the node.
+  @SuppressWarnings("IllegalCatch")
+  private static CompletionStage<byte[]> answer(
+      Answering answering, byte[] request, Supplier<CallContext> call) {
+    try {
+      return Objects.requireNonNull(answering.answer(request, call), "it returned null");
+    } catch (RuntimeException mistake) {
+      return CompletableFuture.failedFuture(mistake);
+    }
+  }
+
+  /** Returns the number of requests without an answer. */
+  int waiting() {
+    return requests.get();
+  }
+
+  /** The answer to one request, which is still to come. It counts until it is released. */
+  private final class Answer {
+    private final Responder responder;
+    private final int size;
+
+    /** Sent in the place of {@code OVERLOADED} if there was no room. Used in steps of the node. */
+    private CallMessage.@Nullable ServiceRefused refusal;
+
+    /** Guarded by this, as what follows. */
+    private boolean isReleased;
+
+    private Runnable released = () -> {};
+
+    Answer(Responder responder, int size) {
+      this.responder = responder;
+      this.size = size;
+    }
+
+    /** Has something done when the request counts no more; now if it does not. */
+    void whenReleased(Runnable then) {
+      synchronized (this) {
+        if (!isReleased) {
+          released = then;
+          return;
+        }
+      }
+      then.run();
+    }
+
+    /** The request counts no more. Called on any thread. */
+    void release() {
+      Runnable then;
+      synchronized (this) {
+        if (isReleased) {
+          return;
+        }
+        isReleased = true;
+        then = released;
+      }
+      requests.decrementAndGet();
+      bytes.addAndGet(-size);
+      then.run();
+    }
+
+    /** Sends the answer. Called once, in a step of the node. */
+    void give(Result<Bytes> result) {
+      asking.remove(this);
+      release();
+      if (result instanceof Result.Ok<Bytes> ok) {
+        responder.reply(new CallMessage.ServiceReply(ok.value()));
+      } else if (result instanceof Result.Failed<Bytes> failed) {
+        if (refusal != null && failed.failure().kind() == Failure.Kind.OVERLOADED) {
+          responder.reply(refusal);
+        } else {
+          responder.fail(failed.failure());
+        }
+      }
+      owed.sent();
+    }
+  }
+
+  private static Result<Bytes> result(
+      Job job, byte @Nullable [] reply, @Nullable Throwable failure) {
+    if (failure instanceof LiveService.UnfitRequestException) {
+      return Result.failed(Failure.Kind.INVALID, "the request: " + failure.getMessage());
+    }
+    if (failure != null) {
+      job.service().logFailure().accept(failure);
+      return failed(job, failure);
+    }
+    return reply == null
+        ? Result.failed(Failure.Kind.REFUSED, "the service failed: it answered nothing")
+        : Result.ok(Bytes.of(reply));
+  }
+
+  private static Result<Bytes> failed(Job job, Throwable thrown) {
+    String message = "the service failed: " + ApiFailures.reason(thrown);
+    if (!ApiFailures.isRelayed(thrown)) {
+      LocalCauses.put(
+          new LocalCauses.FailedCall(job.caller(), job.request(), message),
+          ApiFailures.cause(thrown));
+    }
+    Failure.Kind kind =
+        ApiFailures.unfinished(thrown)
+            .map(
+                work -> work.hasStarted() ? Failure.Kind.OUTCOME_UNKNOWN : Failure.Kind.UNAVAILABLE)
+            .orElse(Failure.Kind.REFUSED);
+    return Result.failed(kind, message);
+  }
+}

@@ -1,0 +1,1 @@
+io.kringle.calls.runtime.CallsFeature

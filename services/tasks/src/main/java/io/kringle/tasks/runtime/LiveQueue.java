@@ -1,0 +1,244 @@
+package io.kringle.tasks.runtime;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.KringleQueue;
+import io.kringle.KringleSchedules;
+import io.kringle.QueueLimits;
+import io.kringle.QueueStatus;
+import io.kringle.Registration;
+import io.kringle.ResourceRequest;
+import io.kringle.TaskContext;
+import io.kringle.TaskFilter;
+import io.kringle.TaskOptions;
+import io.kringle.TaskRequest;
+import io.kringle.TaskStatus;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.admission.ResourcePool;
+import io.kringle.node.spi.json.PayloadType;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Result;
+import io.kringle.tasks.BulkAction;
+import io.kringle.tasks.TaskQueues;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.stream.IntStream;
+
+/** The {@link KringleQueue} of a node in this process: it turns tasks into bytes and back. */
+final class LiveQueue<T> implements KringleQueue<T> {
+  private final LiveTasks tasks;
+  private final CallQueue calls;
+  private final String name;
+  private final PayloadType<T> types;
+  private final List<ResourceRequest> needs;
+
+  LiveQueue(
+      LiveTasks tasks,
+      CallQueue calls,
+      String name,
+      PayloadType<T> types,
+      List<ResourceRequest> needs) {
+    this.tasks = tasks;
+    this.calls = calls;
+    this.name = name;
+    this.types = types;
+    this.needs = needs;
+  }
+
+  @Override
+  public KringleQueue<T> needs(ResourceRequest... newNeeds) {
+    return new LiveQueue<>(tasks, calls, name, types, ResourcePool.sums(List.of(newNeeds)));
+  }
+
+  @Override
+  public CompletionStage<Void> create(int partitions) {
+    if (partitions < 1 || partitions > MAX_PARTITIONS) {
+      throw new IllegalArgumentException(
+          "partitions must be between 1 and " + MAX_PARTITIONS + ", was " + partitions);
+    }
+    return calls
+        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).create(name, partitions, done))
+        .thenAccept(done -> {});
+  }
+
+  @Override
+  public CompletionStage<EnqueuedTask> enqueue(T task, TaskOptions options) {
+    Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
+    Objects.requireNonNull(options, "the options are null");
+    return calls.ask(
+        "enqueue", (stack, done) -> TasksLayer.tasks(stack).enqueue(name, body, options, done));
+  }
+
+  @Override
+  public List<CompletionStage<EnqueuedTask>> enqueueAll(List<TaskRequest<T>> requests) {
+    if (requests.size() > MAX_BATCH_SIZE) {
+      throw new IllegalArgumentException(
+          "a batch has at most " + MAX_BATCH_SIZE + " tasks, was " + requests.size());
+    }
+    List<TaskRequest<Bytes>> encoded =
+        requests.stream()
+            .map(each -> new TaskRequest<>(Bytes.of(types.write(each.task())), each.options()))
+            .toList();
+    CompletionStage<List<Result<EnqueuedTask>>> results =
+        calls.ask(
+            "enqueue", (stack, done) -> TasksLayer.tasks(stack).enqueueAll(name, encoded, done));
+    return IntStream.range(0, encoded.size())
+        .mapToObj(index -> results.thenApply(all -> valueOf(all.get(index))))
+        .toList();
+  }
+
+  private static EnqueuedTask valueOf(Result<EnqueuedTask> result) {
+    return result.fold(
+        task -> task,
+        failure -> {
+          throw ApiFailures.of(failure);
+        });
+  }
+
+  @Override
+  public Registration workWithResult(
+      BiFunction<T, TaskContext, Optional<?>> handler, int concurrency) {
+    Objects.requireNonNull(handler, "the handler is null");
+    return workAsync(
+        (task, run) -> CompletableFuture.completedFuture(handler.apply(task, run)), concurrency);
+  }
+
+  @Override
+  public Registration workAsync(
+      BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int concurrency) {
+    Objects.requireNonNull(handler, "the handler is null");
+    if (concurrency < 1) {
+      throw new IllegalArgumentException("atOnce is at least 1, was " + concurrency);
+    }
+    return tasks.begin(
+        name,
+        concurrency,
+        needs,
+        run -> {
+          TaskContext told =
+              new TaskContext(
+                  name,
+                  run.id(),
+                  run.attempt(),
+                  run.attempts(),
+                  run.time() == 0
+                      ? Optional.empty()
+                      : Optional.of(Instant.ofEpochMilli(run.time())));
+          return handler.apply(types.read(run.body().array()), told);
+        });
+  }
+
+  @Override
+  public CompletionStage<Optional<TaskStatus>> find(String id) {
+    Objects.requireNonNull(id, "the id is null");
+    return calls
+        .<Optional<TaskQueues.Status>>ask(
+            (stack, done) -> TasksLayer.tasks(stack).find(name, id, done))
+        .thenApply(found -> found.map(LiveQueue::status));
+  }
+
+  @Override
+  public CompletionStage<List<TaskStatus>> list(TaskFilter kind, String after, int max) {
+    Objects.requireNonNull(kind, "the kind is null");
+    Objects.requireNonNull(after, "the id is null");
+    if (max < 1 || max > MAX_PAGE_SIZE) {
+      throw new IllegalArgumentException("most is 1 to " + MAX_PAGE_SIZE + ", was " + max);
+    }
+    return calls
+        .<List<TaskQueues.Status>>ask(
+            (stack, done) -> TasksLayer.tasks(stack).list(name, kind, after, max, done))
+        .thenApply(tasks -> tasks.stream().map(LiveQueue::status).toList());
+  }
+
+  private static TaskStatus status(TaskQueues.Status known) {
+    return new TaskStatus(
+        known.id(),
+        known.state(),
+        known.attempt(),
+        known.attempts(),
+        known.reason(),
+        known.result().map(Bytes::array),
+        known.body().map(Bytes::array));
+  }
+
+  @Override
+  public CompletionStage<QueueStatus> status() {
+    return tasks.status(name);
+  }
+
+  @Override
+  public CompletionStage<Void> pause() {
+    return pause(true);
+  }
+
+  @Override
+  public CompletionStage<Void> resume() {
+    return pause(false);
+  }
+
+  private CompletionStage<Void> pause(boolean pauses) {
+    return calls
+        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).pause(name, pauses, done))
+        .thenAccept(done -> {});
+  }
+
+  @Override
+  public CompletionStage<Void> limit(QueueLimits limits) {
+    Objects.requireNonNull(limits, "the limits are null");
+    return calls
+        .<Boolean>ask((stack, done) -> TasksLayer.tasks(stack).limit(name, limits, done))
+        .thenAccept(done -> {});
+  }
+
+  @Override
+  public KringleSchedules<T> schedules() {
+    return new LiveSchedules<>(calls, name, types);
+  }
+
+  @Override
+  public CompletionStage<Boolean> cancel(String id) {
+    Objects.requireNonNull(id, "the id is null");
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).cancel(name, id, done));
+  }
+
+  @Override
+  public CompletionStage<Boolean> retry(String id) {
+    Objects.requireNonNull(id, "the id is null");
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).retry(name, id, done));
+  }
+
+  @Override
+  public CompletionStage<Boolean> removeDead(String id) {
+    Objects.requireNonNull(id, "the id is null");
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).removeDead(name, id, done));
+  }
+
+  @Override
+  public CompletionStage<Long> removeDead() {
+    return bulk(BulkAction.REMOVE_DEAD);
+  }
+
+  @Override
+  public CompletionStage<Long> retryDead() {
+    return bulk(BulkAction.RETRY_DEAD);
+  }
+
+  @Override
+  public CompletionStage<Long> purge() {
+    return bulk(BulkAction.PURGE);
+  }
+
+  @Override
+  public CompletionStage<Boolean> delete() {
+    return bulk(BulkAction.DELETE).thenApply(queues -> queues > 0);
+  }
+
+  private CompletionStage<Long> bulk(BulkAction action) {
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).bulk(name, action, done));
+  }
+}

@@ -1,0 +1,72 @@
+package io.kringle.tasks.runtime;
+
+import io.kringle.KringleSchedules;
+import io.kringle.Schedule;
+import io.kringle.ScheduleStatus;
+import io.kringle.TaskOptions;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.json.PayloadType;
+import io.kringle.ring.Bytes;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The {@link KringleSchedules} of a queue. */
+final class LiveSchedules<T> implements KringleSchedules<T> {
+  private final CallQueue calls;
+  private final String queue;
+  private final PayloadType<T> types;
+
+  LiveSchedules(CallQueue calls, String queue, PayloadType<T> types) {
+    this.calls = calls;
+    this.queue = queue;
+    this.types = types;
+  }
+
+  @Override
+  public CompletionStage<ScheduleStatus> put(
+      String name, Schedule schedule, T task, TaskOptions options) {
+    Objects.requireNonNull(name, "the name is null");
+    Objects.requireNonNull(schedule, "the schedule is null");
+    Objects.requireNonNull(options, "the options are null");
+    Bytes body = Bytes.of(types.write(Objects.requireNonNull(task, "the task is null")));
+    return calls.ask(
+        (stack, done) ->
+            TasksLayer.tasks(stack).schedules().put(queue, name, schedule, body, options, done));
+  }
+
+  @Override
+  public CompletionStage<Optional<ScheduleStatus>> find(String name) {
+    Objects.requireNonNull(name, "the name is null");
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).schedules().find(queue, name, done));
+  }
+
+  @Override
+  public CompletionStage<List<ScheduleStatus>> list() {
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).schedules().list(queue, done));
+  }
+
+  @Override
+  public CompletionStage<Boolean> pause(String name) {
+    return pause(name, true);
+  }
+
+  @Override
+  public CompletionStage<Boolean> resume(String name) {
+    return pause(name, false);
+  }
+
+  private CompletionStage<Boolean> pause(String name, boolean pauses) {
+    Objects.requireNonNull(name, "the name is null");
+    return calls.ask(
+        (stack, done) -> TasksLayer.tasks(stack).schedules().pause(queue, name, pauses, done));
+  }
+
+  @Override
+  public CompletionStage<Boolean> remove(String name) {
+    Objects.requireNonNull(name, "the name is null");
+    return calls.ask(
+        (stack, done) -> TasksLayer.tasks(stack).schedules().remove(queue, name, done));
+  }
+}

@@ -1,0 +1,134 @@
+package io.kringle.tasks.runtime;
+
+import io.kringle.Kringle;
+import io.kringle.KringleClock;
+import io.kringle.KringleQueue;
+import io.kringle.KringleTasks;
+import io.kringle.QueueStatus;
+import io.kringle.Registration;
+import io.kringle.ResourceRequest;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.admission.AdmissionController;
+import io.kringle.node.spi.json.PayloadType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+
+/** The {@link KringleTasks} of a node in this process. */
+final class LiveTasks implements KringleTasks, FeatureRuntime {
+  /** The timeout for collecting the names of the queues from all nodes. */
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
+
+  private final CallQueue calls;
+  private final Handlers handlers;
+  private final AdmissionController admission;
+  private final KringleClock clock;
+  private final Kringle node;
+  private final QueueMeters meters;
+
+  /** Work that was closed stays until its last task has ended. */
+  private final Set<LiveWork> work = ConcurrentHashMap.newKeySet();
+
+  private volatile boolean isStopping;
+
+  LiveTasks(NodeContext context) {
+    calls = context.calls();
+    handlers = context.handlerPools().get();
+    admission = context.admission();
+    clock = context.loopClock();
+    node = context.node();
+    meters = new QueueMeters(context.meters());
+  }
+
+  @Override
+  public Map<Class<?>, Object> apis() {
+    return Map.of(KringleTasks.class, this);
+  }
+
+  @Override
+  public void metrics(ProtocolStack stack, MetricsSnapshot metrics) {
+    meters.show(TasksLayer.tasks(stack).stats().queues());
+  }
+
+  @Override
+  public <T> KringleQueue<T> queue(String name, Class<T> type) {
+    return new LiveQueue<>(
+        this,
+        calls,
+        Objects.requireNonNull(name, "the name is null"),
+        PayloadType.of(type),
+        List.of());
+  }
+
+  @Override
+  public CompletionStage<List<QueueStatus>> queues() {
+    return node.nodes(LIST_TIMEOUT)
+        .thenCompose(
+            ring -> {
+              CompletionStage<List<QueueStatus>> all = CompletableFuture.completedFuture(List.of());
+              for (String queue :
+                  ring.nodes().stream()
+                      .flatMap(node -> node.queues().stream())
+                      .collect(Collectors.toCollection(TreeSet::new))) {
+                all = all.thenCombine(status(queue), LiveTasks::with);
+              }
+              return all;
+            });
+  }
+
+  private static List<QueueStatus> with(List<QueueStatus> some, QueueStatus another) {
+    List<QueueStatus> all = new ArrayList<>(some);
+    all.add(another);
+    return all;
+  }
+
+  CompletionStage<QueueStatus> status(String queue) {
+    return calls.ask((stack, done) -> TasksLayer.tasks(stack).status(queue, done));
+  }
+
+  /** Begins to work on a queue. */
+  Registration begin(
+      String queue, int concurrency, List<ResourceRequest> needs, LiveWork.Handler handler) {
+    int fitting = Math.min(concurrency, admission.fitting(needs));
+
+    TaskAdmission room = new TaskAdmission(admission, clock, queue, needs);
+    LiveWork begun = new LiveWork(calls, handlers, queue, fitting, room, handler, work::remove);
+    work.add(begun);
+    if (isStopping) {
+      begun.close();
+    }
+    begun.open();
+    return begun;
+  }
+
+  @Override
+  public void restarted() {
+    work.forEach(LiveWork::open);
+  }
+
+  /** Starts no more tasks. Tasks that wait for a thread return to their queues. */
+  @Override
+  public CompletionStage<Void> drain() {
+    isStopping = true;
+    return CompletableFuture.allOf(
+        work.stream().map(LiveWork::end).toArray(CompletableFuture<?>[]::new));
+  }
+
+  /** Returns how many tasks are being run. */
+  int running() {
+    return work.stream().mapToInt(LiveWork::running).sum();
+  }
+}

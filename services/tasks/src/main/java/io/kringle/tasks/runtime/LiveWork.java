@@ -1,0 +1,280 @@
+package io.kringle.tasks.runtime;
+
+import io.kringle.Registration;
+import io.kringle.node.spi.ApiFailures;
+import io.kringle.node.spi.CallQueue;
+import io.kringle.node.spi.Handlers;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.node.spi.json.PayloadType;
+import io.kringle.ring.Bytes;
+import io.kringle.tasks.TaskQueues;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The work of this node on one queue: it runs each task on a thread of the handlers. */
+final class LiveWork implements Registration {
+  private static final Logger LOG = LoggerFactory.getLogger(LiveWork.class);
+  private static final PayloadType<Object> RESULTS = PayloadType.of(Object.class);
+
+  private final CallQueue calls;
+  private final String queue;
+  private final int concurrency;
+  private final TaskAdmission room;
+  private final Handler handler;
+  private final Executor threads;
+  private final Consumer<Throwable> logFailure;
+  private final Consumer<LiveWork> over;
+  private final Map<Long, Attempt> running = new ConcurrentHashMap<>();
+
+  /** Revoked attempts whose stages did not complete when cancelled. They keep their slots. */
+  private final Set<Attempt> terminating = ConcurrentHashMap.newKeySet();
+
+  /** Completes when the next attempt has ended, for a task that waits for such a slot. */
+  private volatile CompletableFuture<Void> slotFreed = new CompletableFuture<>();
+
+  private final CompletableFuture<Void> ended = new CompletableFuture<>();
+  private volatile boolean isClosed;
+
+  /** At the present instance of the node; null before there is one. */
+  private volatile TaskQueues.@Nullable Work current;
+
+  /** Runs one task; what it throws, or its stage fails with, is why the attempt has failed. */
+  @FunctionalInterface
+  interface Handler {
+    CompletionStage<Optional<?>> run(TaskQueues.Run run);
+  }
+
+  LiveWork(
+      CallQueue calls,
+      Handlers handlers,
+      String queue,
+      int concurrency,
+      TaskAdmission room,
+      Handler handler,
+      Consumer<LiveWork> over) {
+    this.calls = calls;
+    this.queue = queue;
+    this.concurrency = concurrency;
+    this.room = room;
+    this.handler = handler;
+    String name = "queue '" + queue + "'";
+    this.threads = handlers.concurrency(name);
+    this.logFailure = thrown -> handlers.failed("a task of " + name, thrown);
+    this.over = over;
+  }
+
+  /** Begins to take tasks, also after the node has started again. */
+  void open() {
+    if (!isClosed) {
+      var unused = calls.read(this::open);
+    }
+  }
+
+  private boolean open(ProtocolStack stack) {
+    TaskQueues.Work work = TasksLayer.tasks(stack).work(queue, concurrency, new Performer(stack));
+    if (isClosed) {
+      work.stop();
+    }
+    current = work;
+    return true;
+  }
+
+  int running() {
+    return running.size();
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    var unused =
+        calls.read(
+            stack -> {
+              TaskQueues.Work work = current;
+              if (work != null) {
+                work.stop();
+              }
+              return true;
+            });
+    endIfIdle();
+  }
+
+  /** Closes it; completes when no task is being run. */
+  CompletableFuture<Void> end() {
+    close();
+    return ended.copy();
+  }
+
+  private void endIfIdle() {
+    if (isClosed && running.isEmpty()) {
+      over.accept(this);
+      ended.complete(null);
+    }
+  }
+
+  /** Takes the tasks that one instance of the node is handed. */
+  private final class Performer implements TaskQueues.Performer {
+    private final ProtocolStack stack;
+
+    /** Gives back the room of the attempt that begins next. */
+    private Optional<Runnable> reserved = Optional.empty();
+
+    Performer(ProtocolStack stack) {
+      this.stack = stack;
+    }
+
+    @Override
+    public boolean reserve(Runnable later) {
+      if (!terminating.isEmpty()) {
+        // Published before the count is read, so that an attempt that ends now is not missed.
+        CompletableFuture<Void> freed = new CompletableFuture<>();
+        slotFreed = freed;
+        if (running.size() >= concurrency) {
+          var unused = freed.thenRun(() -> calls.enter(stack, later));
+          return false;
+        }
+      }
+      reserved = room.take(() -> calls.enter(stack, later));
+      return reserved.isPresent();
+    }
+
+    @Override
+    public void perform(TaskQueues.Run run, Consumer<TaskQueues.Outcome> done) {
+      Runnable giveBack = reserved.orElseThrow();
+      Attempt attempt = new Attempt(run);
+      running.put(run.token(), attempt);
+      threads.execute(
+          () ->
+              attempt
+                  .make()
+                  .thenAccept(
+                      outcome -> {
+                        giveBack.run();
+                        calls.enter(stack, () -> done.accept(outcome));
+                        running.remove(run.token());
+                        slotFreed.complete(null);
+                        endIfIdle();
+                      }));
+    }
+
+    @Override
+    public void revoked(TaskQueues.Run run) {
+      Attempt attempt = running.get(run.token());
+      if (attempt != null) {
+        attempt.interrupt();
+      }
+    }
+  }
+
+  /** One attempt, which may be interrupted while it is made, and not after. */
+  private final class Attempt {
+    private final TaskQueues.Run run;
+
+    /** Guarded by this, as all that follows. */
+    private @Nullable Thread thread;
+
+    private boolean isRevoked;
+    private CompletableFuture<?> later = CompletableFuture.completedFuture(null);
+
+    Attempt(TaskQueues.Run run) {
+      this.run = run;
+    }
+
+    /** Makes the attempt on this thread; completes with what came of it. */
+    // Justification for the broad catch: whatever the handler throws is why the attempt failed.
+    @SuppressWarnings("IllegalCatch")
+    CompletionStage<TaskQueues.Outcome> make() {
+      if (isClosed || !begin()) {
+        return CompletableFuture.completedFuture(new TaskQueues.Outcome.Returned());
+      }
+      try {
+        CompletionStage<Optional<?>> result =
+            Objects.requireNonNull(handler.run(run), "it returned null");
+        goOn(result.toCompletableFuture());
+        return result.thenApply(LiveWork.this::done).exceptionally(this::failed);
+      } catch (Throwable thrown) {
+        return CompletableFuture.completedFuture(failed(thrown));
+      } finally {
+        end();
+      }
+    }
+
+    /** The interrupt or cancellation of a revoked attempt is no fault of the handler. */
+    private TaskQueues.Outcome failed(Throwable thrown) {
+      if (!isRevoked()) {
+        logFailure.accept(thrown);
+      }
+      return outcomeOf(thrown);
+    }
+
+    private synchronized boolean isRevoked() {
+      return isRevoked;
+    }
+
+    private synchronized boolean begin() {
+      thread = Thread.currentThread();
+      return !isRevoked;
+    }
+
+    private synchronized void goOn(CompletableFuture<?> result) {
+      later = result;
+      if (isRevoked) {
+        cancel();
+      }
+    }
+
+    private synchronized void cancel() {
+      if (!later.cancel(true) && terminating.add(this)) {
+        var unused = later.whenComplete((result, failure) -> terminating.remove(this));
+      }
+    }
+
+    /** The next call on this thread is another's. */
+    private synchronized void end() {
+      thread = null;
+      Thread.interrupted();
+    }
+
+    synchronized void interrupt() {
+      isRevoked = true;
+      cancel();
+      if (thread != null) {
+        thread.interrupt();
+      }
+    }
+  }
+
+  /** The attempt has succeeded, however large its result is: to run it again would not help. */
+  private TaskQueues.Outcome done(Optional<?> result) {
+    Optional<Bytes> bytes = result.map(LiveWork::bytes);
+    Optional<Bytes> kept = bytes.filter(all -> all.size() <= TaskQueues.MAX_RESULT_BYTES);
+    if (bytes.isPresent() && kept.isEmpty()) {
+      LOG.warn(
+          "a task of queue '{}' is done without its result of {} bytes: more than {} are not kept",
+          queue,
+          bytes.get().size(),
+          TaskQueues.MAX_RESULT_BYTES);
+    }
+    return new TaskQueues.Outcome.Done(kept);
+  }
+
+  /** A result as it is kept: {@code byte[]} as it is, all else as JSON. */
+  private static Bytes bytes(Object result) {
+    return Bytes.of(result instanceof byte[] bytes ? bytes : RESULTS.write(result));
+  }
+
+  private static TaskQueues.Outcome outcomeOf(Throwable thrown) {
+    return ApiFailures.unfinished(thrown).filter(work -> !work.hasStarted()).isPresent()
+        ? new TaskQueues.Outcome.Returned()
+        : new TaskQueues.Outcome.Failed(ApiFailures.reason(thrown));
+  }
+}

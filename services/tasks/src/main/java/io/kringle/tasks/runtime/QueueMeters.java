@@ -1,0 +1,55 @@
+package io.kringle.tasks.runtime;
+
+import io.kringle.QueueStatus;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.MultiGauge;
+import io.micrometer.core.instrument.Tags;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.BinaryOperator;
+import java.util.function.ToDoubleFunction;
+
+/** The gauges of the queues of which a node leads a part. They come and go with those. */
+final class QueueMeters {
+  /** So many queues have a label of their own; all further ones share {@link #FURTHER}. */
+  static final int MAX_LABELS = 200;
+
+  private static final String FURTHER = "*";
+
+  private final MeterRegistry registry;
+  private final Map<String, MultiGauge> gauges = new HashMap<>();
+
+  QueueMeters(MeterRegistry registry) {
+    this.registry = registry;
+  }
+
+  void show(List<QueueStatus> queues) {
+    show("waiting", queues, QueueStatus::waiting, Double::sum);
+    show("running", queues, QueueStatus::running, Double::sum);
+    show("dead", queues, QueueStatus::dead, Double::sum);
+    show("oldest.due.seconds", queues, queue -> queue.oldest().toMillis() / 1e3, Math::max);
+  }
+
+  private void show(
+      String name,
+      List<QueueStatus> queues,
+      ToDoubleFunction<QueueStatus> value,
+      BinaryOperator<Double> together) {
+    Map<String, Double> values = new HashMap<>();
+    values.put(FURTHER, 0.0);
+    for (QueueStatus queue : queues) {
+      values.merge(
+          values.size() <= MAX_LABELS ? queue.name() : FURTHER,
+          value.applyAsDouble(queue),
+          together);
+    }
+    List<MultiGauge.Row<?>> rows = new ArrayList<>();
+    values.forEach((label, number) -> rows.add(MultiGauge.Row.of(Tags.of("queue", label), number)));
+    gauges
+        .computeIfAbsent(
+            name, none -> MultiGauge.builder("kringle.tasks." + name).register(registry))
+        .register(rows, true);
+  }
+}

@@ -1,0 +1,34 @@
+package io.kringle.tasks.runtime;
+
+import io.kringle.node.spi.Feature;
+import io.kringle.node.spi.FeatureRuntime;
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.LayerContext;
+import io.kringle.node.spi.NodeContext;
+import io.kringle.ring.Schema;
+import io.kringle.tasks.messages.TaskWireNumbers;
+import io.kringle.tasks.protocol.Tasks;
+
+/** Installs task queues and schedules in a node. */
+public final class TasksFeature implements Feature {
+  @Override
+  public int order() {
+    return 300;
+  }
+
+  @Override
+  public void messages(Schema schema) {
+    TaskWireNumbers.register(schema);
+  }
+
+  @Override
+  public Layer layer(LayerContext context) {
+    return new TasksLayer(
+        new Tasks(context.world(), context.codec(), context.ring(), context.collections()));
+  }
+
+  @Override
+  public FeatureRuntime runtime(NodeContext context) {
+    return new LiveTasks(context);
+  }
+}

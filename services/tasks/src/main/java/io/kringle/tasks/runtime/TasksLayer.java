@@ -1,0 +1,40 @@
+package io.kringle.tasks.runtime;
+
+import io.kringle.node.spi.Layer;
+import io.kringle.node.spi.MetricsSnapshot;
+import io.kringle.node.spi.ProtocolStack;
+import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TasksStats;
+import io.kringle.tasks.protocol.Tasks;
+import java.util.List;
+
+/** The task queues as a layer of a node. */
+public record TasksLayer(Tasks tasks) implements Layer {
+  /** Returns the task queues of a node. */
+  public static TaskQueues tasks(ProtocolStack stack) {
+    return stack.layer(TasksLayer.class).tasks;
+  }
+
+  @Override
+  public void stop(Runnable done) {
+    tasks.stop(done);
+  }
+
+  @Override
+  public List<String> health() {
+    return tasks.stats().warnings();
+  }
+
+  @Override
+  public void metrics(MetricsSnapshot metrics) {
+    TasksStats stats = tasks.stats();
+    metrics
+        .counter("tasks.attempts.done", stats.done())
+        .counter("tasks.attempts.failed", stats.failed());
+  }
+
+  @Override
+  public List<String> ledQueues() {
+    return tasks.led();
+  }
+}

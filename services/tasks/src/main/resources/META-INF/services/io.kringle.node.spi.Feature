@@ -1,0 +1,1 @@
+io.kringle.tasks.runtime.TasksFeature
