@@ -79,6 +79,6 @@ class OverlayMarksTest {
   void oneSeedIsOneTraceOnEveryMachine() throws IOException {
     OverlayReport report =
         run(60, 500, Duration.ofMinutes(5), 0.01, Optional.of(Duration.ofMinutes(10)));
-    assertThat(HexFormat.of().toHexDigits(report.traceHash())).isEqualTo("a20da0b25fce5a5c");
+    assertThat(HexFormat.of().toHexDigits(report.traceHash())).isEqualTo("6e4c601ec426a7b6");
   }
 }

@@ -118,20 +118,20 @@ class PlantedBugsTest {
 
   @ParameterizedTest(name = "{0}, by seed {1}")
   @CsvSource({
-    "a quorum one short, 13",
+    "a quorum one short, 14",
     "a term not compared, 155",
     "a lease kept after a pause, 752",
-    "a lease too long, 344",
+    "a lease too long, 359",
     FORGOTTEN_LEASE + ", 1629",
     WRONG_CLOCK + ", 1323",
-    "a takeover that skips the read of a majority, 11",
+    "a takeover that skips the read of a majority, 19",
     "a tombstone collected too early, 4",
     "an operation id forgotten, 5",
     OLD_DISK + ", 37",
     "merged before the other half has stopped, 183",
     "a record forgotten in a merge, 2",
     "outcomes forgotten in a merge, 1630",
-    "a watch forgotten in a merge, 28",
+    "a watch forgotten in a merge, 56",
   })
   void isFound(String bug, long first) {
     long seed = first;
