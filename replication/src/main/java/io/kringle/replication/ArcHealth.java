@@ -3,13 +3,13 @@ package io.kringle.replication;
 import java.util.List;
 
 /**
- * How an arc's group is, as one of its members sees it.
+ * The health of an arc's replica group, as one member sees it.
  *
- * @param state what can be done with its records
- * @param problems what is wrong, in words; of what has no name, ids in short
+ * @param state whether the records are available
+ * @param problems descriptions of the problems, with abbreviated node ids
  */
 public record ArcHealth(State state, List<String> problems) {
-  /** Nothing is wrong. */
+  /** A healthy arc. */
   public static final ArcHealth OK = new ArcHealth(State.OK, List.of());
 
   /** Copies the list. */
@@ -17,15 +17,15 @@ public record ArcHealth(State state, List<String> problems) {
     problems = List.copyOf(problems);
   }
 
-  /** What can be done with an arc's records. */
+  /** The availability of an arc's records. */
   public enum State {
-    /** Everything, and nothing is wrong. */
+    /** Fully available, with no problems. */
     OK,
 
-    /** Reading and, unless a problem says otherwise, writing; but one loss more may end that. */
+    /** Readable, and writable unless a problem says otherwise; one more failure may end that. */
     DEGRADED,
 
-    /** Nothing: no leader is known, or it has no majority. */
+    /** Neither readable nor writable: no leader is known, or it has no majority. */
     UNAVAILABLE
   }
 }

@@ -9,20 +9,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A replica of an arc, as the node that keeps it sees it.
+ * The status of one replica of an arc.
  *
- * @param number the arc's name; it stays with the part that begins where the arc began
- * @param arc the range
- * @param term of the leader
- * @param leader the leader, if it is known
+ * @param number identifies the arc; after a split it stays with the first half
+ * @param arc the range of ids
+ * @param term the current Raft term
+ * @param leader the leader, if known
  * @param members the voters
- * @param learners members that receive the records, and do not vote yet
- * @param records how many records, tombstones included; an estimate is good enough
- * @param applied index of the last log entry that is part of the records
- * @param lags how far the others are behind; only the leader knows
- * @param health how the group is
- * @param generation of the newest configuration that is part of the records; those of one group
- *     ascend
+ * @param learners members that receive the records, but do not vote yet
+ * @param records the estimated number of records, including tombstones
+ * @param applied index of the last applied log entry
+ * @param lags the lag of each other member; empty except at the leader
+ * @param health the health of the group
+ * @param generation of the last applied configuration; it grows with each change
  */
 public record ArcStatus(
     long number,
@@ -44,11 +43,6 @@ public record ArcStatus(
     lags = List.copyOf(lags);
   }
 
-  /**
-   * How far a member or learner is behind its leader.
-   *
-   * @param member its id
-   * @param entries of the log that it is not known to have
-   */
+  /** The number of log entries that a member is not known to have. */
   public record Lag(Id member, long entries) {}
 }

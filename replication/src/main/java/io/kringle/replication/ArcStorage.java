@@ -9,62 +9,59 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Where a node keeps its replicas: three ordered tables, changed by atomic batches. Metadata is
- * keyed by arc number; the log by arc number and index; records by id, then key. What a batch wrote
- * is read back at once, also before it is durable. Batches become durable in the order in which
- * they were committed, whole or not at all.
+ * Stores a node's replicas in three sorted tables, which atomic batches change. Metadata is keyed
+ * by arc number, the log by arc number and index, and records by id and key. A committed batch is
+ * readable immediately, even before it is durable. Batches become durable atomically, in commit
+ * order.
  *
- * <p>Reads are for memory-speed engines: a memtable and a block cache answer them within
- * microseconds.
+ * <p>Reads block the node, so they must take microseconds, as from a memtable or a block cache.
  */
 public interface ArcStorage {
 
-  /** A batch to fill and commit. */
+  /** Creates an empty batch. */
   Batch batch();
 
   /**
-   * Commits. The batch is readable when this returns, unless it could not be written at all: then
-   * {@code durable} has been told so before.
+   * Commits a batch, which is readable when this returns unless the write failed.
    *
-   * @param durable told once, in a later step of the node, when the batch is as durable as the
-   *     node's setting says, or why it is not; and at once if it was not written
+   * @param durable called once: in a later step when the batch is durable or has failed to become
+   *     so, or within this call if the write failed
    */
   void commit(Batch batch, Consumer<Result<Void>> durable);
 
   /**
-   * Commits changes that the log could make again. So the answer need not wait for the disk: the
-   * changes are durable no later than the next batch that is committed by {@link #commit}.
+   * Commits changes that replaying the log could restore, without waiting for the disk. They become
+   * durable no later than the next {@link #commit}.
    *
-   * @param written as in {@link #commit}, but told as soon as the batch is written
+   * @param written as in {@link #commit}, but called as soon as the batch is written
    */
   default void commitReplayable(Batch batch, Consumer<Result<Void>> written) {
     commit(batch, written);
   }
 
-  /** Every arc's metadata. */
+  /** Returns the metadata of all arcs. */
   List<Meta> metas();
 
   /**
-   * The log entries of an arc, by index, from {@code first} to {@code last} inclusive, but none
-   * beyond {@code maxBytes} except the first.
+   * Returns log entries from {@code first} to {@code last} inclusive, up to {@code maxBytes} but at
+   * least one.
    */
   List<LogEntry> log(long arc, long first, long last, int maxBytes);
 
-  /** The record of a key. */
+  /** Returns the record of a key. */
   Optional<Bytes> record(Id id, String key);
 
   /**
-   * Records of an arc in clockwise order from its start, after {@code after} if that is given.
+   * Returns records of an arc in clockwise order, starting after {@code after} if present.
    *
-   * @param maxBytes of ids, keys and records that may be gathered; but one record is given at least
-   *     if there is one
+   * @param maxBytes limits the size of ids, keys and records; the first record may exceed it
    */
   List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes);
 
-  /** The records as they are now, to be read while they change; to be closed. */
+  /** Returns a snapshot of the records, which the caller must close. */
   View view();
 
-  /** About how many records there are on an arc. */
+  /** Returns the estimated number of records on an arc. */
   long count(Arc arc);
 
   /**
@@ -75,16 +72,15 @@ public interface ArcStorage {
   StorageSpace space();
 
   /**
-   * The number of the latest change that is durable. It grows with every commit, over all lives of
-   * the storage, so that one with a lower number than it once had is an old copy, or has lost
-   * something.
+   * Returns the sequence number of the latest durable change. It grows with every commit, also
+   * across restarts, so a lower number than before reveals an old copy or lost writes.
    */
   long sequence();
 
-  /** Lets go of files and threads; waits for batches under way. */
+  /** Waits for pending batches, then releases files and threads. */
   void close();
 
-  /** Records of one moment. */
+  /** A snapshot of the records. */
   interface View extends AutoCloseable {
     /** As {@link ArcStorage#scan}. */
     List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes);
@@ -93,27 +89,27 @@ public interface ArcStorage {
     void close();
   }
 
-  /** Changes that are made together. */
+  /** An atomic batch of changes. */
   interface Batch {
     /** Sets an arc's metadata. */
     void putMeta(long arc, Bytes meta);
 
-    /** Forgets an arc's metadata. */
+    /** Removes an arc's metadata. */
     void removeMeta(long arc);
 
     /** Sets a log entry. */
     void putLog(long arc, long index, Bytes entry);
 
-    /** Drops log entries from {@code first} to {@code last} inclusive. */
+    /** Removes log entries from {@code first} to {@code last} inclusive. */
     void removeLog(long arc, long first, long last);
 
     /** Sets a record. */
     void putRecord(Id id, String key, Bytes record);
 
-    /** Drops a record. */
+    /** Removes a record. */
     void removeRecord(Id id, String key);
 
-    /** Drops every record of an arc. */
+    /** Removes every record of an arc. */
     void removeRecords(Arc arc);
   }
 
@@ -123,9 +119,9 @@ public interface ArcStorage {
   /** One entry of a log. */
   record LogEntry(long index, Bytes entry) {}
 
-  /** Where a record stands. */
+  /** The storage key of a record. */
   record RecordKey(Id id, String key) {}
 
-  /** A record with its place. */
+  /** A record with its storage key. */
   record StoredRecord(Id id, String key, Bytes record) {}
 }

@@ -12,79 +12,74 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Item collections: small items in the order of their keys, each collection at an id of its own,
- * and replicated by the arc of that id. All items of an item collection that are changed together
- * are changed by one entry of the log; one that is removed leaves nothing behind.
+ * Replicated item collections. A collection holds small items in key order, and is replicated by
+ * the arc of its id. One log entry changes several items atomically; a removed item leaves no
+ * tombstone.
  *
- * <p>Only the leader changes an item collection. Other nodes {@link #request} it, and a {@link
- * Handler} there decides what that comes to. What a handler remembers besides the items is good for
- * one {@link LeaderTerm}: a later one begins with what the items say.
+ * <p>Only the leader changes a collection. Other nodes send a {@link #request} to the leader's
+ * {@link Handler}. A handler's in-memory state is valid for one {@link LeaderTerm}; a later term
+ * starts from the items.
  *
- * <p>Called within steps of the node; callbacks come in a later step, exactly once.
+ * <p>Call it within a step of the node. Each callback runs exactly once, in a later step.
  */
 public interface ItemCollections {
-  /** For so long a handler may hold the answer to a question that {@link #longPoll} has asked. */
+  /** The maximum time for which a handler may hold back its reply to a {@link #longPoll}. */
   Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(2);
 
   /** The most that a crash sets {@link #time} back while a handler has a deadline. */
   Duration MAX_CLOCK_LOSS = Duration.ofSeconds(5);
 
-  /** What can be changed together, items and their keys. */
+  /** The maximum size of one change, including keys. */
   int MAX_CHANGE_BYTES = ReplicationConfig.MAX_RECORD_BYTES;
 
   /**
-   * Asks the handler of an item collection, at its leader. A question may come there several times,
-   * and to several leaders, one after the other: the handler has to recognise it. What it says
-   * reaches the asking node only if no newer leader had taken over by then.
+   * Sends a request to the handler at the collection's leader. The request may arrive several
+   * times, and at successive leaders, so the handler must deduplicate it. A reply is delivered only
+   * if no newer leader had taken over when it was made.
    *
-   * @param done the handler's answer; {@code UNAVAILABLE} if the question certainly had and will
-   *     have no effect, {@code OUTCOME_UNKNOWN} if it may have
+   * @param done the reply; {@code UNAVAILABLE} if the request had and will have no effect, {@code
+   *     OUTCOME_UNKNOWN} if it may have one
    */
   void request(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
 
   /**
-   * The same, for a question that the handler may hold until there is an answer, up to {@link
-   * #LONG_POLL_TIMEOUT}. Any other counts as lost after a second, and is asked again.
+   * Sends a request whose reply the handler may hold back for up to {@link #LONG_POLL_TIMEOUT}. An
+   * ordinary request is retried after a second.
    */
   void longPoll(Id collection, Message request, Duration timeout, Consumer<Result<Message>> done);
 
   /**
-   * The time of an item collection that this node leads, in milliseconds since its arc was made. It
-   * stands still only while a majority is down, and is never set. A crash sets it back by at most
-   * {@link #MAX_CLOCK_LOSS} while the handler {@linkplain Handler#hasDeadline has a deadline}. 0 if
-   * this node does not lead the collection.
+   * Returns the collection's clock, in milliseconds since its arc was created; 0 if this node does
+   * not lead it. The clock stops only while a majority is down, and is never set. A crash sets it
+   * back by at most {@link #MAX_CLOCK_LOSS} while the handler {@linkplain Handler#hasDeadline has a
+   * deadline}.
    */
   long time(Id collection);
 
-  /**
-   * The term in which this node leads an item collection, with everything applied that was ever
-   * decided.
-   */
+  /** Returns the current term if this node leads the collection and has applied all commits. */
   Optional<LeaderTerm> term(Id collection);
 
-  /**
-   * An item as it is decided, of an item collection that this node leads; empty if there is none.
-   */
+  /** Returns a committed item of a collection that this node leads. */
   Optional<Bytes> item(Id collection, String key);
 
   /**
-   * Items of an item collection that this node leads, in the order of their keys as UTF-8.
+   * Returns items of a collection that this node leads, in the UTF-8 order of their keys.
    *
-   * @param after the items behind this key
-   * @param maxBytes of items and keys; but one item is given at least if there is one
+   * @param after the exclusive lower bound of the keys
+   * @param maxBytes limits the size of items and keys; the first item may exceed it
    */
   List<Item> items(Id collection, String after, int maxBytes);
 
   /**
-   * Changes items of an item collection that this node leads, all or none of them. The changes of
-   * one term are decided in the order of the calls, and if one of them is not, neither is any after
-   * it: so a handler may decide by what it has changed before, although that is still under way.
+   * Proposes an atomic change to a collection that this node leads. The changes of one term commit
+   * in call order, and if one does not commit, no later one does. So a handler may build on changes
+   * that are still in flight.
    *
-   * @param done whether it was decided; if not, the term is over, and the next leader may yet find
-   *     it decided. Not called if the change is refused
-   * @return why it is refused: nothing was or will be changed by it, and the term goes on; {@code
-   *     OVERLOADED}, {@code TOO_LARGE}, or {@code UNAVAILABLE} as long as there is no majority, no
-   *     room, or another leader about to take over
+   * @param done whether the change was committed; if not, the term has ended, and the next leader
+   *     may still commit it. Not called if the change is rejected
+   * @return the reason for a rejection, which changes nothing and does not end the term: {@code
+   *     OVERLOADED}, {@code TOO_LARGE}, or {@code UNAVAILABLE} without a majority, without space,
+   *     or during a leadership transfer
    */
   Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done);
 
@@ -130,20 +125,19 @@ public interface ItemCollections {
     }
   }
 
-  /** Answers for the item collections of one kind that this node leads. */
+  /** Handles the requests for the item collections of one kind that this node leads. */
   interface Handler {
     /**
-     * A node asks about an item collection that is led here. If the term ends before the answer,
-     * the node asks the next leader.
+     * Handles a request. If the term ends before the reply, the sender retries at the next leader.
      *
-     * @param answer to be called once, in this step or a later one
+     * @param answer must be called once, in this step or a later one
      */
     void onRequest(Id collection, Message request, Consumer<Message> answer);
 
-    /** Some item collections are led by this node from now on, or no more. */
+    /** Called when this node has gained or lost the leadership of some collections. */
     void onLeadershipChanged();
 
-    /** There are items on this collection, which is led here. Told now and again. */
+    /** Called periodically for each non-empty collection that this node leads. */
     void onItemsFound(Id collection);
 
     /**
@@ -154,26 +148,17 @@ public interface ItemCollections {
     boolean hasDeadline(Arc range);
   }
 
-  /**
-   * The time in which one node leads an item collection.
-   *
-   * @param arc the number of its arc
-   * @param term of that arc
-   */
+  /** Identifies a period of leadership by the arc's number and its Raft term. */
   record LeaderTerm(long arc, long term) {}
 
-  /**
-   * An item.
-   *
-   * @param key 1 to 1 024 bytes of UTF-8
-   */
+  /** An item, whose key has 1 to 1 024 bytes of UTF-8. */
   record Item(String key, Bytes value) {}
 
   /**
-   * What becomes of some items.
+   * An atomic change of a collection.
    *
-   * @param puts items that are there from then on, instead of those with the same keys
-   * @param removed the keys of items that are not, whether they were there or not
+   * @param puts items to insert or replace
+   * @param removed keys to remove, if present
    * @param addsData whether the change brings new data, such as a task, and so is rejected when
    *     space is low. A change that only advances existing data must not be: it is how space is
    *     freed
@@ -190,7 +175,7 @@ public interface ItemCollections {
       this(puts, removed, false);
     }
 
-    /** How large it is: its items and keys, a character counted as three bytes. */
+    /** Returns the size of the items and keys, counting three bytes per character. */
     public long bytes() {
       long bytes = 0;
       for (Item item : puts) {

@@ -11,33 +11,30 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Ledgers: sequences of items that only grow at one end, each at an id of its own; replicated and
- * linearizable, from any node of the ring. Items are numbered 1, 2, 3, …, without gap or reuse
- * whatever dies meanwhile; the oldest go when there are more than the ledger's {@link Retention}
- * allows. A ledger exists as soon as it is named. Called within a step of the node; callbacks come
- * in a later one, exactly once.
+ * Replicated, linearizable append-only logs, each identified by an id and reachable from any node.
+ * Items are numbered 1, 2, 3, …, without gaps or reuse despite failures. The oldest items are
+ * trimmed according to the ledger's {@link Retention}. A ledger needs no creation.
+ *
+ * <p>Call it within a step of the node. Each callback runs exactly once, in a later step.
  */
 public interface Ledgers {
 
   /**
-   * Appends an item once, even if it has to be tried several times. Items of this node with the
-   * same timeout are numbered in the order of the calls, but for those whose outcome is unknown.
+   * Appends an item exactly once, despite retries. This node's items with the same timeout are
+   * numbered in call order, except for those with an unknown outcome.
    *
-   * @param done its number, when a majority of the replicas has it; or {@code UNAVAILABLE} if it
-   *     certainly was not and will not be appended, {@code OUTCOME_UNKNOWN} if it may be, {@code
-   *     TOO_LARGE}, {@code OVERLOADED}
+   * @param done the item's number, once a majority has it; {@code UNAVAILABLE} if it was not and
+   *     will not be appended, {@code OUTCOME_UNKNOWN} if it may be, {@code TOO_LARGE}, {@code
+   *     OVERLOADED}
    */
   default void append(Id ledger, Bytes payload, Duration timeout, Consumer<Result<Appended>> done) {
     append(ledger, Optional.empty(), payload, timeout, done);
   }
 
   /**
-   * Appends an item, unless one was appended with the same key, by whatever node: then that is what
-   * {@code done} is told of. An item's key is known as long as it is among the ledger's last 1 024,
-   * and kept.
-   *
-   * @param once the key, if the item has one
-   * @param done as above
+   * Appends an item, unless any node has appended one with the same idempotency key; {@code done}
+   * then receives that item. A key is remembered while its item is retained and among the last 1
+   * 024.
    */
   void append(
       Id ledger,
@@ -47,49 +44,47 @@ public interface Ledgers {
       Consumer<Result<Appended>> done);
 
   /**
-   * Appends an item under exactly this number, for a caller that has read all items before it.
+   * Appends an item under exactly this number, for a caller that has read all earlier items.
    *
-   * @param sequence above 0
-   * @param done as above; or {@code REFUSED} if another item is or would be there, and nothing was
-   *     or will be appended
+   * @param sequence must be positive
+   * @param done as above; or {@code REFUSED} if the number is not the next one, and nothing is
+   *     appended
    */
   void appendAt(
       Id ledger, long sequence, Bytes payload, Duration timeout, Consumer<Result<Appended>> done);
 
   /**
-   * Reads items that were there at some moment between the call and the answer.
+   * Reads a page of items, linearizably.
    *
-   * @param after the number after which to begin; 0: with the oldest
-   * @param done a page; or {@code UNAVAILABLE} when no answer came within {@code timeout}
+   * @param after the exclusive lower bound; 0 starts at the oldest item
+   * @param done the page; or {@code UNAVAILABLE} after the timeout
    */
   void read(Id ledger, long after, Duration timeout, Consumer<Result<Page>> done);
 
   /**
-   * Sets how much of a ledger is kept.
+   * Sets the retention of a ledger.
    *
-   * @param done when that is decided; or {@code UNAVAILABLE} if it certainly was not and will not
-   *     be, {@code OUTCOME_UNKNOWN} if it may be
+   * @param done the committed retention; {@code UNAVAILABLE} if it was not and will not be set,
+   *     {@code OUTCOME_UNKNOWN} if it may be
    */
   void retain(Id ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done);
 
   /**
-   * Whether this node is the leader of a ledger, with everything applied that was ever decided; so
-   * that {@link Desk} hears of each further item. If it is taken for the leader wrongly, it appends
-   * nothing.
+   * Whether this node leads a ledger and has applied all commits, so that listeners see every
+   * further item. A deposed leader may still return true, but appends nothing.
    */
   boolean leads(Id ledger);
 
-  /** For how long this node {@link #leads} a ledger; zero if it does not. */
+  /** Returns how long this node has {@link #leads led} a ledger; zero if it does not lead it. */
   Duration ledFor(Id ledger);
 
-  /** The leader of a ledger, as far as a replica on this node knows it. */
+  /** Returns the leader of a ledger, if a local replica knows it. */
   Optional<Peer> leader(Id ledger);
 
   /**
-   * Reads items from the replica on this node. The latest ones may be missing, unless this node
-   * {@link #leads} the ledger.
+   * Reads from the local replica, which may lack the latest items unless this node {@link #leads}.
    *
-   * @return empty if there is no replica here, or it is damaged: that is not an empty ledger
+   * @return empty if there is no local replica, or it is damaged; that is not an empty ledger
    */
   Optional<Page> readLocal(Id ledger, long after);
 
@@ -99,43 +94,33 @@ public interface Ledgers {
   /** Listens to the ledgers that this node leads. */
   interface Desk {
     /**
-     * Items were decided: told in order, each once, as long as this node leads.
+     * Called with newly committed items, in order and once each, while this node leads.
      *
-     * @param items at least one; those that were decided together
-     * @return how many subscribers will hear of them, which the appending caller is told
+     * @param items one or more items that were committed together
+     * @return the number of subscribers that will receive them, which is reported to the appender
      */
     int appended(Id ledger, List<Item> items);
 
-    /** How many would hear of an item now. */
+    /** Returns the number of subscribers that would receive an item now. */
     int audience(Id ledger);
 
-    /** Some ledgers are led by this node from now on, or no more. */
+    /** Called when this node has gained or lost the leadership of some ledgers. */
     void changed();
   }
 
-  /**
-   * An item that was appended.
-   *
-   * @param sequence its number
-   * @param audience what {@link Desk} said of it at the leader
-   */
+  /** The number of an appended item, and its number of subscribers at the leader. */
   record Appended(long sequence, int audience) {}
 
-  /**
-   * One item.
-   *
-   * @param sequence its number
-   * @param payload what was appended
-   */
+  /** An item with its number. */
   record Item(long sequence, Bytes payload) {}
 
   /**
-   * Some items of a ledger.
+   * A page of a ledger.
    *
-   * @param first number of the oldest item that is kept; {@code last + 1} if there is none
-   * @param last number of the item that was appended last; 0: none ever
-   * @param items in order and without gap, from the one asked for or the oldest kept; about 256 KiB
-   *     of them at the most, or those that were appended together
+   * @param first number of the oldest retained item; {@code last + 1} if there is none
+   * @param last number of the newest item; 0 if none was ever appended
+   * @param items consecutive items, from the requested or the oldest retained one; at most about
+   *     256 KiB, or one batch that was appended together
    */
   record Page(long first, long last, List<Item> items) {
     /** Copies the items. */

@@ -4,16 +4,15 @@ import io.kringle.ring.Peer;
 import java.util.List;
 
 /**
- * What was found about an arc that may have lost its majority for good, and whether this node's
- * replica has gone on without the others.
+ * The report on a forced recovery of an arc that may have lost its majority permanently.
  *
- * @param arc as this node's replica knew it
- * @param lastIndex of the last entry in its log; what others have beyond it would be lost
- * @param lastTerm of that entry
- * @param complete whether it has all records up to there
- * @param members what they say, this node included
- * @param obstacles why it must not be recovered here; empty if nothing is in the way
- * @param recovered whether it was
+ * @param arc the status of the local replica
+ * @param lastIndex index of its last log entry; later entries of other members would be lost
+ * @param lastTerm term of that entry
+ * @param complete whether the replica has all records up to that entry
+ * @param members the state of each member, including this node
+ * @param obstacles the reasons against recovering the arc here; empty if there are none
+ * @param recovered whether the arc was recovered
  */
 public record Recovery(
     ArcStatus arc,
@@ -33,11 +32,6 @@ public record Recovery(
     return new Recovery(arc, lastIndex, lastTerm, complete, members, obstacles, true);
   }
 
-  /**
-   * A member of the arc's group.
-   *
-   * @param peer the node
-   * @param state what is known of its replica, in words
-   */
+  /** A member of the arc's group, with a description of its replica. */
   public record Member(Peer peer, String state) {}
 }

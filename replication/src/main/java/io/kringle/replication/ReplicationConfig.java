@@ -9,21 +9,20 @@ import io.kringle.ring.Ranges;
 import java.time.Duration;
 
 /**
- * How replication behaves on this node.
+ * The replication settings of a node.
  *
- * @param replicas how many nodes keep each arc where there are as many, 1 to {@link #MAX_REPLICAS};
- *     odd numbers use their nodes best
- * @param stop how a node stops in order
- * @param replaceAfter how long a member must have been dead before another node takes its place
- * @param quorumTimeout how long a leader with work to do goes on without hearing from a majority
- * @param readLease for how long a leader answers reads without asking the members again, 0 to 500
- *     ms; 0: it asks each time. Such a lease has to end before another member takes over
- * @param tombstoneAge how long at the least a deleted record leaves a trace; at most 100 years
- * @param auditEvery how often, in the mean, the replicas of an arc are compared
- * @param mergeAfter how long two neighbouring arcs must have had the same leader, and rested,
- *     before they are merged; zero: never
- * @param log how much of an arc's log is kept for members that lag behind
- * @param transfer how members are filled that the log does not reach
+ * @param replicas the replication factor, 1 to {@link #MAX_REPLICAS}; odd numbers use nodes best
+ * @param stop the settings of a graceful stop
+ * @param replaceAfter how long a member must be dead before another node replaces it
+ * @param quorumTimeout how long a busy leader continues without replies from a majority
+ * @param readLease how long a leader serves reads without contacting the members, 0 (no lease) to
+ *     500 ms; a failover waits for the lease to end
+ * @param tombstoneAge the minimum lifetime of a tombstone; at most 100 years
+ * @param auditEvery the mean interval between comparisons of an arc's replicas
+ * @param mergeAfter how long adjacent arcs must have had the same leader before they merge; zero
+ *     disables merging
+ * @param log the log retention for lagging members
+ * @param transfer the limits of snapshot transfers
  */
 public record ReplicationConfig(
     int replicas,
@@ -36,15 +35,13 @@ public record ReplicationConfig(
     Duration mergeAfter,
     Log log,
     Transfer transfer) {
-  /** The most nodes that may keep an arc: each write travels to all of them. */
+  /** The maximum replication factor. Each write travels to all replicas. */
   public static final int MAX_REPLICAS = 9;
 
-  /** The largest key and value together, in bytes: a frame of 1 MiB has room for it. */
+  /** The maximum size of key and value together, in bytes. It fits a frame of 1 MiB. */
   public static final int MAX_RECORD_BYTES = 950 * 1024;
 
-  /**
-   * The longest lease, and for how long a voter that has started anew may still be bound by one.
-   */
+  /** The maximum lease. A restarted voter assumes that it is bound for this long. */
   public static final Duration MAX_LEASE = Duration.ofMillis(500);
 
   /** What suits most rings. */
@@ -81,11 +78,10 @@ public record ReplicationConfig(
   }
 
   /**
-   * How much of an arc's log is kept after it was applied, for members that lag behind. The limit
-   * that is met first counts.
+   * Limits the applied log that is retained for lagging members. The first limit reached applies.
    *
-   * @param entries at the most
-   * @param bytes of them together at the most
+   * @param entries the maximum number of entries
+   * @param bytes their maximum total size
    */
   public record Log(int entries, int bytes) {
     /** As in {@code reference.conf}. */
@@ -99,11 +95,11 @@ public record ReplicationConfig(
   }
 
   /**
-   * How a node fills members that the log does not reach.
+   * Limits the snapshots that a node sends to members that cannot catch up from the log.
    *
-   * @param bytesPerSecond that it sends at the most for that, over all transfers
-   * @param chunkBytes how much it reads and sends at a time; one record at least
-   * @param concurrency how many transfers it has under way; the others wait in line
+   * @param bytesPerSecond the maximum rate of all transfers together
+   * @param chunkBytes the size of a chunk, which holds at least one record
+   * @param concurrency the maximum number of concurrent transfers; others wait in a queue
    */
   public record Transfer(long bytesPerSecond, int chunkBytes, int concurrency) {
     /**
@@ -121,14 +117,13 @@ public record ReplicationConfig(
   }
 
   /**
-   * How a node stops in order: others take over what it leads, and keep its place for a while.
+   * The settings of a graceful stop, in which a node transfers leadership but stays a member.
    *
-   * @param within how long it waits for others to take over; not negative
-   * @param keepPlace how long it is expected back; a second to a day. Then another node takes its
-   *     place
+   * @param within the timeout for transferring leadership; not negative
+   * @param keepPlace how long the node may be absent before it is replaced; a second to a day
    */
   public record Stop(Duration within, Duration keepPlace) {
-    /** The longest time for which a place is kept. */
+    /** The maximum of {@code keepPlace}. */
     public static final Duration MAX_KEEP_PLACE = Duration.ofDays(1);
 
     private static final Duration MIN_KEEP_PLACE = Duration.ofSeconds(1);
@@ -147,7 +142,7 @@ public record ReplicationConfig(
     }
   }
 
-  /** With another number of replicas, and another way to stop. */
+  /** Returns a copy with another replication factor and other stop settings. */
   public ReplicationConfig with(int count, Stop way) {
     return new ReplicationConfig(
         count,
@@ -162,12 +157,12 @@ public record ReplicationConfig(
         transfer);
   }
 
-  /** With another way to stop. */
+  /** Returns a copy with other stop settings. */
   public ReplicationConfig withStop(Stop way) {
     return with(replicas, way);
   }
 
-  /** With another patience towards dead members. */
+  /** Returns a copy with another {@code replaceAfter}. */
   public ReplicationConfig withReplaceAfter(Duration timeout) {
     return new ReplicationConfig(
         replicas,
@@ -182,7 +177,7 @@ public record ReplicationConfig(
         transfer);
   }
 
-  /** With another lease of leaders. */
+  /** Returns a copy with another {@code readLease}. */
   public ReplicationConfig withReadLease(Duration lease) {
     return new ReplicationConfig(
         replicas,
@@ -197,7 +192,7 @@ public record ReplicationConfig(
         transfer);
   }
 
-  /** With another age of tombstones. */
+  /** Returns a copy with another {@code tombstoneAge}. */
   public ReplicationConfig withTombstoneAge(Duration age) {
     return new ReplicationConfig(
         replicas,
@@ -212,7 +207,7 @@ public record ReplicationConfig(
         transfer);
   }
 
-  /** With another time between audits. */
+  /** Returns a copy with another {@code auditEvery}. */
   public ReplicationConfig withAuditEvery(Duration time) {
     return new ReplicationConfig(
         replicas,
@@ -227,7 +222,7 @@ public record ReplicationConfig(
         transfer);
   }
 
-  /** With another rest of arcs before they are merged. */
+  /** Returns a copy with another {@code mergeAfter}. */
   public ReplicationConfig withMergeAfter(Duration time) {
     return new ReplicationConfig(
         replicas,
@@ -242,7 +237,7 @@ public record ReplicationConfig(
         transfer);
   }
 
-  /** With another length of log kept behind. */
+  /** Returns a copy with other log limits. */
   public ReplicationConfig withLog(int entries, int bytes) {
     return new ReplicationConfig(
         replicas,

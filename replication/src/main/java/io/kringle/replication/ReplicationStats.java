@@ -1,19 +1,19 @@
 package io.kringle.replication;
 
 /**
- * Figures of one node since it started; counts only ever grow unless said otherwise.
+ * The replication metrics of one node. Counters run from its start.
  *
- * @param arcs replicas kept now
- * @param leading arcs led now
- * @param broken replicas stopped because their storage failed, now
- * @param pending operations that wait at their leader, now
- * @param elections times this node became a leader
+ * @param arcs current number of replicas
+ * @param leading current number of arcs led
+ * @param broken current number of replicas stopped by a storage failure
+ * @param pending current number of operations that wait at this leader
+ * @param elections elections won
  * @param applied log entries applied
- * @param snapshots transfers of a whole arc begun at its first record
- * @param sent records sent by such transfers
- * @param damaged times that records turned out not to be what was written, or what others have
- * @param recovered arcs that were recovered here without a majority
- * @param space of the storage, now
+ * @param snapshots snapshot transfers started from the first record
+ * @param sent records sent in snapshots
+ * @param damaged times that records were found corrupt, or different from other replicas
+ * @param recovered arcs recovered here without a majority
+ * @param space current space of the storage
  */
 public record ReplicationStats(
     int arcs,

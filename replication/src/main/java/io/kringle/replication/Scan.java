@@ -9,20 +9,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A question for the next records on the circle. A walk over all of them begins at {@link #START}
- * and goes on where each page says, until one says nothing. A record that was there all the time is
- * met once, whatever happens to the ring meanwhile; one that comes or goes is met once or not at
- * all.
+ * A request for one page of records. A full scan starts at {@link #START} and follows each page's
+ * {@code next}. It returns a record that exists throughout exactly once, whatever happens to the
+ * ring, and a record that is created or deleted meanwhile at most once.
  *
- * @param from where to begin
- * @param prefix of the keys that are wanted; empty: all
- * @param limit how many records at the most, 1 to {@value #MAX_LIMIT}
+ * @param from the start position
+ * @param prefix the key prefix; empty matches all keys
+ * @param limit the maximum number of records, 1 to {@value #MAX_LIMIT}
  */
 public record Scan(Position from, String prefix, int limit) {
-  /** Before the first record. */
+  /** The position before the first record. */
   public static final Position START = new Position(Id.ZERO, "");
 
-  /** The most records of a page. */
+  /** The maximum page size. */
   public static final int MAX_LIMIT = 1_000;
 
   /** Checks the limit. */
@@ -34,21 +33,13 @@ public record Scan(Position from, String prefix, int limit) {
   }
 
   /**
-   * A place between records, which are in the order of their ids, then of their keys.
+   * A position in the order of records, by id and then by key. The scan resumes after it.
    *
-   * @param id everything below it is before
-   * @param key of the keys with this id, those up to this one are before as well; may be empty
+   * @param key may be empty, for the position before all keys of the id
    */
   public record Position(Id id, String key) {}
 
-  /**
-   * A record that has a value.
-   *
-   * @param key its key
-   * @param version its version
-   * @param value its value
-   * @param contentType what that is said to be; empty: nothing is said
-   */
+  /** A record that has a value, with its optional content type. */
   public record Listed(String key, long version, Bytes value, @Added Optional<String> contentType)
       implements Message {
     /** Checks the content type. */
@@ -58,10 +49,7 @@ public record Scan(Position from, String prefix, int limit) {
   }
 
   /**
-   * What was found.
-   *
-   * @param records in their order
-   * @param next where to go on; empty: there is no more
+   * A page of records, and the position of the next page; {@code next} is empty on the last page.
    */
   public record Page(List<Listed> records, Optional<Position> next) {
     /** Copies the list. */

@@ -6,19 +6,18 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * An arc that has no settled leader with a majority at the moment, as far as one of its replicas
- * can tell: nothing in it can be read or written.
+ * An arc that currently has no established leader with a majority, as one replica sees it. Its
+ * records can be neither read nor written.
  *
- * @param number the arc's name
- * @param arc the range
- * @param duration for how long that has been so; not negative
- * @param members the voters, and whether each is there
+ * @param number identifies the arc
+ * @param arc the range of ids
+ * @param duration how long the arc has been unavailable
+ * @param members the voters
  */
 public record UnavailableArc(long number, Arc arc, Duration duration, List<Member> members) {
   /**
-   * How long a change of leaders takes at the most, as a rule: 2.4 s until the ring has found the
-   * old one dead, up to 0.4 s until a member stands, and the votes. Only what lasts longer is worth
-   * a person's time.
+   * The normal upper bound of a failover: 2.4 s to detect the failure, up to 0.4 s until a member
+   * campaigns, and the votes. Only longer outages need an operator's attention.
    */
   public static final Duration MAX_ELECTION_TIME = Duration.ofSeconds(5);
 
@@ -30,7 +29,7 @@ public record UnavailableArc(long number, Arc arc, Duration duration, List<Membe
     members = List.copyOf(members);
   }
 
-  /** Whether it has lasted longer than an election takes. */
+  /** Whether the outage has lasted longer than a normal failover. */
   public boolean isOverdue() {
     return duration.compareTo(MAX_ELECTION_TIME) > 0;
   }
@@ -51,11 +50,10 @@ public record UnavailableArc(long number, Arc arc, Duration duration, List<Membe
   }
 
   /**
-   * A member that votes.
+   * A voter of the arc.
    *
-   * @param peer the node
-   * @param isReachable whether it lives and is reached, as far as this node can tell
-   * @param isBarred whether it may not vote, because its disk has lost something
+   * @param isReachable whether this node considers it alive and reachable
+   * @param isBarred whether it may not vote, because its disk has lost writes
    */
   public record Member(Peer peer, boolean isReachable, boolean isBarred) {}
 }

@@ -4,17 +4,17 @@ import io.kringle.ring.Bytes;
 import java.util.Optional;
 
 /**
- * A record as it was read.
+ * The result of reading a record.
  *
- * @param version 1, 2, 3, …; 0 if it was never written
- * @param value empty if it was never written, or deleted last
- * @param contentType what it is said to be; empty: nothing is said
+ * @param version 1, 2, 3, …; 0 if the record was never written
+ * @param value empty if the record was never written, or is deleted
+ * @param contentType the media type of the value, if given
  */
 public record Versioned(long version, Optional<Bytes> value, Optional<String> contentType) {
-  /** Never written. */
+  /** A record that was never written. */
   public static final Versioned NEVER = new Versioned(0, Optional.empty());
 
-  /** A value of which nothing is said. */
+  /** Creates a result without a content type. */
   public Versioned(long version, Optional<Bytes> value) {
     this(version, value, Optional.empty());
   }

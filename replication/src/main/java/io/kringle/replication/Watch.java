@@ -2,18 +2,16 @@ package io.kringle.replication;
 
 import java.util.OptionalLong;
 
-/** A watch that is open. Used within steps of its node. */
+/** An open watch on a key or prefix. Use it only within steps of its node. */
 public interface Watch {
 
-  /** Ends it: nothing is told any more. Closing it again does nothing. */
+  /** Stops the delivery of events. Idempotent. */
   void close();
 
   /**
-   * How fresh it is: whatever was decided about {@code key} before this moment of the node's clock
-   * has been told and taken. It trails the present by about four seconds at most while the key's
-   * leader answers, and stands still while it does not.
-   *
-   * @return empty until what is there, or was there when the watch began, has been told
+   * Returns the time, on the node's clock, before which all committed changes of {@code key} have
+   * been delivered and acknowledged. It trails by at most about four seconds while the key's leader
+   * responds, and stops otherwise. Empty until the initial state has been delivered.
    */
   OptionalLong asOf(String key);
 }

@@ -4,18 +4,16 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import java.util.Optional;
 
-/** What a watch tells. */
+/** An event that a watch delivers. */
 public sealed interface WatchEvent {
 
   /**
-   * What is stored under a key now. What it was in between may be left out; the versions of a key
-   * ascend.
+   * The current state of a key. Versions of a key ascend, but intermediate ones may be skipped.
    *
-   * @param version 0 if it was never written; of a tombstone that is gone already, one that is not
-   *     higher than its own
-   * @param isPresent whether there is a value
-   * @param value empty also where the watch is without values
-   * @param contentType what that is said to be; empty: nothing is said
+   * @param version 0 if never written; for a tombstone that was already collected, a lower bound
+   * @param isPresent whether the key has a value
+   * @param value also empty if the watch excludes values
+   * @param contentType the media type of the value, if given
    */
   record Changed(
       String key,
@@ -24,21 +22,18 @@ public sealed interface WatchEvent {
       Optional<Bytes> value,
       Optional<String> contentType)
       implements WatchEvent {
-    /** A change of a value of which nothing is said. */
+    /** Creates an event without a content type. */
     public Changed(String key, long version, boolean isPresent, Optional<Bytes> value) {
       this(key, version, isPresent, value, Optional.empty());
     }
   }
 
   /**
-   * So much was missed that deletions may be among it. What was told of the keys on this arc is
-   * void, and all that is there follows.
+   * Signals that deletions may have been missed. Earlier events for keys on this arc are void, and
+   * the arc's current state follows.
    */
   record Reset(Arc arc) implements WatchEvent {}
 
-  /**
-   * Everything that was there when the watch began, or since something was {@link Reset}, has been
-   * told.
-   */
+  /** Signals that the initial state, or the state after a {@link Reset}, has been delivered. */
   record Current() implements WatchEvent {}
 }

@@ -2,16 +2,16 @@ package io.kringle.replication;
 
 import java.util.List;
 
-/** Hears of changes, in steps of its node, and not before the watch has been opened. */
+/** Receives the events of a watch, in steps of its node, and only after the watch is open. */
 @FunctionalInterface
 public interface WatchListener {
 
   /**
-   * Takes events in their order. It must not throw.
+   * Receives events in order. Must not throw.
    *
-   * @param events one at least; a few hundred kilobytes, or one record
-   * @param taken to be run, in a step of the node, when more may come; until then there is nothing
-   *     but a few such lists in memory, and the rest is asked for again
+   * @param events at least one; at most a few hundred kilobytes, or one record
+   * @param taken run it, in a step of the node, to receive more; until then only a few batches are
+   *     buffered, and the rest is fetched again later
    */
   void onEvents(List<WatchEvent> events, Runnable taken);
 }

@@ -1,32 +1,31 @@
 package io.kringle.replication;
 
 /**
- * What a watch is about.
+ * Selects the keys and events of a watch.
  *
- * @param text a key; or how keys begin, and the empty text is how all do
- * @param isPrefix whether it is the beginning of keys
- * @param fromNow whether to begin with what changes from now on; otherwise what is there is told
- *     first
- * @param withValues whether values are told, or only that there are some
+ * @param text a key or a prefix; the empty prefix matches all keys
+ * @param isPrefix whether {@code text} is a prefix
+ * @param fromNow whether to skip the initial state
+ * @param withValues whether events include values
  */
 public record WatchTarget(String text, boolean isPrefix, boolean fromNow, boolean withValues) {
 
-  /** One key. */
+  /** Selects one key. */
   public static WatchTarget key(String key) {
     return new WatchTarget(key, false, false, true);
   }
 
-  /** All keys that begin like this. */
+  /** Selects all keys with a prefix. */
   public static WatchTarget prefix(String prefix) {
     return new WatchTarget(prefix, true, false, true);
   }
 
-  /** What is there already is not told. */
+  /** Returns a copy that skips the initial state. */
   public WatchTarget changesOnly() {
     return new WatchTarget(text, isPrefix, true, withValues);
   }
 
-  /** Values stay where they are. */
+  /** Returns a copy whose events exclude values. */
   public WatchTarget withoutValues() {
     return new WatchTarget(text, isPrefix, fromNow, false);
   }

@@ -11,11 +11,10 @@ import java.util.Optional;
  * A write to one record.
  *
  * @param key 1 to 1 024 bytes of UTF-8
- * @param condition what must be true of the record for it to take effect
- * @param value the new value; empty deletes, which leaves a tombstone with a version of its own
- * @param timeToLive after which the value is deleted, by this leader or a later one; empty: never.
- *     Positive, and counted in milliseconds
- * @param contentType what the value is said to be, see {@link MediaType}; empty: nothing is said
+ * @param condition the precondition of the write
+ * @param value the new value; empty deletes, which leaves a tombstone with its own version
+ * @param timeToLive positive, with millisecond precision; empty: the value never expires
+ * @param contentType the optional {@link MediaType} of the value
  */
 public record Write(
     String key,
@@ -29,13 +28,13 @@ public record Write(
     MediaType.check(contentType);
   }
 
-  /** A write of a value of whatever type. */
+  /** Creates a write without a content type. */
   public Write(
       String key, WriteCondition condition, Optional<Bytes> value, Optional<Duration> timeToLive) {
     this(key, condition, value, timeToLive, Optional.empty());
   }
 
-  /** A write of a value that stays. */
+  /** Creates a write without a content type or time to live. */
   public Write(String key, WriteCondition condition, Optional<Bytes> value) {
     this(key, condition, value, Optional.empty());
   }

@@ -1,21 +1,21 @@
 package io.kringle.replication;
 
-/** What became of a write that was decided. */
+/** The outcome of a committed write. */
 public sealed interface WriteOutcome {
 
   /**
-   * It took effect.
+   * The write took effect.
    *
-   * @param version the record's version now
-   * @param created whether it had no value before
+   * @param version the new version
+   * @param created whether the record had no value before
    */
   record Written(long version, boolean created) implements WriteOutcome {}
 
   /**
-   * Its condition was not met.
+   * The precondition failed.
    *
-   * @param version the record's version then; 0: never written
-   * @param present whether it had a value
+   * @param version the record's version at that time; 0 if it was never written
+   * @param present whether the record had a value
    */
   record Conflict(long version, boolean present) implements WriteOutcome {}
 }

@@ -1,7 +1,7 @@
 /**
- * Keeping records alive: the replica group of each arc, its terms and its leader, quorum writes,
- * takeover, split and transfer. A record is an opaque value with a version; what it means is the
- * concern of the layer above.
+ * The interfaces of replication: records, ledgers and item collections, which a Raft group per arc
+ * keeps available through failures. A record is an opaque, versioned value; the layer above gives
+ * it meaning.
  */
 @NullMarked
 package io.kringle.replication;

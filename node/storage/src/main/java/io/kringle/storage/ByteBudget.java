@@ -1,6 +1,6 @@
 package io.kringle.storage;
 
-/** The bytes that one read may still return. */
+/** Tracks the bytes that one read may still return. */
 final class ByteBudget {
   private long left;
 
@@ -8,7 +8,7 @@ final class ByteBudget {
     left = bytes;
   }
 
-  /** Takes some bytes from the budget; returns whether it covered them. */
+  /** Subtracts from the budget; returns whether the budget covered the bytes. */
   boolean spend(long bytes) {
     left -= bytes;
     return left >= 0;

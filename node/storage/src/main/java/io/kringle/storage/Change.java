@@ -2,7 +2,7 @@ package io.kringle.storage;
 
 import io.kringle.ring.Bytes;
 
-/** One change of a batch; later ones of the same batch win. */
+/** A put or delete in a write batch. Within a batch, the last change of a key wins. */
 sealed interface Change {
   Table table();
 

@@ -7,22 +7,17 @@ import io.kringle.ring.Id;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * Changes in the order in which they were asked for. They hold no native memory, so a batch may be
- * dropped unused.
- */
+/** Collects changes in call order. It holds no native memory, so it may be dropped unused. */
 final class ChangeBatch implements Batch {
   /**
-   * From how many log entries on one range is removed rather than so many keys. Each range that a
-   * memtable holds makes every later read of it slower, while removed keys only cost space; so a
-   * range has to be worth it.
+   * The minimum number of log entries for a range delete. Each range delete in a memtable slows
+   * every later read of it, while single deletes only cost space.
    */
   private static final long RANGE_WORTHWHILE = 1_000;
 
   private final List<Change> changes = new ArrayList<>();
   private boolean taken;
 
-  /** The changes, for them to be made; once. */
   List<Change> take() {
     if (taken) {
       throw new IllegalStateException("a batch is committed once");

@@ -3,16 +3,16 @@ package io.kringle.storage;
 import java.io.IOException;
 
 /**
- * The disk does not hold what was written to it: a record of the write-ahead log, or a file, has
- * changed or is missing. A log that ends in the middle of a record is not damaged: a crash leaves
- * it so, and that last record was never reported as durable.
+ * Signals that a file, or a record of the write-ahead log, is corrupt or missing. A log that ends
+ * in the middle of a record is not corrupt: a crash leaves it so, and that record was never
+ * reported as durable.
  */
 public final class DamagedStorageException extends IOException {
   private static final long serialVersionUID = 1L;
 
   private final boolean onlyTorn;
 
-  /** Damage as the message describes it; the message names the directory. */
+  /** Creates the exception. The message should name the directory. */
   public DamagedStorageException(String message) {
     super(message);
     onlyTorn = false;
@@ -23,7 +23,6 @@ public final class DamagedStorageException extends IOException {
     this.onlyTorn = onlyTorn;
   }
 
-  /** Whether the only fault is a log that ends in the middle of a record. */
   boolean isOnlyTorn() {
     return onlyTorn;
   }

@@ -8,26 +8,22 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Group commit: one sync confirms every batch that was written before it began. While one runs, the
- * next ones gather. How many wait is bounded by what the callers have under way.
+ * Implements group commit: one fsync covers every batch that was written before it began. Further
+ * batches queue meanwhile, bounded by the callers' writes in flight.
  */
 final class GroupSync {
   private final Executor worker;
   private final Executor step;
   private final Supplier<Result<Void>> sync;
 
-  /**
-   * Batches that are written, and not covered by a sync that has begun. Adding the first one
-   * schedules the next sync.
-   */
+  /** Written batches that no started sync covers. Adding the first one schedules the next sync. */
   private List<Consumer<Result<Void>>> waiting = new ArrayList<>();
 
   /**
-   * Nothing waits.
+   * Creates an empty queue.
    *
    * @param worker runs one sync at a time, in order
    * @param step runs callbacks in a step of the node, in order
-   * @param sync confirms what was written before it is called
    */
   GroupSync(Executor worker, Executor step, Supplier<Result<Void>> sync) {
     this.worker = worker;
@@ -35,7 +31,7 @@ final class GroupSync {
     this.sync = sync;
   }
 
-  /** Tells {@code durable} once a sync that begins after this call has ended. */
+  /** Calls {@code durable} after a sync that begins after this call has completed. */
   void await(Consumer<Result<Void>> durable) {
     boolean first;
     synchronized (this) {

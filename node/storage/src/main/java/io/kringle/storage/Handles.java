@@ -2,11 +2,10 @@ package io.kringle.storage;
 
 import java.util.List;
 
-/** Native handles. */
 final class Handles {
   private Handles() {}
 
-  /** Closes what was opened last first. */
+  /** Closes the handles in reverse order. */
   static void close(List<? extends AutoCloseable> handles) {
     for (int i = handles.size() - 1; i >= 0; i--) {
       close(handles.get(i));

@@ -11,10 +11,9 @@ import java.util.Comparator;
 import java.util.List;
 
 /**
- * How places in the tables are written as bytes, so that the order of the bytes, taken as unsigned,
- * is the order of the places: numbers most significant byte first, a record as its id followed by
- * its key in UTF-8. Walking the records upwards is therefore walking the circle clockwise from the
- * lowest id. The form is on disk.
+ * Encodes the keys of the tables so that unsigned byte order is key order: numbers are big-endian,
+ * and a record key is its id followed by its key in UTF-8. An ascending scan therefore runs
+ * clockwise from the lowest id. This format is persisted.
  */
 final class Keys {
   /** Length of a log entry's key: its arc's number and its index. */
@@ -25,7 +24,7 @@ final class Keys {
 
   private static final Bytes FIRST_RECORD = Bytes.of(Id.ZERO.toBytes());
 
-  /** Behind every record: the highest id, and a byte that no UTF-8 begins with. */
+  /** The upper bound of all records: the highest id, and a byte that never starts UTF-8. */
   private static final Bytes RECORDS_END = afterLastRecord();
 
   private Keys() {}
@@ -34,12 +33,10 @@ final class Keys {
     return Bytes.of(ByteBuffer.allocate(Long.BYTES).putLong(arc).array());
   }
 
-  /** The arc of metadata, or of a log entry. */
   static long arcOf(Bytes key) {
     return ByteBuffer.wrap(key.array()).getLong();
   }
 
-  /** The metadata of every arc. */
   static Span metas() {
     return new Span(meta(0), justAfter(meta(-1)));
   }
@@ -71,10 +68,7 @@ final class Keys {
     return new RecordKey(Id.fromBytes(bytes, 0), key);
   }
 
-  /**
-   * The records of an arc in clockwise order: one span or, where the arc passes the highest id,
-   * two.
-   */
+  /** Returns the spans of an arc in clockwise order: two if the arc wraps around. */
   static List<Span> records(Arc arc) {
     Bytes from = Bytes.of(arc.from().toBytes());
     Bytes to = Bytes.of(arc.to().toBytes());

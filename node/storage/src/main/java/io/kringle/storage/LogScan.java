@@ -34,15 +34,10 @@ final class LogScan {
     this.log = ByteBuffer.wrap(log).order(ByteOrder.LITTLE_ENDIAN);
   }
 
-  /**
-   * What was found.
-   *
-   * @param isTorn whether the last log ends in the middle of a record
-   * @param damage where a log is damaged, in words; empty if none is
-   */
+  /** The result of a scan: whether the last log ends mid-record, and where a log is corrupt. */
   record Finding(boolean isTorn, Optional<String> damage) {}
 
-  /** Looks at all write-ahead logs of a directory. */
+  /** Scans all write-ahead logs of a directory. */
   static Finding scanDirectory(Path directory) throws IOException {
     List<Path> logs = logs(directory);
     boolean isTorn = false;
@@ -59,7 +54,7 @@ final class LogScan {
     return new Finding(isTorn, Optional.empty());
   }
 
-  /** The write-ahead logs of a directory, from the oldest on. */
+  /** Lists the write-ahead logs of a directory, oldest first. */
   static List<Path> logs(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
       return files
@@ -69,7 +64,7 @@ final class LogScan {
     }
   }
 
-  /** Where the first record begins that is not whole; the end if all are. */
+  /** Returns the offset of the first invalid record, or the end of the log. */
   private int firstBad() {
     int at = 0;
     while (at < log.limit()) {
@@ -85,7 +80,7 @@ final class LogScan {
     return log.limit();
   }
 
-  /** Space that was set aside for the log, and has not been written to. */
+  /** Whether the rest of the log is preallocated space that was never written. */
   private boolean isZero(int from) {
     for (int at = from; at < log.limit(); at++) {
       if (log.get(at) != 0) {
@@ -95,7 +90,7 @@ final class LogScan {
     return true;
   }
 
-  /** Where the next record begins is not known in the same block, and is the start of any other. */
+  /** Tries every offset in the same block, but only the start of each later block. */
   private boolean hasRecordAfter(int bad) {
     int nextBlock = bad - bad % BLOCK + BLOCK;
     for (int at = bad + 1; at < Math.min(nextBlock, log.limit()); at++) {

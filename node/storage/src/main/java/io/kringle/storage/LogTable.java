@@ -10,27 +10,29 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The entries of logs in memory: pages of entries that follow each other, so that the next entry of
- * a log takes no way down a tree, and no object of its own.
+ * Stores Raft log entries in memory, in pages of consecutive entries, so that an append needs no
+ * tree lookup and no object of its own.
  *
  * <p>Invariant: no page is empty.
  */
 final class LogTable implements MemoryTable {
   private final NavigableMap<Position, Page> pages = new TreeMap<>();
 
-  /** Where the last look-up ended: the next one mostly ends there, too. */
+  /** Caches the last lookup, as the next one usually hits the same page. */
   private @Nullable Position latestPosition;
 
   private @Nullable Page latest;
   private long heapBytes;
 
-  /** An entry by its arc and index; or a page, with the number of the page as its index. */
+  /** The position of an entry; for a page, {@code index} is the page number. */
   private record Position(long arc, long index) implements Comparable<Position> {
     static Position of(Bytes key) {
       return new Position(Keys.arcOf(key), Keys.indexOf(key));
     }
 
-    /** The first place that is not before a bound, which may be one that is just after a key. */
+    /**
+     * Returns the first position at or after a bound, which may come from {@link Keys#justAfter}.
+     */
     static Position from(Bytes bound) {
       Position position = of(bound);
       return bound.size() > Keys.LOG_BYTES
@@ -79,7 +81,6 @@ final class LogTable implements MemoryTable {
     }
   }
 
-  /** An entry that is looked at. */
   private record Entry(long arc, long index, Bytes value) implements Row {
     @Override
     public Bytes key() {

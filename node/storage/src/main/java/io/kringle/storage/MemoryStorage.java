@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * A storage that lives as long as the process does; durable at once. Called by one thread at a
- * time.
+ * Stores replicas on the heap, until the process ends. Commits count as durable immediately. Not
+ * thread-safe.
  *
  * <p>The limit applies to the sum of all open instances, because the nodes of a JVM share its heap.
  */
@@ -32,10 +32,9 @@ public final class MemoryStorage extends TableStorage {
   private boolean closed;
 
   /**
-   * An empty storage.
+   * Creates an empty storage.
    *
-   * @param step runs a task in a later step of the node, never within the call; tasks keep their
-   *     order
+   * @param step runs a task in a later step of the node, in order, and never within the call
    * @param limitBytes heap usage from which new data is rejected
    */
   public MemoryStorage(Executor step, long limitBytes) {

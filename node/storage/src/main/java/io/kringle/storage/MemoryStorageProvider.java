@@ -4,9 +4,9 @@ import io.kringle.replication.ArcStorage;
 import java.nio.file.Path;
 import java.util.Optional;
 
-/** {@link MemoryStorage} as a storage engine. */
+/** Provides the in-memory storage engine, {@link MemoryStorage}. */
 public final class MemoryStorageProvider implements StorageProvider {
-  /** The name for the setting. */
+  /** The value of {@code kringle.store.engine} that selects this engine. */
   public static final String NAME = "memory";
 
   @Override

@@ -4,29 +4,25 @@ import io.kringle.ring.Bytes;
 import java.util.List;
 import java.util.Optional;
 
-/** The rows of one table in memory. Called by one thread at a time. */
+/** A sorted table of rows in memory. Not thread-safe. */
 interface MemoryTable {
-  /** The same rows, to go their own way from here on. */
+  /** Returns an independent copy. */
   MemoryTable copy();
 
-  /** The value of a key. */
   Optional<Bytes> get(Bytes key);
 
-  /** Puts a row in the place of any that has the same key. */
+  /** Inserts or replaces a row. */
   void put(Bytes key, Bytes value);
 
-  /** Removes a row, if there is one. */
   void remove(Bytes key);
 
-  /** Removes the rows of a span that is not empty. */
+  /** Removes the rows of a non-empty span. */
   void remove(Span span);
 
-  /** Shows the rows of a span to a visitor, in order of their keys, until it has seen enough. */
+  /** Visits the rows of a span in key order, until the visitor returns false. */
   void visit(Span span, RowVisitor visitor);
 
-  /** Returns the estimated heap usage of the rows, in bytes. */
   long heapBytes();
 
-  /** All keys, in their order. */
   List<Bytes> keys();
 }

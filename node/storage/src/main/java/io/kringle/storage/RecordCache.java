@@ -8,19 +8,19 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The records that were read last. Each write reads its record at each replica, and RocksDB
- * searches its memtable for that: a fifth of the processor time of a put.
+ * Caches recently read records. Each write reads its record at each replica, and that memtable
+ * search costs a fifth of the CPU time of a put.
  *
- * <p>Records move from {@code recent} to {@code older} all at once, and leave with it unless they
- * are asked for meanwhile. So a look-up changes nothing in order to keep an order.
+ * <p>Records move from {@code recent} to {@code older} in bulk, and are evicted with {@code older}
+ * unless they are read meanwhile. So a hit needs no reordering.
  *
- * <p>Invariants: the younger of the two that are here under one key is the record in the tables;
- * both generations have {@value #MAX_BYTES} bytes at the most.
+ * <p>Invariants: the newer cached value of a key equals the stored record; each generation has at
+ * most {@value #MAX_BYTES} bytes.
  */
 final class RecordCache {
   private static final int MAX_BYTES = 8 << 20;
 
-  /** Larger ones are not kept: reading them costs more than finding them. */
+  /** Larger records are not cached: reading them costs more than finding them. */
   private static final int MAX_RECORD_BYTES = 16 * 1024;
 
   private static final int OVERHEAD = 100;
@@ -28,7 +28,6 @@ final class RecordCache {
   private Map<Bytes, Bytes> recent = new HashMap<>();
   private Map<Bytes, Bytes> older = new HashMap<>();
 
-  /** Of what was added to {@code recent}, also where it took the place of something. */
   private int recentBytes;
 
   Optional<Bytes> find(Bytes key) {
@@ -43,7 +42,7 @@ final class RecordCache {
     return Optional.ofNullable(old);
   }
 
-  /** This is the record in the tables. */
+  /** Caches a record that equals the stored one. */
   void read(Bytes key, Bytes record) {
     if (record.size() > MAX_RECORD_BYTES) {
       remove(key);
@@ -58,7 +57,7 @@ final class RecordCache {
     }
   }
 
-  /** These changes were made to the tables. */
+  /** Updates the cache after a write. */
   void written(List<Change> changes) {
     for (Change change : changes) {
       if (change.table() != Table.RECORDS) {

@@ -4,13 +4,12 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
 
 /**
- * Estimates how many records there are on an arc. Ids are hashes, so records lie evenly: the
- * density of a sample at the start of the arc is taken for that of the whole. Exact if the sample
- * reaches the end; with a full sample of records the standard error is 3 %, and more where large
- * values end the sample early.
+ * Estimates the number of records on an arc. Ids are hashes, so the density of a sample at the
+ * start of the arc stands for the whole. The count is exact if the sample reaches the end. A full
+ * sample has a standard error of 3 %; large values shorten the sample and raise the error.
  */
 final class RecordCount {
-  /** A millisecond's worth of iteration. */
+  /** About a millisecond of iteration. */
   static final int SAMPLE_RECORDS = 1_000;
 
   /** An iterator reads values along with their keys, so large ones bound the sample as well. */
@@ -31,7 +30,7 @@ final class RecordCount {
     return !full;
   }
 
-  /** Counts a row in, unless the sample is full: then this row shows that there are more. */
+  /** Counts a row, unless the sample is full: then the row proves that there are more. */
   boolean add(Row row) {
     full = counted == SAMPLE_RECORDS || budget.isSpent();
     if (!full) {
@@ -50,7 +49,7 @@ final class RecordCount {
     return Math.max(counted, Math.round(counted * (length(arc.from(), arc.to()) / covered)));
   }
 
-  /** Clockwise, in units of 2<sup>96</sup>; from a point to itself it is the whole circle. */
+  /** Returns the clockwise distance in units of 2<sup>96</sup>; equal ids mean the whole circle. */
   private static double length(Id from, Id to) {
     long high = to.minus(from).high();
     double unsigned = (high >>> 1) * 2.0 + (high & 1);

@@ -11,10 +11,8 @@ import java.util.Optional;
 
 /** Reads the records of an arc, clockwise, from tables that are ordered by id. */
 final class RecordScan {
-  /** The records of a table, as they are at some moment. */
   @FunctionalInterface
   interface Rows {
-    /** Shows the rows of a span to a visitor, in order of their keys, until it has seen enough. */
     void visit(Span span, RowVisitor visitor);
   }
 
@@ -43,10 +41,7 @@ final class RecordScan {
     return records;
   }
 
-  /**
-   * The spans of an arc that follow a place: the rest of the span that holds it, and the spans
-   * after that one.
-   */
+  /** Returns the spans of an arc that remain after a key. */
   private static List<Span> remaining(Arc arc, Optional<RecordKey> after) {
     List<Span> spans = Keys.records(arc);
     if (after.isEmpty()) {

@@ -3,11 +3,10 @@ package io.kringle.storage;
 import static io.kringle.ring.SettingRules.require;
 
 /**
- * How much memory RocksDB takes.
+ * The memory limits of RocksDB.
  *
- * @param cacheBytes blocks of files that were read and may be read again; 1 MiB to 1 TiB
- * @param memtableBytes changes that are gathered before they are written as a file; 1 MiB to 1 GiB.
- *     The log and the records have two such memtables each
+ * @param cacheBytes size of the block cache, 1 MiB to 1 TiB
+ * @param memtableBytes size of a memtable, 1 MiB to 1 GiB; the log and the records have two each
  */
 public record RocksMemory(long cacheBytes, long memtableBytes) {
   private static final long MIN_BYTES = 1L << 20;

@@ -22,15 +22,14 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.WALRecoveryMode;
 
 /**
- * A storage in a directory, kept by RocksDB.
+ * Stores replicas in a directory, with RocksDB.
  *
- * <p>The first write that fails ends all writing: what the disk holds after that is not known, so
- * every later commit fails with {@code UNAVAILABLE} and the same message, and {@link #fault} tells
- * it. A read that fails throws {@link UncheckedIOException}. Opening it again is the way back.
+ * <p>The first failed write ends all writing, because the state of the disk is unknown afterwards:
+ * every later commit fails with {@code UNAVAILABLE} and the same message, until the storage is
+ * reopened. A failed read throws {@link UncheckedIOException}.
  *
- * <p>Called by one thread at a time; only {@link #fault} and {@link #syncs()} by any. With {@link
- * Durability#FSYNC} it has a thread of its own, which waits for the disk. A commit may take long
- * when RocksDB cannot flush as fast as it is written to.
+ * <p>Not thread-safe, except for {@link #syncs()}. With {@link Durability#FSYNC}, a dedicated
+ * thread waits for the disk. A commit may stall when RocksDB cannot flush fast enough.
  */
 public final class RocksStorage extends TableStorage {
   /** The free space is measured again after this many bytes were written, or this much time. */
@@ -51,7 +50,7 @@ public final class RocksStorage extends TableStorage {
   private final Optional<GroupSync> syncs;
   private final AtomicLong syncCount = new AtomicLong();
 
-  /** Set once, by the node's thread or the one that syncs. */
+  /** The first failure. Set once, by the node's thread or the sync thread. */
   private volatile Optional<String> fault = Optional.empty();
 
   private boolean closed;
@@ -75,17 +74,15 @@ public final class RocksStorage extends TableStorage {
   }
 
   /**
-   * Opens the storage in a directory, or creates it.
+   * Opens the storage in a directory that it owns, and creates both if necessary.
    *
-   * @param directory for this storage alone; created if it is missing
-   * @throws DamagedStorageException if something that was written cannot be read any more; nothing
-   *     is changed then. A last batch that is not whole is left out, and is no damage.
-   * @throws IOException if another process or storage has it open, or it cannot be read or written;
-   *     the message names the directory
+   * @throws DamagedStorageException if written data cannot be read; nothing is changed then. An
+   *     incomplete last batch is dropped, and does not count as damage.
+   * @throws IOException if the directory is in use, or cannot be read or written
    */
   public static RocksStorage open(Path directory, StorageOptions options) throws IOException {
     try {
-      // Of RocksDB's modes this is the one that takes a cut at the end, and nothing else.
+      // Only this recovery mode tolerates a truncated tail and nothing else.
       RocksTables tables =
           RocksTables.open(directory, options, WALRecoveryMode.TolerateCorruptedTailRecords);
       return new RocksStorage(directory, tables, options);
@@ -98,10 +95,9 @@ public final class RocksStorage extends TableStorage {
   }
 
   /**
-   * Opens a damaged storage as of the moment before the first batch that cannot be read; what came
-   * after that is dropped for good.
+   * Opens a damaged storage as of the last batch before the damage, and discards all later batches.
    *
-   * @throws DamagedStorageException if there is no such moment
+   * @throws DamagedStorageException if there is no such batch
    * @throws IOException as {@link #open}
    */
   public static RocksStorage openBeforeDamage(Path directory, StorageOptions options)
@@ -111,10 +107,8 @@ public final class RocksStorage extends TableStorage {
   }
 
   /**
-   * What metadata can still be read of a damaged storage, which is left as it is. Some of it may be
-   * old.
-   *
-   * @return empty if nothing can be read
+   * Returns the readable metadata of a damaged storage, without changing it; empty if nothing can
+   * be read. The metadata may be stale.
    */
   public static Optional<List<Meta>> remainingMetas(Path directory) {
     try (RocksTables remains = RocksTables.openRemains(directory)) {
@@ -181,7 +175,7 @@ public final class RocksStorage extends TableStorage {
     return durableSequence;
   }
 
-  /** How often it had the disk confirm what was written. By any thread. */
+  /** Returns the number of fsyncs so far. Thread-safe. */
   public long syncs() {
     return syncCount.get();
   }
@@ -204,7 +198,7 @@ public final class RocksStorage extends TableStorage {
         .orElse(Done.RESULT);
   }
 
-  /** The first fault is the one that is kept. */
+  /** Records the first failure only. */
   private synchronized void remember(RocksDBException e) {
     if (fault.isEmpty()) {
       fault = Optional.of("storage: " + directory + ": " + e.getMessage());
@@ -305,10 +299,7 @@ public final class RocksStorage extends TableStorage {
     }
   }
 
-  /**
-   * {@inheritDoc} Their callbacks are handed to the node before this returns. May be called more
-   * than once.
-   */
+  /** {@inheritDoc} Their callbacks are handed to the node before this returns. Idempotent. */
   @Override
   public void close() {
     if (!closed) {
@@ -319,10 +310,7 @@ public final class RocksStorage extends TableStorage {
     }
   }
 
-  /**
-   * Waits, however long, for the syncs under way: closing the database beneath them would crash the
-   * process.
-   */
+  /** Waits for running syncs: closing the database beneath them would crash the process. */
   private static void finish(ExecutorService thread) {
     thread.shutdown();
     boolean interrupted = false;
@@ -339,7 +327,6 @@ public final class RocksStorage extends TableStorage {
     }
   }
 
-  /** A change to what is on disk. */
   private interface Write {
     void run() throws RocksDBException;
   }

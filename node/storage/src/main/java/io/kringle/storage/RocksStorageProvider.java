@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 
-/** {@link RocksStorage} as a storage engine. */
+/** Provides the RocksDB storage engine, {@link RocksStorage}. */
 public final class RocksStorageProvider implements StorageProvider {
-  /** The name for the setting. */
+  /** The value of {@code kringle.store.engine} that selects this engine. */
   public static final String NAME = "rocksdb";
 
   @Override
@@ -31,7 +31,7 @@ public final class RocksStorageProvider implements StorageProvider {
     return RocksStorage.openBeforeDamage(directory, options);
   }
 
-  /** The write-ahead logs. */
+  /** Returns the write-ahead logs. */
   @Override
   public List<Path> filesToRepair(Path directory) throws IOException {
     return LogScan.logs(directory);

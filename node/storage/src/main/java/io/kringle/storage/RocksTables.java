@@ -22,17 +22,16 @@ import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteBatch;
 
 /**
- * The tables as column families of a RocksDB. Called by one thread at a time, but for {@link
- * #sync}, {@link #flush} and {@link #compact}.
+ * Maps the tables to column families of a RocksDB. Not thread-safe, except for {@link #sync},
+ * {@link #flush} and {@link #compact}.
  */
 final class RocksTables implements AutoCloseable {
   private final RocksTuning tuning;
   private final RocksDB database;
 
-  /** The default one, then the tables in their order. */
+  /** The default family, then one for each table. */
   private final List<ColumnFamilyHandle> families;
 
-  /** Used again for every commit. */
   private final WriteBatch batch = new WriteBatch();
 
   private long writtenBytes;
@@ -45,11 +44,9 @@ final class RocksTables implements AutoCloseable {
   }
 
   /**
-   * Opens what is in a directory, or begins there.
+   * Opens or creates the database in a directory.
    *
-   * @param damage how much of a damaged write-ahead log is read
-   * @throws DamagedStorageException if that is less than there is
-   * @throws IOException names the directory, and says what is wrong with it
+   * @throws DamagedStorageException if the recovery mode does not tolerate the damage found
    */
   static RocksTables open(Path directory, StorageOptions options, WALRecoveryMode damage)
       throws IOException {
@@ -74,10 +71,7 @@ final class RocksTables implements AutoCloseable {
     }
   }
 
-  /**
-   * Opens a damaged directory without changing it: whatever of its write-ahead logs can be read is
-   * there, with holes.
-   */
+  /** Opens a damaged directory read-only, skipping the corrupt records of its logs. */
   static RocksTables openRemains(Path directory) throws IOException {
     NativeLibrary.load(directory);
     RocksTuning tuning =
@@ -125,7 +119,6 @@ final class RocksTables implements AutoCloseable {
     }
   }
 
-  /** The same as of some moment. */
   void visit(Table table, ReadView view, Span span, RowVisitor visitor) throws RocksDBException {
     try (ReadOptions options = new ReadOptions().setSnapshot(view.snapshot())) {
       visit(table, options, span, visitor);
@@ -146,13 +139,12 @@ final class RocksTables implements AutoCloseable {
     }
   }
 
-  /** The tables as they are now, for as long as the moment is not closed. */
+  /** Takes a snapshot of the tables, which the caller must close. */
   ReadView view() {
     openViews++;
     return new ReadView(this, database.getSnapshot());
   }
 
-  /** The tables at one moment. */
   record ReadView(RocksTables tables, Snapshot snapshot) implements AutoCloseable {
     @Override
     public void close() {
@@ -180,12 +172,12 @@ final class RocksTables implements AutoCloseable {
     }
   }
 
-  /** The number of the latest change, which grows with each over all lives of the database. */
+  /** Returns the sequence number of the latest change, which also grows across restarts. */
   long sequence() {
     return database.getLatestSequenceNumber();
   }
 
-  /** Has the disk confirm everything that was written before the call. By any thread. */
+  /** Makes all earlier writes durable. Thread-safe. */
   void sync() throws RocksDBException {
     database.syncWal();
   }

@@ -17,16 +17,15 @@ import org.rocksdb.LRUCache;
 import org.rocksdb.WALRecoveryMode;
 import org.rocksdb.WriteOptions;
 
-/** RocksDB's settings: what {@link RocksMemory} says, and constants. */
+/** Builds RocksDB's options from {@link RocksMemory} and constants. */
 final class RocksTuning implements AutoCloseable {
   private static final long META_MEMTABLE_BYTES = 1L << 20;
   private static final int MEMTABLES = 2;
   private static final double BLOOM_BITS_PER_KEY = 10;
 
   /**
-   * How many full memtables the write-ahead logs have room for: those of the log and the records.
-   * The metadata changes rarely; without this bound its memtable would hold old write-ahead logs
-   * for ever.
+   * Bounds the write-ahead logs, in memtables. The metadata changes rarely; without this bound its
+   * memtable would pin old write-ahead logs forever.
    */
   private static final int MEMTABLES_IN_WAL = 2 * MEMTABLES;
 
@@ -49,11 +48,6 @@ final class RocksTuning implements AutoCloseable {
   final DBOptions database;
   final WriteOptions write;
 
-  /**
-   * Settings for one database.
-   *
-   * @param damage how much of a damaged write-ahead log is read
-   */
   RocksTuning(Durability durability, RocksMemory memory, WALRecoveryMode damage) {
     memtableBytes = memory.memtableBytes();
     cache = keep(new LRUCache(memory.cacheBytes()));
@@ -64,7 +58,7 @@ final class RocksTuning implements AutoCloseable {
             .setCreateMissingColumnFamilies(true)
             .setWalRecoveryMode(damage)
             .setMaxTotalWalSize(MEMTABLES_IN_WAL * memtableBytes)
-            // Without a write-ahead log it is this that keeps batches whole across the tables.
+            // Without a write-ahead log, only this keeps batches atomic across tables.
             .setAtomicFlush(withoutWal)
             .setMaxOpenFiles(OPEN_FILES)
             .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
@@ -75,8 +69,8 @@ final class RocksTuning implements AutoCloseable {
   }
 
   /**
-   * Each write-ahead log says where the one before it ended, so that one which is missing or too
-   * short is noticed. The Java API has no method for this option.
+   * Makes each write-ahead log record where the previous one ended, so that a missing or short log
+   * is detected. The Java API has no method for this option.
    */
   private DBOptions withVerifiedLogs() {
     Properties option = new Properties();
@@ -100,10 +94,8 @@ final class RocksTuning implements AutoCloseable {
   }
 
   /**
-   * Indexes and filters are divided into small blocks. A whole one grows with its file, and once it
-   * is too large for the cache, it is read from the file anew for each record that is read.
-   *
-   * <p>The log is only ever walked, so a filter would be of no use to it.
+   * Partitions indexes and filters. An unpartitioned one grows with its file, and once it exceeds
+   * the cache, every read loads it again. The log is only scanned, so it has no filter.
    */
   private BlockBasedTableConfig format(Table table) {
     BlockBasedTableConfig format =
@@ -122,7 +114,7 @@ final class RocksTuning implements AutoCloseable {
     return handle;
   }
 
-  /** Only after the database that uses them is closed. */
+  /** Call only after the database is closed. */
   @Override
   public void close() {
     Handles.close(handles);

@@ -2,7 +2,7 @@ package io.kringle.storage;
 
 import io.kringle.ring.Bytes;
 
-/** A key with its value, which is fetched only when asked for; valid while it is being visited. */
+/** A key with a lazily fetched value. Valid only while it is being visited. */
 interface Row {
   Bytes key();
 

@@ -1,8 +1,7 @@
 package io.kringle.storage;
 
-/** Is shown rows in order of their keys. */
+/** Visits rows in key order, and returns false to stop. */
 @FunctionalInterface
 interface RowVisitor {
-  /** Looks at a row; returns whether the next one is to be shown. */
   boolean visit(Row row);
 }

@@ -4,14 +4,13 @@ import io.kringle.Durability;
 import java.util.concurrent.Executor;
 
 /**
- * What a node asks of its storage.
+ * The options with which a node opens its storage.
  *
- * @param durability what a commit waits for before it is reported as durable
- * @param reserveBytes with less than this free on the disk there is no room for new values
+ * @param durability when a commit is reported as durable
+ * @param reserveBytes free disk space below which new data is rejected
  * @param memoryLimitBytes heap usage from which an in-memory engine rejects new data
- * @param rocksdb how much memory RocksDB takes; other engines have settings of their own
- * @param step runs a task in a later step of the node, never within the call; tasks keep their
- *     order
+ * @param rocksdb memory limits of RocksDB; other engines have their own settings
+ * @param step runs a task in a later step of the node, in order, and never within the call
  */
 public record StorageOptions(
     Durability durability,

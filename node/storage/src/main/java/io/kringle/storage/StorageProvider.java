@@ -15,30 +15,28 @@ import java.util.TreeMap;
  */
 public interface StorageProvider {
 
-  /** The name for the setting, in lower case. */
+  /** Returns the name that selects this engine, in lower case. */
   String name();
 
   /** Whether records outlive the process, so that the engine needs a directory. */
   boolean isPersistent();
 
   /**
-   * Opens the storage in a directory, or creates it.
+   * Opens or creates the storage.
    *
-   * @param directory for this storage alone, perhaps missing yet; present if the engine is
+   * @param directory owned by this storage, and possibly missing; present if the engine is
    *     persistent
-   * @throws DamagedStorageException if something that was durable cannot be read; nothing is
-   *     changed then
+   * @throws DamagedStorageException if durable data cannot be read; nothing is changed then
    * @throws IOException if the directory is in use, or cannot be read or written; the message names
    *     it
    */
   ArcStorage open(Optional<Path> directory, StorageOptions options) throws IOException;
 
   /**
-   * Opens a damaged storage as of the moment before the damage, and drops all later changes for
-   * good.
+   * Opens a damaged storage as of the last state before the damage, and discards all later changes.
    *
-   * @throws DamagedStorageException if there is no such moment, as with an engine that does not
-   *     override this; the node then starts as a new member
+   * @throws DamagedStorageException if there is no such state, which is the default; the node then
+   *     starts as a new member
    * @throws IOException as {@link #open}
    */
   default ArcStorage openBeforeDamage(Path directory, StorageOptions options) throws IOException {
@@ -46,16 +44,14 @@ public interface StorageProvider {
         "storage engine " + name() + " cannot go back to before the damage in " + directory);
   }
 
-  /** The files that {@link #openBeforeDamage} changes; the node copies them first. */
+  /** Returns the files that {@link #openBeforeDamage} changes; the node backs them up first. */
   default List<Path> filesToRepair(Path directory) throws IOException {
     return List.of();
   }
 
   /**
-   * The arc metadata that can still be read of a damaged storage, which is left as it is. The node
-   * learns from it whether other nodes have its records. Some of it may be old.
-   *
-   * @return empty if nothing can be read
+   * Returns the readable arc metadata of a damaged storage, without changing it; empty if nothing
+   * can be read. The node learns from it whether other nodes have its records. It may be stale.
    */
   default Optional<List<ArcStorage.Meta>> remainingMetas(Path directory) {
     return Optional.empty();
@@ -64,8 +60,7 @@ public interface StorageProvider {
   /**
    * Finds an engine on the class path.
    *
-   * @throws IllegalArgumentException if there is none of that name; the message lists the names
-   *     that there are
+   * @throws IllegalArgumentException if no engine has that name
    */
   static StorageProvider named(String name) {
     TreeMap<String, StorageProvider> providers = new TreeMap<>();

@@ -2,7 +2,7 @@ package io.kringle.storage;
 
 import java.nio.charset.StandardCharsets;
 
-/** The ordered tables of a storage. Their names are on disk. */
+/** The sorted tables of a storage. Their names are persisted. */
 enum Table {
   META("meta"),
   LOG("log"),

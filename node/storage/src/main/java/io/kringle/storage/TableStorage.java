@@ -9,15 +9,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The layout of arcs, logs and records in ordered tables, which Kringle's own engines share. An
- * engine adds how a table is read, and how changes are made.
+ * Lays out metadata, logs and records in sorted tables, for the built-in engines. A subclass
+ * implements reads and commits.
  */
 abstract class TableStorage implements ArcStorage {
 
-  /** The value of a key. */
   abstract Optional<Bytes> get(Table table, Bytes key);
 
-  /** Shows the rows of a span to a visitor, in order of their keys, until it has seen enough. */
+  /** Visits the rows of a span in key order, until the visitor returns false. */
   abstract void visit(Table table, Span span, RowVisitor visitor);
 
   @Override
@@ -58,20 +57,14 @@ abstract class TableStorage implements ArcStorage {
     return get(Table.RECORDS, Keys.record(id, key));
   }
 
-  /**
-   * {@inheritDoc} A record counts with its id, its key and itself. After a place that is not on the
-   * arc there is nothing.
-   */
+  /** {@inheritDoc} Returns nothing if {@code after} is not on the arc. */
   @Override
   public final List<StoredRecord> scan(Arc arc, Optional<RecordKey> after, int maxBytes) {
     return RecordScan.scan(
         (span, visitor) -> visit(Table.RECORDS, span, visitor), arc, after, maxBytes);
   }
 
-  /**
-   * {@inheritDoc} Exact on small arcs; on larger ones the density of a stretch at the start is
-   * taken for that of the whole: see {@link RecordCount}.
-   */
+  /** {@inheritDoc} Exact on small arcs, and sampled on larger ones: see {@link RecordCount}. */
   @Override
   public final long count(Arc arc) {
     RecordCount count = new RecordCount(arc);

@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/** The ordered tables of a storage that is in memory. Called by one thread at a time. */
+/** Holds the sorted tables of an in-memory storage. Not thread-safe. */
 final class Tables {
   private final Map<Table, MemoryTable> rows = new EnumMap<>(Table.class);
   private long sequence;
@@ -22,7 +22,7 @@ final class Tables {
     }
   }
 
-  /** The same rows, to go their own way from here on. */
+  /** Returns an independent copy. */
   Tables copy() {
     Tables copy = new Tables();
     rows.forEach((table, its) -> copy.rows.put(table, its.copy()));
@@ -30,7 +30,7 @@ final class Tables {
     return copy;
   }
 
-  /** The records as they are now: a copy, so for little data only. */
+  /** Returns a snapshot of the records. It copies them, so it suits small data only. */
   ArcStorage.View viewOfRecords() {
     MemoryTable then = rows(Table.RECORDS).copy();
     return new ArcStorage.View() {
@@ -44,7 +44,7 @@ final class Tables {
     };
   }
 
-  /** The place of some record; empty if there is none. */
+  /** Returns the key of a random record; empty if there is none. */
   Optional<Bytes> anyRecord(RandomGenerator random) {
     List<Bytes> places = rows(Table.RECORDS).keys();
     return places.isEmpty()
@@ -52,19 +52,17 @@ final class Tables {
         : Optional.of(places.get(random.nextInt(places.size())));
   }
 
-  /** Returns the estimated heap usage of all rows, in bytes. */
   long heapBytes() {
     return rows(Table.META).heapBytes()
         + rows(Table.LOG).heapBytes()
         + rows(Table.RECORDS).heapBytes();
   }
 
-  /** How many batches led here. */
+  /** Returns the number of committed batches. */
   long sequence() {
     return sequence;
   }
 
-  /** Makes the changes of a batch. */
   void commit(List<Change> changes) {
     sequence++;
     apply(changes);

@@ -11,18 +11,16 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A tree of rows in the order of their keys, and a hash index beside it, as a way down the tree
- * compares a dozen keys. The index is made when a row is looked up for the first time; a table that
- * is only walked has none.
+ * Stores rows in a sorted tree, with a hash index for point lookups, as a tree lookup compares a
+ * dozen keys. The first lookup builds the index; a table that is only scanned has none.
  *
- * <p>Invariant: an index has the cells of the tree.
+ * <p>Invariant: the index, if present, has the cells of the tree.
  */
 final class TreeTable implements MemoryTable {
   private final NavigableMap<Bytes, Cell> inOrder = new TreeMap<>(Keys.ORDER);
   private @Nullable Map<Bytes, Cell> index;
   private long heapBytes;
 
-  /** A row, whose value changes in its place. */
   private static final class Cell implements Row {
     private final Bytes key;
     private Bytes value;
@@ -46,7 +44,7 @@ final class TreeTable implements MemoryTable {
   @Override
   public TreeTable copy() {
     TreeTable copy = new TreeTable();
-    // Between maps of one order nothing is compared.
+    // Copying between maps with the same comparator compares no keys.
     copy.inOrder.putAll(inOrder);
     copy.inOrder.replaceAll((key, cell) -> new Cell(key, cell.value));
     copy.heapBytes = heapBytes;

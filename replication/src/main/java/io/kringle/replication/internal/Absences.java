@@ -10,17 +10,15 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The members that have said that they go away for a while and come back with all that they have.
- * An absent member keeps its place until its time is over; from then on it is one that has died.
- * The word of one that still stands among the leaves after as long as a hand-over may take is void:
- * it has come back, maybe so quickly that the ring never missed it.
+ * Tracks the members that have announced a temporary absence. An absent member keeps its membership
+ * until the announced time ends, and then counts as dead. A notice is void if its sender is still a
+ * leaf after the stop timeout: it has restarted, perhaps too quickly for the ring to notice.
  *
- * <p>A node that starts speaks to its groups before it has joined the ring. From its first message
- * until it is a leaf it is <em>returning</em>: there for its groups, and still expected by whatever
- * goes by the leaves.
+ * <p>A starting node talks to its groups before it joins the ring. Until it is a leaf it is
+ * <em>returning</em>: present for its groups, but still awaited by code that uses the leaf set.
  *
- * <p>Invariant: at most {@value #MAX_NOTICES} words; beyond that the one that ends first is
- * forgotten, and that member is replaced as a dead one is.
+ * <p>Invariant: at most {@value #MAX_NOTICES} notices. Beyond that the one that ends first is
+ * dropped, and its member is replaced like a dead one.
  */
 public final class Absences {
   static final int MAX_NOTICES = 1_024;
@@ -29,7 +27,6 @@ public final class Absences {
 
   private record Notice(long incarnation, long givenAt, long until, boolean returning) {}
 
-  /** A member says now that it is away for so long. */
   public void add(Peer peer, Duration duration, long now) {
     notices.put(peer.id(), new Notice(peer.incarnation(), now, now + duration.toNanos(), false));
     if (notices.size() > MAX_NOTICES) {
@@ -40,7 +37,7 @@ public final class Absences {
     }
   }
 
-  /** The member was heard of: it is back, or returning if the leaves still lack it. */
+  /** Marks the member as back, or as returning if the leaf set still lacks it. */
   public void markSeen(Peer peer, LeafSet leaves) {
     Optional<Notice> notice = notice(peer);
     if (notice.isPresent() && leaves.wants(peer)) {
@@ -51,7 +48,6 @@ public final class Absences {
     }
   }
 
-  /** The member is back, and the ring knows. */
   public void remove(Peer peer) {
     notices.remove(peer.id());
   }
@@ -65,29 +61,29 @@ public final class Absences {
         .filter(notice -> notice.incarnation() == peer.incarnation());
   }
 
-  /** Whether the member has given its word, and was not heard of since; its time may be over. */
+  /** Whether the member is announced absent, possibly overdue, and was not seen since. */
   public boolean contains(Peer peer) {
     return !notices.isEmpty() && notice(peer).filter(notice -> !notice.returning()).isPresent();
   }
 
-  /** Whether the member has given its word, and is away or returning; its time may be over. */
+  /** Whether the member is absent or returning, possibly overdue. */
   public boolean hasNotice(Peer peer) {
     return !notices.isEmpty() && notice(peer).isPresent();
   }
 
-  /** How much longer the place of the member is kept; empty if it gave no word, or is late. */
+  /** Returns the rest of the announced absence; empty if there is none, or it is overdue. */
   public Optional<Duration> remaining(Peer peer, long now) {
     return notice(peer)
         .map(notice -> Duration.ofNanos(notice.until() - now))
         .filter(left -> !left.isNegative() && !left.isZero());
   }
 
-  /** Whether the member gave its word before {@code since}, so that a sign of life is news. */
+  /** Whether the notice predates {@code since}, so that a message proves a return. */
   public boolean isAnnouncedBefore(Peer peer, long since) {
     return notice(peer).filter(notice -> notice.givenAt() < since).isPresent();
   }
 
-  /** Forgets the members that gave their word before {@code since}, and are leaves all the same. */
+  /** Drops the notices from before {@code since} whose senders are still leaves. */
   public void expire(LeafSet leaves, long since) {
     notices
         .entrySet()

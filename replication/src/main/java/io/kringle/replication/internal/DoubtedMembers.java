@@ -7,8 +7,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * The members that do not vote because their disks have lost something, as they report it. Health
- * and recovery use this; elections and commits do not depend on it.
+ * Tracks the members that report a disk with lost writes, and therefore do not vote. Health and
+ * recovery use this; elections and commits do not depend on it.
  *
  * <p>Holds only members of this node's groups, each for ten seconds after its last report.
  */

@@ -11,9 +11,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The end of a turn: gathers what all replicas of the node have to write into one batch, so that
- * one flush to disk pays for all of it, and lets them send while the disk works (Ongaro 2014,
- * section 10.2.1).
+ * Writes the pending changes of all local replicas in one batch at the end of a turn, so that one
+ * fsync covers them. The replicas send while the disk works (Ongaro 2014, section 10.2.1).
  */
 public final class Journal {
   private final World world;
@@ -22,20 +21,16 @@ public final class Journal {
   private boolean scheduled;
   private Runnable afterWrite = () -> {};
 
-  /** One of those that share the batch. */
+  /** A replica that contributes to the batch. */
   public interface Writer {
     boolean isAlive();
 
     boolean hasUnsaved();
 
-    /**
-     * Adds all that it has to write to a batch.
-     *
-     * @return hears whether the batch is durable
-     */
+    /** Adds the pending changes to a batch; returns the callback for its durability. */
     Consumer<Result<Void>> save(ArcStorage.Batch batch);
 
-    /** The batch is on its way. */
+    /** Called after the batch was submitted. */
     void turnEnded();
   }
 
@@ -49,7 +44,7 @@ public final class Journal {
     afterWrite = task;
   }
 
-  /** {@code writer} has something to write or to send at the end of this turn. */
+  /** Schedules {@code writer} to write and send at the end of this turn. */
   public void touch(Writer writer) {
     touched.add(writer);
     if (!scheduled) {

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The peers that have announced that they leave for good, or have left. An announcement holds for
- * as long as a hand-over may take: a peer that is still a leaf after that has come back, maybe so
- * quickly that the ring never missed it.
+ * Tracks the peers that are leaving permanently, or have left. A notice is void if its sender is
+ * still a leaf after the stop timeout: it has restarted, perhaps too quickly for the ring to
+ * notice.
  */
 public final class LeavingPeers {
   private final Map<Id, Notice> notices = new TreeMap<>();
@@ -29,7 +29,7 @@ public final class LeavingPeers {
     return notice != null && notice.incarnation() == peer.incarnation();
   }
 
-  /** Forgets the peers that announced it before {@code since} and are leaves all the same. */
+  /** Drops the notices from before {@code since} whose senders are still leaves. */
   public void expire(LeafSet leaves, long since) {
     notices
         .entrySet()

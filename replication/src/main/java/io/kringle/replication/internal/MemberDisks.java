@@ -16,14 +16,13 @@ import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
 /**
- * How far the storages of the other members have been, so that one that comes back with less is
- * told. Known at once, and on this node's disk half a second later.
+ * Remembers the storage sequence number of each other member, to detect a member that restarts with
+ * less. Updates take effect immediately, and are persisted within half a second.
  *
- * <p>Invariant: it holds members of this node's groups, as of when it was last saved, and no
- * others; so it is as small as those are.
+ * <p>Invariant: it holds only the members of this node's groups as of the last save.
  */
 public final class MemberDisks {
-  /** In place of an arc's number, which none has. */
+  /** The metadata key of this table; no arc has this number. */
   static final long META_KEY = 0;
 
   private static final Comparator<Disk> ORDER =
@@ -35,7 +34,7 @@ public final class MemberDisks {
   private final Map<Disk, Known> durable = new TreeMap<>(ORDER);
   private boolean changed;
 
-  /** Of this node's own disk, as {@link DiskReport.All} has it. */
+  /** The unresolved loss of this node's own disk: see {@link DiskReport.All}. */
   private Optional<DiskState> doubted = Optional.empty();
 
   private record Disk(Id id, long incarnation) {
@@ -45,24 +44,17 @@ public final class MemberDisks {
   }
 
   /**
-   * How far one is.
-   *
-   * @param firstHand whether the member has said so itself, to this life of this node
+   * A member's progress; {@code firstHand} if the member itself reported it since this node
+   * started.
    */
   private record Known(long bootId, long sequence, boolean firstHand) {}
 
-  /**
-   * Nothing is known.
-   *
-   * @param isGroupMember whether a node of this id and incarnation is a member of one of this
-   *     node's groups
-   */
   MemberDisks(Codec codec, BiPredicate<Id, Long> isGroupMember) {
     this.codec = codec;
     this.isGroupMember = isGroupMember;
   }
 
-  /** It was found on the disk. */
+  /** Restores the persisted state. */
   public void restore(DiskReport.All stored) {
     for (DiskReport each : stored.members()) {
       Known before = new Known(each.bootId(), each.sequence(), false);
@@ -73,10 +65,10 @@ public final class MemberDisks {
   }
 
   /**
-   * What this node's disk lacks it also lacks in its next life, however much is written until then.
+   * Persists that this node's disk has lost writes, so that later writes cannot hide the loss after
+   * a restart.
    *
-   * @param state as of which change the disk is, and how far others know it to have been; empty
-   *     once that is settled
+   * @param state the disk's sequence number and the one that others know; empty once resolved
    */
   public void setOwnDoubt(Optional<DiskState> state, ArcStorage storage) {
     doubted = state;
@@ -84,16 +76,16 @@ public final class MemberDisks {
     save(storage);
   }
 
-  /** What an earlier life has found of this node's disk, and has not settled. */
+  /** Returns the unresolved loss of this node's disk, possibly from before a restart. */
   public Optional<DiskState> ownDoubt() {
     return doubted;
   }
 
   /**
-   * A member tells how far its storage is.
+   * Records a member's disk state.
    *
-   * @return how far it was in an earlier life, if that is more than this one has started with; then
-   *     nothing that it says is to be relied on
+   * @return its sequence number before its restart, if it restarted with less; its promises are
+   *     then unreliable
    */
   public Optional<Long> checkForLoss(Peer from, DiskState state) {
     Disk disk = Disk.of(from);
@@ -112,14 +104,14 @@ public final class MemberDisks {
     return Optional.empty();
   }
 
-  /** A member has lost something, and goes on without. */
+  /** Records that a member continues despite lost writes. */
   public void acceptLoss(Peer from, DiskState state) {
     if (known.containsKey(Disk.of(from))) {
       put(Disk.of(from), state);
     }
   }
 
-  /** A fellow member has heard of another: what is more than is known here is taken over. */
+  /** Merges a second-hand report, if it is newer. */
   public void merge(DiskReport other) {
     Disk disk = new Disk(other.id(), other.incarnation());
     Known before = known.get(disk);
@@ -131,7 +123,7 @@ public final class MemberDisks {
     }
   }
 
-  /** What these members have said themselves. */
+  /** Returns the first-hand reports of these members. */
   public List<DiskReport> of(List<Peer> members) {
     List<DiskReport> found = new ArrayList<>();
     for (Peer each : members) {
@@ -148,13 +140,13 @@ public final class MemberDisks {
     changed = true;
   }
 
-  /** How far a member's storage has been, as this node knows it even if it ends now; 0: unknown. */
+  /** Returns a member's highest sequence number that this node has persisted; 0 if unknown. */
   public long durableSequenceOf(Peer member) {
     Known found = durable.get(Disk.of(member));
     return found == null ? 0 : found.sequence();
   }
 
-  /** Writes down what is new, and forgets those that are fellow members no more. */
+  /** Persists any changes, and drops former members. */
   public void save(ArcStorage storage) {
     if (!changed) {
       return;

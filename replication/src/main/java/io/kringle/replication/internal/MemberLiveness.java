@@ -10,13 +10,12 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Which members of this node's groups are there, as far as the ring can tell. The ring forgets its
- * dead after seconds, for it replaces them at once; a group goes on needing the word of a member
- * until it has another in its place. So the dead are remembered here for as long as they are
- * members.
+ * Tracks which members of this node's groups are alive, according to the ring. The ring forgets a
+ * dead node after seconds, but a group depends on a member until it is replaced. So this class
+ * remembers dead nodes for as long as they are members.
  *
- * <p>Invariant: {@code dead} were found dead or have left, and were not met since; once {@link
- * #retainOnly} ran all of them are members of a group of this node.
+ * <p>Invariant: {@code dead} holds peers that failed or left and were not seen since; after {@link
+ * #retainOnly} all of them are members of a local group.
  */
 public final class MemberLiveness {
   private final RingView ring;
@@ -26,22 +25,19 @@ public final class MemberLiveness {
     this.ring = ring;
   }
 
-  /** The ring has found this peer dead, or it has left. */
   public void markLost(Peer peer) {
     dead.put(peer.id(), peer);
   }
 
-  /** The peer has proven to be alive. */
   public void markAlive(Peer peer) {
     dead.remove(peer.id());
   }
 
-  /** Forgets those that no group asks for any more. */
   public void retainOnly(Predicate<Peer> members) {
     dead.values().removeIf(members.negate());
   }
 
-  /** Whether the ring looks after this member, so that its death would be noticed. */
+  /** Whether the ring monitors this member, so that its failure would be detected. */
   public boolean isWatched(Peer member) {
     return Configuration.same(member, ring.self()) || leaf(member).isPresent();
   }
@@ -51,8 +47,8 @@ public final class MemberLiveness {
   }
 
   /**
-   * Whether a member is there. One that is no leaf is not, where the leaves are the whole ring;
-   * else it may live beyond them, and is taken to unless it was found dead.
+   * Whether a member is presumed alive. A member outside the leaf set is dead if the leaf set is
+   * the whole ring, and otherwise alive unless it was found dead.
    */
   public boolean isReachable(Peer member) {
     if (isWatched(member)) {

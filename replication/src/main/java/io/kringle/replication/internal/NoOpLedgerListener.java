@@ -4,7 +4,7 @@ import io.kringle.replication.Ledgers;
 import io.kringle.ring.Id;
 import java.util.List;
 
-/** Takes no notice of ledgers, for as long as nothing on this node listens to them. */
+/** Ignores ledger events while no listener is registered. */
 final class NoOpLedgerListener implements Ledgers.Desk {
   @Override
   public int appended(Id ledger, List<Ledgers.Item> items) {

@@ -13,13 +13,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The replicas that this node has given up, each with the configuration that removed it. Without
- * this, a former leader that has not heard of the removal could make this node a member again. Both
- * together might be a majority of an old configuration, and decide beside the present group.
+ * Remembers the replicas that this node has removed, each with the configuration that removed it.
+ * Otherwise a former leader that missed the removal could add this node again, and the two might
+ * form a majority of an old configuration beside the current group.
  *
- * <p>Invariant: a new replica of the arc begins only for a leader with a newer configuration than
- * the one that removed the last replica. At most {@value #MAX_REMOVALS} removals are remembered;
- * beyond that the oldest is forgotten.
+ * <p>Invariant: only a leader with a newer configuration than the removal creates a new replica of
+ * the arc. Beyond {@value #MAX_REMOVALS} removals, the oldest is forgotten.
  */
 public final class RemovedReplicas {
   static final int MAX_REMOVALS = 16_384;
@@ -32,28 +31,21 @@ public final class RemovedReplicas {
     this.codec = codec;
   }
 
-  /** A removal was found on the disk. */
   public void restore(long arc, RemovedReplica removed) {
     byArc.put(arc, removed);
     latest = Math.max(latest, removed.number());
   }
 
   /**
-   * Remembers a removal in place of the replica's metadata.
+   * Replaces a replica's metadata with a removal, in the batch that deletes the replica.
    *
-   * @param term of the replica
-   * @param generation of a committed configuration that this node is no member of
-   * @param batch that takes the replica away
+   * @param generation of a committed configuration that excludes this node
    */
   public void add(long arc, long term, long generation, ArcStorage.Batch batch) {
     add(arc, new RemovedReplica(generation, term, ++latest, Optional.empty(), List.of()), batch);
   }
 
-  /**
-   * Remembers that an arc ended by being merged.
-   *
-   * @param splits which it had been through
-   */
+  /** Records that an arc, with these past splits, ended in a merge. */
   public void add(
       long arc, long term, PastMerge merge, List<PastSplit> splits, ArcStorage.Batch batch) {
     long generation = merge.whole().generation();
@@ -74,20 +66,16 @@ public final class RemovedReplicas {
     }
   }
 
-  /** A new replica of the arc begins, and its metadata replace the removal. */
+  /** Forgets the removal, because the metadata of a new replica replaces it. */
   public void opened(long arc) {
     byArc.remove(arc);
   }
 
-  /** The removal of an arc's replica. */
   public Optional<RemovedReplica> find(long arc) {
     return Optional.ofNullable(byArc.get(arc));
   }
 
-  /**
-   * The removal of an arc's replica, if a node that knows of no configuration after {@code
-   * generation} has not heard of it.
-   */
+  /** Returns the removal of a replica, if a node at {@code generation} has missed it. */
   public Optional<RemovedReplica> unknownTo(long arc, long generation) {
     return Optional.ofNullable(byArc.get(arc))
         .filter(removed -> generation <= removed.generation());

@@ -25,7 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What the replicas of one node share. */
+/** Holds the services and state that all replicas of one node share. */
 public final class ReplicationContext {
   /** About 146 years, so that differences of two times do not overflow. */
   private static final Duration MAX_TIMEOUT = Duration.ofNanos(Long.MAX_VALUE / 2);
@@ -39,10 +39,8 @@ public final class ReplicationContext {
   public final Journal journal;
   public final Replicas replicas;
 
-  /** Listens to the ledgers that this node leads. */
   private Ledgers.Desk desk = new NoOpLedgerListener();
 
-  /** Answers for the item collections that this node leads. */
   public final CollectionHandlers collectionHandlers = new CollectionHandlers();
 
   public final ReplicationCounters counters = new ReplicationCounters();
@@ -51,60 +49,46 @@ public final class ReplicationContext {
   public final MemberDisks memberDisks;
   public final DoubtedMembers doubtedMembers = new DoubtedMembers(this);
 
-  /** The peers that are about to leave for good; this node may be one of them. */
+  /** The peers that are leaving permanently, possibly including this node. */
   public final LeavingPeers leavingPeers = new LeavingPeers();
 
-  /** Members that are away for a while, or about to go; this node included. */
+  /** The members that are temporarily absent or about to be, including this node. */
   public final Absences absences = new Absences();
 
-  /** When a leaf was first seen to be dead; its place is kept for a while. */
+  /** When each dead leaf was first seen dead; it stays a member for a while. */
   public final Map<Id, Long> deadSince = new TreeMap<>();
 
-  /** Of this node's disk, as of the last tick. */
   private StorageSpace space = StorageSpace.Disk.of(SpaceLevel.OK);
 
   private PromiseGate promises = this::transmit;
 
-  /** The node's replicas, as one of them needs the others. */
+  /** Gives a replica access to the other replicas of its node. */
   public interface Replicas {
-    /**
-     * Begins a replica. Its metadata is stored, or about to be.
-     *
-     * @param campaigns whether it stands for election at once
-     */
+    /** Starts a replica whose metadata is stored, or about to be; it may campaign immediately. */
     void begin(long arc, ArcMeta meta, boolean campaigns);
 
-    /** Whether no replica but that of {@code but} has any of an arc. */
+    /** Whether no replica other than {@code but} overlaps the arc. */
     boolean isFree(Arc arc, long but);
 
     /**
-     * Whether it is known that this merge will never come: the left arc has gone on in a later
-     * term, or has ended otherwise.
-     *
-     * @param right the arc that waits for it
-     * @param border the first id of that
+     * Whether a merge can no longer happen, because the left arc has reached a later term or ended
+     * otherwise. {@code right} is the waiting arc, and {@code border} its first id.
      */
     boolean isAbandoned(Merging merging, long right, Id border);
 
-    /** Two arcs are merged, as this node's replica of the left one has just applied. */
+    /** Carries out a merge that the local replica of the left arc has just applied. */
     void merge(PastMerge merge, Entry.CommitMerge entry);
 
-    /**
-     * Two arcs have been merged, of which this node may have replicas still.
-     *
-     * @param arc one of them
-     * @param splits which that had been through
-     */
+    /** Handles the news that {@code arc}, with these past splits, was merged. */
     void merged(PastMerge merge, long arc, List<PastSplit> splits);
 
-    /** The replica is gone from storage. */
+    /** Unregisters a replica that was deleted from storage. */
     void forget(long arc);
 
-    /** Whether a node of this id and incarnation is a member of any of their groups. */
+    /** Whether this incarnation of a node is a member of any local group. */
     boolean isGroupMember(Id id, long incarnation);
   }
 
-  /** Sends promises, once they may be made. */
   public interface PromiseGate {
     void send(Peer member, ReplicationMessage.Promise promise);
   }
@@ -130,12 +114,10 @@ public final class ReplicationContext {
     this.memberDisks = new MemberDisks(codec, replicas::isGroupMember);
   }
 
-  /** Has promises go through a gate from now on. */
   public void setPromiseGate(PromiseGate gate) {
     promises = gate;
   }
 
-  /** Hears of items of the ledgers that are led here. */
   public Ledgers.Desk desk() {
     return desk;
   }
@@ -144,13 +126,11 @@ public final class ReplicationContext {
     desk = newDesk;
   }
 
-  /** This node leads an arc from now on, or does no more. */
   public void leadershipChanged() {
     desk.changed();
     collectionHandlers.leadershipChanged();
   }
 
-  /** Returns the space of this node's storage, as of the last tick or write. */
   public StorageSpace space() {
     return space;
   }
@@ -159,7 +139,6 @@ public final class ReplicationContext {
     space = measured;
   }
 
-  /** Returns which writes this node's storage accepts. */
   public SpaceLevel spaceLevel() {
     return space.level();
   }
@@ -168,7 +147,7 @@ public final class ReplicationContext {
     return ring.self();
   }
 
-  /** When such a time from now on is over; one of more than 146 years counts as 146 years. */
+  /** Returns the deadline for a timeout, which is capped at 146 years. */
   public long deadline(Duration timeout) {
     Duration counted = timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT;
     return world.now() + counted.toNanos();
@@ -178,29 +157,29 @@ public final class ReplicationContext {
     return Configuration.same(peer, ring.self());
   }
 
-  /** Whether this member is not there: dead, away for a while, or its disk lost. */
+  /** Whether a member is dead, absent, or has lost its disk. */
   public boolean isGone(Peer member) {
     return !isSelf(member) && (ring.isFailed(member.id()) || hasLostDisk(member) || isAway(member));
   }
 
-  /** Whether the member has said that it goes away for a while, and the ring misses it by now. */
+  /** Whether a member has announced an absence, and has left the leaf set. */
   public boolean isAway(Peer member) {
     return absences.contains(member) && !ring.leafSet().contains(member.id());
   }
 
-  /** Whether the ring misses a member that went away for a while, and whose time is not over. */
+  /** Whether a member is absent from the leaf set, and not yet overdue. */
   public boolean isAwaited(Peer member) {
     return absences.hasNotice(member)
         && !ring.leafSet().contains(member.id())
         && absences.remaining(member, world.now()).isPresent();
   }
 
-  /** Whether the member is about to go, or has gone; nothing is handed over to it. */
+  /** Whether a member is stopping or leaving, so that it must not get the leadership. */
   public boolean isDeparting(Peer member) {
     return absences.contains(member) || isLeaving(member);
   }
 
-  /** Whether a node of this id lives with another disk, so that this member never comes back. */
+  /** Whether the member's id is alive with another disk, so that the member cannot return. */
   public boolean hasLostDisk(Peer member) {
     Optional<Peer> now = ring.find(member.id());
     return now.isPresent()
@@ -208,7 +187,7 @@ public final class ReplicationContext {
         && !ring.isFailed(member.id());
   }
 
-  /** Whether a member that is dead or away is still expected back. */
+  /** Whether a dead or absent member is still expected back. */
   public boolean isExpectedBack(Peer member) {
     if (isLeaving(member)) {
       return false;
@@ -228,8 +207,8 @@ public final class ReplicationContext {
   }
 
   /**
-   * Sends to where the member listens nowadays, as far as that is known. What promises something
-   * waits until this node knows that its disk has all that it promised before.
+   * Sends to the member's current address. A promise waits until this node knows that its disk
+   * still has all earlier promises.
    */
   public void send(Peer member, ReplicationMessage message) {
     if (message instanceof ReplicationMessage.Promise promise) {
@@ -239,7 +218,7 @@ public final class ReplicationContext {
     }
   }
 
-  /** Sends whatever it is. */
+  /** Sends a message, bypassing the promise gate. */
   public void transmit(Peer member, ReplicationMessage message) {
     Optional<Peer> now = ring.find(member.id());
     if (now.isEmpty()) {

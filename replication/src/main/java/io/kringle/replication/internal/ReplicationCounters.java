@@ -2,7 +2,7 @@ package io.kringle.replication.internal;
 
 import io.kringle.replication.ReplicationStats;
 
-/** What {@link ReplicationStats} reports since the start of the node, as it is counted. */
+/** Counts events since the start of the node, for {@link ReplicationStats}. */
 public final class ReplicationCounters {
   public long elections;
   public long applied;

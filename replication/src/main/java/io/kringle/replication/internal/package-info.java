@@ -1,6 +1,6 @@
 /**
- * What the parts of a node's replication share: their context, the journal on disk, and what the
- * node knows about the presence of its peers.
+ * The state that all parts of a node's replication share: the context, the journal, and the
+ * liveness of peers.
  */
 @NullMarked
 package io.kringle.replication.internal;

@@ -6,19 +6,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a member keeps on disk about an arc, besides log and records.
+ * The persistent metadata of a replica, stored beside its log and records.
  *
- * @param configuration as of {@code applied}; later ones are found in the log
- * @param term highest that it has heard of
- * @param vote the candidate that it voted for in that term
- * @param base index of the last entry that is no longer in the log
- * @param baseTerm term of that entry
- * @param applied records contain at least the entries up to here, and maybe some of the later ones
- * @param installing a snapshot is being received, so that the records are of no use yet
- * @param cursor key of the last record that was received of it
- * @param splits what the arc has been through, the latest last
- * @param watermark what is left of tombstones, as of {@code applied}
- * @param time of the arc's clock, at the least
+ * @param configuration as of {@code applied}; later ones are in the log
+ * @param term the current term
+ * @param vote the candidate voted for in that term
+ * @param base index of the last compacted entry, whose term is {@code baseTerm}
+ * @param applied the records reflect at least the entries up to this index
+ * @param installing whether a snapshot is being installed, so that the records are unusable
+ * @param cursor key of the last installed record
+ * @param splits the arc's past splits, oldest first
+ * @param watermark as of {@code applied}
+ * @param time a lower bound of the arc's clock
  */
 public record ArcMeta(
     Configuration configuration,
@@ -38,8 +37,8 @@ public record ArcMeta(
   }
 
   /**
-   * Of a replica that goes on from this one by itself alone. Indexes and terms begin where its
-   * lineage does, so that nothing which others decide has the same.
+   * Returns the metadata after a forced recovery. Indexes and terms start at the new lineage, so
+   * that they differ from anything that other members commit.
    */
   public ArcMeta recovered(Configuration alone) {
     long first = alone.generation();
@@ -57,7 +56,7 @@ public record ArcMeta(
         time);
   }
 
-  /** Of a replica without records, which is to be filled. */
+  /** Returns the metadata of an empty replica that waits for a snapshot. */
   public static ArcMeta awaitingSnapshot(Configuration configuration, long term) {
     return new ArcMeta(
         configuration,

@@ -13,45 +13,37 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the origin of an operation and the leader of its key say to each other: here, which node
- * leads and that it can do nothing. Records, ledgers, item collections and watches have sealed
- * interfaces of their own.
+ * A message between the origin of an operation and the leader of its key. This type holds leader
+ * lookups and rejections; records, ledgers, collections and watches have their own subtypes.
  */
 public interface ClientMessage extends Message {
   /**
-   * Asks for the leader of an id. The leader answers {@link Located}, any other node {@link
+   * Requests the leader of an id. The leader replies {@link Located}, any other node {@link
    * NotLeader}.
    *
-   * @param unreachable the node that was taken for the leader, and did not answer or does not lead:
-   *     a follower of it pings it
+   * @param unreachable a presumed leader that did not reply or does not lead; its followers ping it
    */
   record Locate(Id id, Optional<Id> unreachable) implements ClientMessage {}
 
-  /**
-   * Asks the owner of an arc for its leaves; the sender leads the arc.
-   *
-   * @param arc to which the owner can send callers from then on
-   */
+  /** Requests the leaf set of an arc's owner, and tells the owner who leads the arc. */
   record NeighboursRequest(Arc arc, Peer leader) implements ClientMessage {}
 
   /**
-   * By which configuration do you keep this arc? Asked before the word of a node counts that is not
-   * known to be of the arc's group.
-   *
-   * @param at where the arc begins
+   * Requests the configuration of the arc that starts at {@code at}, to verify an unknown sender.
    */
   record ConfigurationRequest(long arc, Id at) implements ClientMessage {}
 
-  /** What changes something: one that is not answered may have taken effect, or yet take it. */
+  /**
+   * A request that changes state. Without a reply, it may have taken effect, or may still do so.
+   */
   interface Mutation extends ClientMessage {
-    /** The same, born later if {@code applied} is. */
+    /** Returns a copy whose start index is at least {@code applied}. */
     Mutation bornAt(long applied);
   }
 
-  /** An answer. */
   interface Reply extends ClientMessage {}
 
-  /** What becomes of a write, or of an item that is appended. */
+  /** The reply to one write or one appended item. */
   sealed interface MutationReply extends Reply
       permits RecordMessage.WriteReply,
           RecordMessage.Forgotten,
@@ -63,19 +55,16 @@ public interface ClientMessage extends Message {
           OutOfSpace,
           NoMajority {}
 
-  /** The leader's own account of the arc. */
+  /** The leader's own status of the arc. */
   record Located(Peer leader, ArcStatus status) implements Reply {}
 
   /**
-   * By this configuration.
+   * The reply to a {@link ConfigurationRequest}.
    *
-   * @param arc number of the replica, which may be another if the arc was recovered or is not split
-   *     yet
-   * @param term highest that it has heard of
-   * @param committed configuration, as of its records
-   * @param newest configuration in its log
-   * @param splits which the arc has been through
-   * @param leaderless whether the replica knows of no leader
+   * @param arc the replica's arc, which may differ after a recovery or before a split
+   * @param committed the applied configuration
+   * @param newest the newest configuration in the log
+   * @param leaderless whether the replica knows no leader
    */
   record ConfigurationReply(
       Peer by,
@@ -94,10 +83,7 @@ public interface ClientMessage extends Message {
   }
 
   /**
-   * The nodes around the one that tells, itself included.
-   *
-   * @param nodes in clockwise order
-   * @param closed whether they are the whole ring
+   * The sender and its neighbours in clockwise order; {@code closed} if they are the whole ring.
    */
   record NeighboursReply(List<Peer> nodes, boolean closed) implements Reply {
     public NeighboursReply {
@@ -118,7 +104,7 @@ public interface ClientMessage extends Message {
       return new NeighboursReply(nodes, closed);
     }
 
-    /** Where they are all the nodes that there are. */
+    /** Returns the range in which these are all the nodes. */
     public Arc reach() {
       return closed
           ? Arc.CIRCLE
@@ -126,12 +112,7 @@ public interface ClientMessage extends Message {
     }
   }
 
-  /**
-   * Not here, and nothing was done.
-   *
-   * @param leader of the arc, if that is known
-   * @param others nodes that may know more
-   */
+  /** Rejects a request without effect, and names the leader or nodes that may know it. */
   record NotLeader(Optional<Peer> leader, List<Peer> others) implements MutationReply {
     public static final NotLeader UNKNOWN = new NotLeader(Optional.empty(), List.of());
 
@@ -140,19 +121,15 @@ public interface ClientMessage extends Message {
     }
   }
 
-  /** It was appended, then leadership was lost: it may take effect or not. */
+  /** The entry was appended, but leadership was lost: the outcome is unknown. */
   record Dropped() implements MutationReply {}
 
-  /** Too much waits already; nothing was done. */
+  /** Rejects a request without effect, because too many are pending. */
   record Busy() implements MutationReply {}
 
-  /**
-   * The leader or a majority is out of space; nothing was done.
-   *
-   * @param message for the caller; names the limit
-   */
+  /** Rejects a write without effect for lack of space; {@code message} names the limit. */
   record OutOfSpace(String message) implements MutationReply {}
 
-  /** A majority is dead; nothing was done. */
+  /** Rejects a request without effect, because a majority is down. */
   record NoMajority() implements MutationReply {}
 }

@@ -4,13 +4,10 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.routing.SentOnce;
 
-/** What the handler of an item collection is asked, and answers. */
+/** A request to, or reply from, the handler of an item collection. */
 public sealed interface CollectionMessage extends ClientMessage {
   /**
-   * Asks the handler of an item collection, which recognises a question that comes again.
-   *
-   * @param request a message of the handler's own
-   * @param held whether the handler may hold the answer
+   * Carries an encoded request, which the handler must deduplicate; {@code held} marks a long poll.
    */
   record CollectionRequest(Id collection, Bytes request, boolean held)
       implements CollectionMessage, Mutation, SentOnce {
@@ -20,6 +17,6 @@ public sealed interface CollectionMessage extends ClientMessage {
     }
   }
 
-  /** What the handler of an item collection says, by a message of its own. */
+  /** Carries the handler's encoded reply. */
   record CollectionReply(Bytes answer) implements CollectionMessage, Reply {}
 }

@@ -11,19 +11,17 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * What an arc's group has agreed on about itself. Each change is one entry of the log and counts as
- * one generation.
+ * The range and membership of an arc's Raft group. Each change is one log entry, and increments the
+ * generation.
  *
- * <p>Invariant: no id occurs twice among voters and learners, so that a lost disk's successor never
- * stands beside it.
+ * <p>Invariant: no id occurs twice among voters and learners, so a node with a new disk is never a
+ * member beside its former self.
  *
- * @param from first id of the arc
- * @param to first id after it
- * @param generation how many changes led here
- * @param voters the members that count for a majority
- * @param learners members that receive the records, and do not vote yet
- * @param fence of the last recovery that this goes back to, if there was one
- * @param merging with which arc it is about to be merged
+ * @param from the first id of the arc
+ * @param to the first id after it
+ * @param learners members that receive the records, but do not vote yet
+ * @param fence of the last forced recovery, if any
+ * @param merging the pending merge, if any
  */
 public record Configuration(
     Id from,
@@ -33,7 +31,7 @@ public record Configuration(
     List<Peer> learners,
     Optional<RecoveryFence> fence,
     @Added Optional<Merging> merging) {
-  /** More than any group has, also while all of its members are being replaced. */
+  /** Exceeds any group size, even while all members are being replaced. */
   private static final int MAX_MEMBERS = 31;
 
   public Configuration {
@@ -41,7 +39,7 @@ public record Configuration(
     learners = List.copyOf(learners);
   }
 
-  /** An arc that is not about to be merged. */
+  /** Creates a configuration without a pending merge. */
   public Configuration(
       Id from,
       Id to,
@@ -52,7 +50,7 @@ public record Configuration(
     this(from, to, generation, voters, learners, fence, Optional.empty());
   }
 
-  /** Whether both are one node with one disk; where it listens does not matter. */
+  /** Whether both are the same node with the same disk, regardless of address. */
   public static boolean same(Peer one, Peer other) {
     return one.incarnation() == other.incarnation() && one.id().equals(other.id());
   }
@@ -66,12 +64,12 @@ public record Configuration(
     return false;
   }
 
-  /** The first configuration of a new arc. */
+  /** Returns the first configuration of a new arc. */
   public static Configuration first(Arc arc, Peer voter) {
     return new Configuration(arc.from(), arc.to(), 1, List.of(voter), List.of(), Optional.empty());
   }
 
-  /** This arc once {@code survivor} has begun anew by itself alone. */
+  /** Returns the configuration after a forced recovery, with {@code survivor} as the only voter. */
   public Configuration recovered(long arc, Peer survivor, RandomGenerator random) {
     RecoveryFence ours = RecoveryFence.by(arc, this, random);
     return new Configuration(
@@ -98,19 +96,18 @@ public record Configuration(
     return votes(peer) || learns(peer);
   }
 
-  /** All members, voters first. */
   public List<Peer> members() {
     List<Peer> all = new ArrayList<>(voters);
     all.addAll(learners);
     return all;
   }
 
-  /** The member with this id, of whatever incarnation. */
+  /** Returns the member with this id, of any incarnation. */
   public Optional<Peer> find(Id id) {
     return members().stream().filter(peer -> peer.id().equals(id)).findFirst();
   }
 
-  /** The configuration once {@code entry} is part of the log. */
+  /** Returns the configuration after {@code entry} is appended. */
   public Configuration after(Entry entry) {
     if (entry instanceof Entry.ChangeMembers change) {
       return new Configuration(from, to, generation + 1, change.voters(), change.learners(), fence);
@@ -131,29 +128,27 @@ public record Configuration(
     return new Configuration(from, to, generation + 1, voters, learners, fence, with);
   }
 
-  /** The arc of this one and the one after it. */
+  /** Returns the configuration of the merged arc. */
   public Configuration mergedBy(Entry.CommitMerge merge) {
     return new Configuration(from, merge.to(), merge.generation(), voters, List.of(), fence);
   }
 
-  /** The part that a split makes an arc of its own. */
+  /** Returns the configuration of the half that a split creates. */
   public Configuration splitOff(Id at) {
     return new Configuration(at, to, generation + 1, voters, learners, fence);
   }
 
-  /** Whether it can be one: with voters, not too many members, and no id twice. */
+  /** Whether there are voters, not too many members, and no duplicate ids. */
   public boolean isValid() {
     return generation > 0 && isValid(voters, learners);
   }
 
-  /** Whether these can be the members. */
   public static boolean isValid(List<Peer> voters, List<Peer> learners) {
     long members = (long) voters.size() + learners.size();
     long ids = Stream.concat(voters.stream(), learners.stream()).map(Peer::id).distinct().count();
     return !voters.isEmpty() && members <= MAX_MEMBERS && ids == members;
   }
 
-  /** Checks that no id is there twice. */
   public void checkInvariants() {
     int members = voters.size() + learners.size();
     for (int i = 0; i < members; i++) {

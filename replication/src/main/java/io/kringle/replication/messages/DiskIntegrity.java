@@ -1,13 +1,13 @@
 package io.kringle.replication.messages;
 
-/** What a node knows of its own disk since it has started. */
+/** The result of a node's check of its own disk since its start. */
 public enum DiskIntegrity {
-  /** Too few of its fellow members have told it. */
+  /** Too few members have replied. */
   UNSURE,
 
-  /** Nothing is missing that it has promised. */
+  /** The disk has everything that the node promised. */
   SOUND,
 
-  /** Something is. */
+  /** The disk has lost writes. */
   DOUBTED
 }

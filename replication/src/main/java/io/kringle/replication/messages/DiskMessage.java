@@ -4,7 +4,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Added;
 import java.util.List;
 
-/** What is said of a node and its disk, rather than of an arc. */
+/** A message about a node's disk, rather than about an arc. */
 public sealed interface DiskMessage extends ReplicationMessage {
   @Override
   default long arc() {
@@ -22,38 +22,36 @@ public sealed interface DiskMessage extends ReplicationMessage {
   }
 
   /**
-   * The sender has restarted, and asks how far its storage is known to have been.
+   * Announces a restart, and requests the sender's highest known storage sequence number.
    *
-   * @param bootId drawn at random for this life of the node
-   * @param start {@link ArcStorage#sequence} of its storage when it started
-   * @param lossAccepted whether it knows that it has lost something, and goes on without that
-   * @param doubted whether it knows that it has lost something, and does not vote for that reason;
-   *     repeated every few seconds while that lasts
+   * @param bootId drawn at random at each start
+   * @param start the {@link ArcStorage#sequence} at the start
+   * @param lossAccepted whether the sender continues despite lost writes
+   * @param doubted whether the sender does not vote because of lost writes; repeated every few
+   *     seconds while that lasts
    */
   record RestartNotice(long bootId, long start, boolean lossAccepted, boolean doubted)
       implements DiskMessage {
-    /** Checks the range. */
     public RestartNotice {
       FieldRanges.notNegative("a sequence number", start);
     }
   }
 
   /**
-   * Answers it; also whatever is promised on a disk that has lost something.
+   * Answers a {@link RestartNotice}, or a promise from a disk that has lost writes.
    *
-   * @param bootId as told
-   * @param sequence that the other's storage is known to have had in an earlier life, if that is
-   *     more than it has started with; else 0
-   * @param disk what the answering node knows of its own disk
-   * @param sparing arcs that the answering node leads, and that do without the other's records; at
-   *     most {@value #MAX_SPARING}, and none if nothing was lost
+   * @param bootId of the receiver
+   * @param sequence the receiver's sequence number before its restart, if it restarted with less;
+   *     else 0
+   * @param disk the integrity of the sender's own disk
+   * @param sparing at most {@value #MAX_SPARING} arcs that the sender leads and that can spare the
+   *     receiver's records; empty if nothing was lost
    */
   record RestartReply(long bootId, long sequence, DiskIntegrity disk, @Added List<Long> sparing)
       implements DiskMessage {
-    /** Many more than two nodes share in a ring of any size. */
+    /** Far more arcs than two nodes share in a ring of any size. */
     public static final int MAX_SPARING = 1_024;
 
-    /** Checks the ranges, and copies the list. */
     public RestartReply {
       FieldRanges.notNegative("a sequence number", sequence);
       FieldRanges.atMost(MAX_SPARING, "the number of arcs", sparing.size());
@@ -61,16 +59,11 @@ public sealed interface DiskMessage extends ReplicationMessage {
     }
   }
 
-  /**
-   * A leader tells the voters of its arc what it has heard of their disks.
-   *
-   * @param members at most {@value #MAX_REPORTS}
-   */
+  /** Carries the leader's knowledge of its voters' disks to those voters. */
   record DiskReports(List<DiskReport> members) implements DiskMessage {
-    /** More than there are voters of any arc. */
+    /** Exceeds the number of voters of any arc. */
     static final int MAX_REPORTS = 64;
 
-    /** Checks the number, and copies the list. */
     public DiskReports {
       FieldRanges.atMost(MAX_REPORTS, "the number of members", members.size());
       members = List.copyOf(members);

@@ -3,11 +3,11 @@ package io.kringle.replication.messages;
 import io.kringle.replication.ArcStorage;
 
 /**
- * How far a node's storage is; goes with whatever it promises.
+ * The progress of a node's storage, which accompanies every promise.
  *
- * @param bootId drawn at random when the node started
- * @param start {@link ArcStorage#sequence} when the node started
- * @param sequence the same now
+ * @param bootId drawn at random at each start
+ * @param start the {@link ArcStorage#sequence} at the start
+ * @param sequence the current sequence number
  */
 public record DiskState(long bootId, long start, long sequence) {
   public DiskState {

@@ -3,16 +3,13 @@ package io.kringle.replication.messages;
 import io.kringle.ring.Added;
 import java.util.Optional;
 
-/** How the members of a group elect a leader, and find out that it has gone. */
+/** A message for electing a leader, or for detecting its failure. */
 public sealed interface ElectionMessage extends ReplicationMessage {
   /**
-   * Asks for a vote (Ongaro, Ousterhout 2014, figure 2), or whether it would be given (Ongaro 2014,
-   * section 9.6).
+   * Requests a vote (Ongaro, Ousterhout 2014, figure 2) or a pre-vote (Ongaro 2014, section 9.6).
    *
-   * @param term the one to be led
-   * @param pre whether it is only a question
-   * @param released whether the leader before has asked the candidate to stand, and has given up
-   *     its lease; an older node never says so
+   * @param term the term that the candidate would lead
+   * @param released whether the previous leader has sent TimeoutNow, and so released its lease
    */
   record RequestVote(
       long arc,
@@ -24,14 +21,13 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       @Added Optional<DiskState> disk,
       @Added boolean released)
       implements ElectionMessage, Promise {
-    /** Checks the ranges. */
     public RequestVote {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("the last index", lastIndex);
       FieldRanges.notNegative("the last term", lastTerm);
     }
 
-    /** Before it is sent. */
+    /** Creates a request without a disk state, which is added when it is sent. */
     public RequestVote(
         long arc,
         long generation,
@@ -50,11 +46,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
     }
   }
 
-  /**
-   * Answers it.
-   *
-   * @param asked the term that was asked about
-   */
+  /** Answers a {@link RequestVote} for the term {@code asked}. */
   record VoteReply(
       long arc,
       long generation,
@@ -64,13 +56,12 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       boolean granted,
       @Added Optional<DiskState> disk)
       implements ElectionMessage, Promise {
-    /** Checks the ranges. */
     public VoteReply {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("the term asked about", asked);
     }
 
-    /** Before it is sent. */
+    /** Creates a reply without a disk state, which is added when it is sent. */
     public VoteReply(
         long arc, long generation, long term, boolean pre, long asked, boolean granted) {
       this(arc, generation, term, pre, asked, granted, Optional.empty());
@@ -82,25 +73,22 @@ public sealed interface ElectionMessage extends ReplicationMessage {
     }
   }
 
-  /** Stand for election now: I hand over to you (Ongaro 2014, section 3.10). */
+  /** Tells the successor in a leadership transfer to campaign (Ongaro 2014, section 3.10). */
   record TimeoutNow(long arc, long generation, long term) implements ElectionMessage {
-    /** Checks the ranges. */
     public TimeoutNow {
       FieldRanges.sameLineage(generation, term);
     }
   }
 
-  /** Are you still the leader? */
+  /** Checks that the receiver still leads. */
   record Ping(long arc, long generation, long term) implements ElectionMessage {
-    /** Checks the ranges. */
     public Ping {
       FieldRanges.sameLineage(generation, term);
     }
   }
 
-  /** I am not the leader. */
+  /** Announces that the sender does not lead. */
   record NotLeading(long arc, long generation, long term) implements ElectionMessage {
-    /** Checks the ranges. */
     public NotLeading {
       FieldRanges.sameLineage(generation, term);
     }

@@ -11,16 +11,12 @@ import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * What a log consists of. Encoded once, by the leader that proposes it; storage and network share
- * the bytes.
- */
+/** An entry of the Raft log. The leader encodes it once; storage and network share the bytes. */
 public sealed interface Entry extends Message {
 
-  /** The term in which it was proposed. */
   long term();
 
-  /** Changes configurations, so that only one may be under way (Ongaro 2014, section 4.1). */
+  /** Whether it changes the configuration; one at a time may (Ongaro 2014, section 4.1). */
   default boolean isChange() {
     return this instanceof ChangeMembers
         || this instanceof Split
@@ -45,7 +41,7 @@ public sealed interface Entry extends Message {
         || (this instanceof Put put && put.write().value().isEmpty());
   }
 
-  /** Where the one thing lies that it is about; empty if it is about the arc. */
+  /** Returns the id of the single record, ledger or collection that the entry changes, if any. */
   default Optional<Id> targetId() {
     if (this instanceof Put put) {
       return Optional.of(Id.ofKey(put.write().key()));
@@ -62,43 +58,30 @@ public sealed interface Entry extends Message {
     return this instanceof KeepItems keep ? Optional.of(keep.ledger()) : Optional.empty();
   }
 
-  /** Of the arc's clock; 0 where it is of no account. */
+  /** Returns the arc's time of the entry; 0 if it has none. */
   default long time() {
     return 0;
   }
 
-  /**
-   * Begins a term: once it is committed, so is everything before it (Ongaro, Ousterhout 2014,
-   * section 8).
-   */
+  /** Starts a term; its commit commits all earlier entries (Ongaro, Ousterhout 2014, section 8). */
   record Noop(long term) implements Entry {}
 
-  /**
-   * Persists the arc's clock and changes nothing else.
-   *
-   * @param time of the arc's clock
-   */
+  /** Persists the arc's clock and changes nothing else. */
   record Tick(long term, long time) implements Entry {}
 
   /**
-   * A write; whether its condition holds is seen when it is applied.
-   *
-   * @param time of the arc's clock
-   * @param endedBefore as the origin said, see {@link RecordMessage.WriteRequest}
+   * A write, whose condition is evaluated when it is applied: see {@link
+   * RecordMessage.WriteRequest}.
    */
   record Put(long term, OpId op, Write write, long time, @Added long endedBefore)
       implements Entry {}
 
-  /**
-   * A record's time is over, if it is: it becomes a tombstone.
-   *
-   * @param time of the arc's clock
-   */
+  /** Turns a record into a tombstone if it has expired at {@code time}. */
   record Expire(long term, String key, long time) implements Entry {}
 
   /**
-   * Tombstones go. No entry between the last one that touched such a record and this one touches
-   * it, so all replicas agree about what goes.
+   * Removes tombstones. No entry changes such a record between its last change and this entry, so
+   * all replicas remove the same ones.
    */
   record Collect(long term, List<Tombstone> tombstones) implements Entry {
     public Collect {
@@ -106,29 +89,21 @@ public sealed interface Entry extends Message {
     }
   }
 
-  /**
-   * One tombstone.
-   *
-   * @param version that it had
-   * @param index of the last entry that touched it
-   */
+  /** A tombstone, with its version and the index of its last change. */
   record Tombstone(String key, long version, long index) {}
 
   /**
-   * Every replica tells the leader by what digests its records are known, as of this entry.
-   *
-   * @param round names the audit
+   * Makes every replica send the leader its digests as of this entry; {@code round} names the
+   * audit.
    */
   record Audit(long term, long round) implements Entry {}
 
   /**
-   * A ledger's next items, in this order and without any other between them.
+   * Appends consecutive items to a ledger, and trims the items before {@code first}.
    *
-   * @param ops by which they were appended, one for each payload
-   * @param at the number that the first is to have, or {@link LedgerMessage.Add#ANYWHERE}; if it
-   *     would have another, nothing is done
-   * @param time of the arc's clock
-   * @param first items before this one go
+   * @param ops one operation id per payload
+   * @param at the required number of the first item, or {@link LedgerMessage.Add#ANYWHERE}; on a
+   *     mismatch the entry has no effect
    */
   record AddItems(
       long term, Id ledger, List<OpId> ops, List<Bytes> payloads, long at, long time, long first)
@@ -140,21 +115,15 @@ public sealed interface Entry extends Message {
     }
   }
 
-  /**
-   * Old items of a ledger go.
-   *
-   * @param retention that the ledger has from now on; empty: it stays
-   * @param first items before this one go
-   */
+  /** Trims the items of a ledger before {@code first}, and optionally sets its retention. */
   record KeepItems(long term, Id ledger, Optional<Retention> retention, long first)
       implements Entry {}
 
   /**
-   * Items of an item collection are changed together. What is to be decided was decided by the
-   * leader, which knows what it has proposed before: so this says how they are afterwards, and to
-   * apply it twice, or over a later state, does no harm.
+   * Changes items of a collection atomically. The leader has made all decisions, knowing its
+   * earlier proposals, so the entry holds only the resulting state. Applying it twice, or over a
+   * later state, is harmless.
    *
-   * @param time of the arc's clock
    * @param addsData see {@link ItemCollections.Change#addsData}
    */
   record ChangeCollection(
@@ -171,11 +140,7 @@ public sealed interface Entry extends Message {
     }
   }
 
-  /**
-   * Other members.
-   *
-   * @param by the leader that proposed it
-   */
+  /** Changes the membership; {@code by} is the proposing leader. */
   record ChangeMembers(long term, Peer by, List<Peer> voters, List<Peer> learners)
       implements Entry {
     public ChangeMembers {
@@ -188,25 +153,24 @@ public sealed interface Entry extends Message {
   record Split(long term, Id at) implements Entry {}
 
   /**
-   * The arc is about to become a part of the one before it: from here on its records stay as they
-   * are, until it is merged or a {@link RollbackMerge} follows.
+   * Freezes the records until the arc is merged into the previous one, or a {@link RollbackMerge}.
    *
-   * @param left number of the arc before it
-   * @param leftTerm in which the leader of that arc may merge the two; no other leader may
+   * @param left number of the previous arc
+   * @param leftTerm the only term of that arc whose leader may commit the merge
    */
   record PrepareMerge(long term, long left, long leftTerm) implements Entry {}
 
-  /** The arc is not merged after all. */
+  /** Cancels a prepared merge. */
   record RollbackMerge(long term) implements Entry {}
 
   /**
-   * The arc ends here, and so has the one after it: one arc of both begins.
+   * Ends this arc and the next one, and starts the merged arc.
    *
-   * @param right number of the arc after it
-   * @param prepared index of the {@link PrepareMerge} in the log of that arc
-   * @param preparedTerm of that entry
-   * @param to first id after both
-   * @param generation of the new arc, higher than those of both
+   * @param right number of the next arc
+   * @param prepared index of the {@link PrepareMerge} in its log, whose term is {@code
+   *     preparedTerm}
+   * @param to the first id after both arcs
+   * @param generation of the merged arc, higher than those of both
    */
   record CommitMerge(
       long term, long right, long prepared, long preparedTerm, Id to, long generation)

@@ -9,12 +9,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a value may be. Messages check it when they are made, so that one out of range costs its
- * sender the connection or the answer, and reaches no log. What lies on disks is not checked like
- * that: an older build may have logged it, and applying it has a defined result.
+ * Validates the fields of messages in their constructors, so that an invalid value costs its sender
+ * the connection or the reply, and reaches no log. Stored data is not validated this way: applying
+ * any entry has a defined result.
  */
 public final class FieldRanges {
-  /** From these characters on UTF-8 takes two and three bytes (RFC 3629, section 3). */
+  /** The first characters that take two and three bytes in UTF-8 (RFC 3629, section 3). */
   private static final char TWO_BYTES = 0x80;
 
   private static final char THREE_BYTES = 0x800;
@@ -25,7 +25,7 @@ public final class FieldRanges {
     atLeast(0, what, value);
   }
 
-  /** Of a ledger's item: so that what is counted on from it never overflows. */
+  /** Checks an item number, so that counting on from it cannot overflow. */
   static void item(String what, long number) {
     io.kringle.ring.Ranges.number(what, number);
   }
@@ -43,10 +43,8 @@ public final class FieldRanges {
   }
 
   /**
-   * The generation and the term of a message belong together: a recovery begins both anew at the
-   * same number ({@link RecoveryFence}), and neither ever reaches the next lineage's numbers.
-   *
-   * @param generation 0: the sender has no replica
+   * Checks that generation and term have the same lineage: a recovery restarts both at one number
+   * ({@link RecoveryFence}), and neither reaches the next lineage. Generation 0 means no replica.
    */
   static void sameLineage(long generation, long term) {
     notNegative("a generation", generation);
@@ -57,10 +55,7 @@ public final class FieldRanges {
     }
   }
 
-  /**
-   * Splits that an arc of this generation and term has been through: each is of the same numbers or
-   * lower ones.
-   */
+  /** Checks that no past split has a higher generation or term than its arc. */
   static List<PastSplit> splits(long generation, long term, List<PastSplit> splits) {
     for (PastSplit split : splits) {
       atMost(generation, "the generation of a split", split.half().generation());
@@ -69,7 +64,7 @@ public final class FieldRanges {
     return List.copyOf(splits);
   }
 
-  /** Of items that are appended together; a reader looks back no further for the first of them. */
+  /** Checks a batch of items; a reader searches back no further for the start of a batch. */
   static void items(List<OpId> ops, List<Bytes> payloads) {
     atLeast(1, "the number of items", ops.size());
     atMost(Records.MAX_BATCH, "the number of items", ops.size());
@@ -79,7 +74,7 @@ public final class FieldRanges {
     }
   }
 
-  /** Bytes of UTF-8; of a surrogate that stands alone, and is in no key, it counts two. */
+  /** Returns the length in UTF-8. A lone surrogate, which no key has, counts two bytes. */
   public static int bytes(String text) {
     int bytes = text.length();
     for (int i = 0; i < text.length(); i++) {
@@ -91,18 +86,16 @@ public final class FieldRanges {
     return bytes;
   }
 
-  /** What is wrong with a record's key; empty: nothing. */
+  /** Returns the reason why a key is invalid, if any. */
   public static Optional<String> validateKey(String key) {
     return Names.validate(key).map(reason -> "the key " + Names.abbreviate(key) + " " + reason);
   }
 
-  /** What is wrong with the beginning of keys. */
   public static Optional<String> validatePrefix(String prefix) {
     return Names.validatePrefix(prefix)
         .map(reason -> "the prefix " + Names.abbreviate(prefix) + " " + reason);
   }
 
-  /** What is wrong with the life of a record. */
   public static Optional<String> validateTtl(Optional<Duration> timeToLive) {
     return timeToLive
         .filter(
@@ -111,12 +104,12 @@ public final class FieldRanges {
         .map(bootId -> "a time to live must be between 1 ms and 100 years, was " + bootId);
   }
 
-  /** Bytes of a write's key and value. */
+  /** Returns the size of a write's key and value. */
   public static int bytes(Write write) {
     return bytes(write.key()) + write.value().map(Bytes::size).orElse(0);
   }
 
-  /** Throws if something is wrong. */
+  /** Throws if there is a violation. */
   static void require(Optional<String> violation) {
     if (violation.isPresent()) {
       throw new IllegalArgumentException(violation.get());

@@ -3,24 +3,24 @@ package io.kringle.replication.messages;
 import io.kringle.Retention;
 
 /**
- * What is known of a ledger besides its items. It lies before them.
+ * The header of a ledger, stored before its items.
  *
- * @param first number of the oldest item that is kept; {@code last + 1}: none is
- * @param last number of the item that was appended last; 0: none ever
- * @param total bytes of payload that were ever appended
- * @param forgotten the log entry that appended the last item that is no longer kept
+ * @param first number of the oldest retained item; {@code last + 1} if there is none
+ * @param last number of the newest item; 0 if none was ever appended
+ * @param total the payload bytes ever appended
+ * @param forgotten log index of the last trimmed item
  */
 public record LedgerHead(
     long index, long first, long last, long total, long forgotten, Retention retention)
     implements Stored {
   public static final LedgerHead NONE = new LedgerHead(0, 1, 0, 0, 0, Retention.DEFAULT);
 
-  /** Whether there are numbers for so many more. */
+  /** Whether enough item numbers are left. */
   public boolean hasNext(int items) {
     return last <= Long.MAX_VALUE - items;
   }
 
-  /** With so many items more, for which there are numbers. */
+  /** Returns the head after an append; requires {@link #hasNext}. */
   public LedgerHead appended(long entry, int items, long bytes) {
     return new LedgerHead(
         entry,
@@ -31,7 +31,10 @@ public record LedgerHead(
         retention);
   }
 
-  /** Without the items before {@code newFirst}, the last of which came by {@code lastGone}. */
+  /**
+   * Returns the head after trimming up to {@code newFirst}; {@code lastGone} is the last trimmed
+   * log index.
+   */
   public LedgerHead trimmed(long entry, long newFirst, long lastGone) {
     return new LedgerHead(entry, newFirst, last, total, Math.max(forgotten, lastGone), retention);
   }

@@ -8,16 +8,15 @@ import io.kringle.routing.SentOnce;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Operations on ledgers, and what becomes of them. */
+/** A request or reply of an operation on a ledger. */
 public sealed interface LedgerMessage extends ClientMessage {
   /**
-   * Appends items to a ledger, in this order and without any other between them. The answer is
-   * {@link RecordMessage.WriteAllReply}, or one that says why not all of them were appended: then
-   * the origin asks for all of them again.
+   * Appends consecutive items to a ledger. The reply is {@link RecordMessage.WriteAllReply}, or a
+   * rejection, after which the origin retries all items.
    *
-   * @param ops one for each payload
-   * @param at the number that the first item is to have, or {@link #ANYWHERE}
-   * @param born as of {@link RecordMessage.WriteRequest}, for all of them
+   * @param ops one operation id per payload
+   * @param at the required number of the first item, or {@link #ANYWHERE}
+   * @param born as in {@link RecordMessage.WriteRequest}, for all items
    */
   record Add(Id ledger, List<OpId> ops, List<Bytes> payloads, long at, long born)
       implements LedgerMessage, Mutation, SentOnce {
@@ -37,12 +36,7 @@ public sealed interface LedgerMessage extends ClientMessage {
     }
   }
 
-  /**
-   * The item was appended.
-   *
-   * @param audience how many will hear of it
-   * @param applied where the log is now
-   */
+  /** Confirms an append, with the item's number of subscribers and the current log index. */
   record Added(long sequence, int audience, long applied) implements LedgerMessage, MutationReply {
     public Added {
       FieldRanges.item("a number of an item", sequence);
@@ -55,14 +49,13 @@ public sealed interface LedgerMessage extends ClientMessage {
     }
   }
 
-  /** Reads items of a ledger. */
   record ReadLedger(Id ledger, long after) implements LedgerMessage, SentOnce {
     public ReadLedger {
       FieldRanges.notNegative("a number of an item", after);
     }
   }
 
-  /** Sets how much of a ledger is kept; to do so twice changes nothing. */
+  /** Sets the retention of a ledger. Idempotent. */
   record Retain(OpId op, Id ledger, Retention retention) implements LedgerMessage, Mutation {
     @Override
     public Retain bornAt(long applied) {
@@ -70,10 +63,10 @@ public sealed interface LedgerMessage extends ClientMessage {
     }
   }
 
-  /** So much is kept from now on. */
+  /** Confirms the new retention. */
   record Retained(Retention retention) implements LedgerMessage, Reply {}
 
-  /** Items of a ledger. */
+  /** The reply to {@link ReadLedger}. */
   record LedgerPage(long first, long last, List<Bytes> payloads) implements LedgerMessage, Reply {
     public LedgerPage {
       FieldRanges.atLeast(1, "the number of the oldest item", first);
@@ -87,7 +80,7 @@ public sealed interface LedgerMessage extends ClientMessage {
           page.first(), page.last(), page.items().stream().map(Ledgers.Item::payload).toList());
     }
 
-    /** The page for the node that asked about what comes after this number. */
+    /** Returns the page for a request that started after this number. */
     public Ledgers.Page page(long after) {
       List<Ledgers.Item> items = new ArrayList<>();
       long next = Math.max(first, after + 1);
@@ -100,6 +93,6 @@ public sealed interface LedgerMessage extends ClientMessage {
     }
   }
 
-  /** The item was to have another number than the one that comes next; nothing was done. */
+  /** Rejects an append without effect, because its required number is not the next one. */
   record NotNext() implements LedgerMessage, MutationReply {}
 }

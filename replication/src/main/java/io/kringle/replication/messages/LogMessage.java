@@ -5,19 +5,16 @@ import io.kringle.ring.Bytes;
 import java.util.List;
 import java.util.Optional;
 
-/** How a leader replicates its log. */
+/** A message of Raft's log replication. */
 public sealed interface LogMessage extends ReplicationMessage {
   /**
-   * Entries to be added after {@code previous}.
+   * Raft's AppendEntries: entries to add after the index {@code previous}.
    *
-   * @param entries encoded; none to confirm leadership or to tell what is committed
-   * @param commit index of the last committed entry
-   * @param round of confirming leadership, for reads
-   * @param time of the arc's clock
-   * @param needed the log after this index is to be kept, for members that are being filled; 0:
-   *     none
-   * @param lease for how many milliseconds from now the receiver is to elect no other leader; 0:
-   *     not at all
+   * @param entries encoded; empty to confirm leadership or to send the commit index
+   * @param round the round of leadership confirmation, for reads
+   * @param time the arc's clock
+   * @param needed the log after this index must be retained for members that catch up; 0: none
+   * @param lease the milliseconds for which the receiver must elect no other leader; 0: none
    */
   record Append(
       long arc,
@@ -33,7 +30,6 @@ public sealed interface LogMessage extends ReplicationMessage {
       @Added Optional<DiskState> disk,
       @Added long lease)
       implements LogMessage, Promise {
-    /** Checks the ranges, and copies the list. */
     public Append {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("an index", previous);
@@ -46,7 +42,7 @@ public sealed interface LogMessage extends ReplicationMessage {
       entries = List.copyOf(entries);
     }
 
-    /** Before it is sent. */
+    /** Creates a request without a disk state, which is added when it is sent. */
     public Append(
         long arc,
         long generation,
@@ -93,16 +89,14 @@ public sealed interface LogMessage extends ReplicationMessage {
   }
 
   /**
-   * Answers it, once what it says is durable.
+   * Answers an {@link Append}, once the acknowledged entries are durable.
    *
-   * @param accepted whether the log fits up to {@code index}; if not, {@code index} is where to try
-   *     next, or {@link #NOTHING}
-   * @param commit what the member knows to be committed
-   * @param hasSpace whether its storage accepts new data
-   * @param leased whether the member elects no other leader for the time that it was asked to
-   * @param mergeable whether the member can take part in a merge: it knows of them, and has all of
-   *     the records
-   * @param knowsCollections whether the member knows of item collections
+   * @param accepted whether the log matches up to {@code index}; if not, {@code index} is the next
+   *     one to try, or {@link #NOTHING}
+   * @param hasSpace whether the member's storage accepts new data
+   * @param leased whether the member has granted the requested lease
+   * @param mergeable whether the member has all records, and so can take part in a merge
+   * @param knowsCollections whether the member supports item collections
    * @param exhausted whether its storage rejects even values that the leader has accepted
    */
   record AppendReply(
@@ -120,7 +114,6 @@ public sealed interface LogMessage extends ReplicationMessage {
       @Added boolean knowsCollections,
       @Added boolean exhausted)
       implements LogMessage, Promise {
-    /** Checks the ranges. */
     public AppendReply {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.atLeast(NOTHING, "an index", index);
@@ -128,7 +121,7 @@ public sealed interface LogMessage extends ReplicationMessage {
       FieldRanges.notNegative("a round", round);
     }
 
-    /** Before it is sent, of a member that cannot take part in a merge. */
+    /** Creates the reply of a member that cannot merge, without a disk state. */
     public AppendReply(
         long arc,
         long generation,
@@ -173,7 +166,7 @@ public sealed interface LogMessage extends ReplicationMessage {
           exhausted);
     }
 
-    /** In place of an index: I have nothing of this arc. */
+    /** The index that a member without any state of the arc reports. */
     public static final long NOTHING = -1;
   }
 }

@@ -7,26 +7,19 @@ import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
 
-/** How a member leaves a group, for a while or for good, and learns that it has. */
+/** A message about a member's absence from, or removal from, a replica group. */
 public sealed interface MemberMessage extends ReplicationMessage {
-  /**
-   * Am I still a member?
-   *
-   * @param from first id of the arc: another arc may have its place by now
-   */
+  /** Asks whether the sender is still a member, or which arc now covers the id {@code from}. */
   record StaleCheck(long arc, long generation, long term, @Added Optional<Id> from)
       implements MemberMessage {
-    /** Checks the ranges. */
     public StaleCheck {
       FieldRanges.sameLineage(generation, term);
     }
   }
 
   /**
-   * You are no member as of this generation, which is committed.
-   *
-   * @param splits which the arc has been through
-   * @param merge by which it ended; empty if it went on
+   * Tells the receiver that a committed generation excludes it, or that the arc ended in {@code
+   * merge}.
    */
   record Removed(
       long arc,
@@ -35,7 +28,6 @@ public sealed interface MemberMessage extends ReplicationMessage {
       List<PastSplit> splits,
       @Added Optional<PastMerge> merge)
       implements MemberMessage {
-    /** Checks the ranges, and copies the list. */
     public Removed {
       FieldRanges.sameLineage(generation, term);
       splits = FieldRanges.splits(generation, term, splits);
@@ -43,15 +35,14 @@ public sealed interface MemberMessage extends ReplicationMessage {
   }
 
   /**
-   * A member goes away for a while and comes back with all that it has: its place is to be kept.
+   * Announces a temporary absence, during which the member keeps its membership.
    *
-   * @param member the sender; or another one, of which the sender tells a new leader
-   * @param millis for how long from now, up to {@link ReplicationConfig.Stop#MAX_KEEP_PLACE}; 0: it
-   *     is back
+   * @param member the sender, or another member whose notice is forwarded to a new leader
+   * @param millis the remaining time, up to {@link ReplicationConfig.Stop#MAX_KEEP_PLACE}; 0: it is
+   *     back
    */
   record Away(long arc, long generation, long term, Peer member, long millis)
       implements MemberMessage {
-    /** Checks the range. */
     public Away {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("millis", millis);
@@ -59,21 +50,15 @@ public sealed interface MemberMessage extends ReplicationMessage {
     }
   }
 
-  /**
-   * The leader has heard that the receiver goes away.
-   *
-   * @param spared whether most of the voters are there and up to date without it
-   */
+  /** Acknowledges an absence; {@code spared} if a majority is up to date without the receiver. */
   record AwayReply(long arc, long generation, long term, boolean spared) implements MemberMessage {
-    /** Checks the ranges. */
     public AwayReply {
       FieldRanges.sameLineage(generation, term);
     }
   }
 
-  /** I am about to leave the ring: replace me. */
+  /** Asks the group to replace the sender, which is leaving the ring. */
   record Leave(long arc, long generation, long term) implements MemberMessage {
-    /** Checks the ranges. */
     public Leave {
       FieldRanges.sameLineage(generation, term);
     }

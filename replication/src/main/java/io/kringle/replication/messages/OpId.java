@@ -5,18 +5,15 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Names one write for all of its tries.
+ * Identifies a write across its retries.
  *
- * @param session drawn at random whenever a node starts: its incarnation would not do, since a
- *     counter begins anew with the process, not with the disk
- * @param counter of the operations of that session
+ * @param session drawn at random at each start; the incarnation would not do, as the counter
+ *     restarts with the process, not with the disk
+ * @param counter the number of the operation within the session
  */
 public record OpId(long session, long counter) {
 
-  /**
-   * Of an item that is to be in a ledger once, whichever nodes append it: the same for the same
-   * key.
-   */
+  /** Derives the id from an idempotency key, so that all nodes get the same one. */
   public static OpId named(Id ledger, String key) {
     byte[] name = key.getBytes(StandardCharsets.UTF_8);
     Id hash =
@@ -25,7 +22,7 @@ public record OpId(long session, long counter) {
     return new OpId(hash.high(), hash.middle());
   }
 
-  /** Written out: a record's own takes four times as long, and is asked for each entry. */
+  /** Handwritten, as the generated method takes four times as long, and runs for each entry. */
   @Override
   public boolean equals(Object other) {
     return other instanceof OpId op && op.session == session && op.counter == counter;

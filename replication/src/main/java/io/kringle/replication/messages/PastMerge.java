@@ -4,14 +4,14 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 
 /**
- * Two neighbouring arcs have been merged: for members that missed it.
+ * Describes a completed merge of two adjacent arcs, for members that missed it.
  *
- * @param left number of the first of both, in whose log it was decided
- * @param right number of the other
- * @param index of the {@link Entry.CommitMerge}; 0 if that is not known any more
+ * @param left number of the first arc, whose log committed the merge
+ * @param right number of the second arc
+ * @param index of the {@link Entry.CommitMerge}; 0 if unknown
  * @param term of that entry, or a later one
- * @param number of the arc of both
- * @param whole the arc of both, as it was born or later
+ * @param number of the merged arc
+ * @param whole the first or a later configuration of the merged arc
  */
 public record PastMerge(
     long left, long right, long index, long term, long number, Configuration whole)
@@ -21,10 +21,7 @@ public record PastMerge(
     FieldRanges.sameLineage(whole.generation(), term);
   }
 
-  /**
-   * As an entry of the left arc's log decides it. An entry splits or merges, so no other arc has
-   * this number.
-   */
+  /** Describes the merge by an entry of the left arc. No split can yield the same arc number. */
   public static PastMerge by(long left, long index, Entry.CommitMerge entry, Configuration before) {
     return new PastMerge(
         left,
@@ -35,16 +32,16 @@ public record PastMerge(
         before.mergedBy(entry));
   }
 
-  /** Another arc is known to have the place of this one. */
+  /** Describes an arc of which only the successor is known. */
   public static PastMerge into(long arc, long successor, long term, Configuration whole) {
     return new PastMerge(arc, arc, 0, term, successor, whole);
   }
 
   /**
-   * Whether this can be the merge of these two arcs. Where it is only known what has the place of
-   * the left one, it can if that has the border between them. Had it ever had the border and lost
-   * it, most members of the right arc would have ended their replicas by then; so that arc has no
-   * leader any more that could act on the answer.
+   * Whether this can be the merge of these two arcs. If only the left arc's successor is known, it
+   * can if the successor covers their border. Had it covered the border and lost it, most members
+   * of the right arc would have ended their replicas, so no leader of that arc could act on the
+   * answer.
    */
   public boolean canBeOf(long left, long right, Id border) {
     boolean isExact = this.left != this.right;

@@ -3,11 +3,10 @@ package io.kringle.replication.messages;
 import io.kringle.ring.Message;
 
 /**
- * A split that an arc has been through, for members that missed it.
+ * Describes a completed split of an arc, for members that missed it.
  *
- * @param index of its entry in the arc's log
- * @param term of that entry
- * @param half the part that became an arc of its own, as it was born
+ * @param index of its log entry, whose term is {@code term}
+ * @param half the first configuration of the new arc
  */
 public record PastSplit(long index, long term, Configuration half) implements Message {
   public PastSplit {
@@ -15,10 +14,7 @@ public record PastSplit(long index, long term, Configuration half) implements Me
     FieldRanges.sameLineage(half.generation(), term);
   }
 
-  /**
-   * The number of the arc that entry {@code index} of another splits off: every replica comes to
-   * the same (splitmix64's finalizer).
-   */
+  /** Derives the number of the arc that entry {@code index} splits off (splitmix64's finalizer). */
   public static long numberOfHalf(long arc, long index) {
     long mixed = (arc ^ index * 0x9E3779B97F4A7C15L) + 0x9E3779B97F4A7C15L;
     mixed = (mixed ^ mixed >>> 30) * 0xBF58476D1CE4E5B9L;

@@ -8,20 +8,20 @@ import java.util.Optional;
 import java.util.zip.CRC32C;
 
 /**
- * A record as it lies in storage and travels: four bytes of CRC-32C (RFC 3720, appendix B.4), then
- * the record. What a disk has changed is noticed when it is read.
+ * Encodes a record for storage and transfer: four bytes of CRC-32C (RFC 3720, appendix B.4), then
+ * the record. Reading detects corruption.
  */
 public final class RecordChecksum {
   private RecordChecksum() {}
 
-  /** The record, sealed. */
+  /** Encodes a record with its checksum. */
   public static Bytes close(Codec codec, Stored state) {
     byte[] bytes = codec.encode(Integer.BYTES, state);
     ByteBuffer.wrap(bytes).putInt(checksum(bytes));
     return Bytes.of(bytes);
   }
 
-  /** The record; empty if it is not what was written. */
+  /** Decodes a record; empty if it is corrupt. */
   public static Optional<Stored> open(Codec codec, Bytes sealed) {
     if (!isIntact(sealed)) {
       return Optional.empty();
@@ -40,7 +40,7 @@ public final class RecordChecksum {
     return bytes.length >= Integer.BYTES && ByteBuffer.wrap(bytes).getInt() == checksum(bytes);
   }
 
-  /** Of all that follows the place of the checksum. */
+  /** Covers all bytes after the checksum field. */
   private static int checksum(byte[] bytes) {
     CRC32C checksum = new CRC32C();
     checksum.update(bytes, Integer.BYTES, bytes.length - Integer.BYTES);

@@ -14,21 +14,19 @@ import io.kringle.spi.MediaType;
 import java.util.List;
 import java.util.Optional;
 
-/** Operations on records, and what becomes of them. */
+/** A request or reply of an operation on records. */
 public sealed interface RecordMessage extends ClientMessage {
-  /** Bytes of UTF-8 for a {@code char}, at the most. */
+  /** The maximum number of UTF-8 bytes per {@code char}. */
   int MAX_UTF_8 = 3;
 
-  /** What is asked of one record. */
+  /** A request for one record. */
   sealed interface ByKey extends RecordMessage {
-    /** The record's key. */
     String key();
 
-    /** How large it is, roughly. */
+    /** Returns the approximate size. */
     int bytes();
   }
 
-  /** Reads a key. */
   record Read(String key) implements ByKey, SentOnce {
     public Read {
       FieldRanges.require(FieldRanges.validateKey(key));
@@ -40,7 +38,7 @@ public sealed interface RecordMessage extends ClientMessage {
     }
   }
 
-  /** Reads keys of whatever arcs the receiver leads. */
+  /** Reads keys on any arcs that the receiver leads. */
   record ReadAll(List<String> keys) implements RecordMessage, SentOnce {
     public ReadAll {
       FieldRanges.atMost(Records.MAX_BATCH, "the number of keys", keys.size());
@@ -55,11 +53,7 @@ public sealed interface RecordMessage extends ClientMessage {
     }
   }
 
-  /**
-   * Reads what follows a place; see {@link Scan}.
-   *
-   * @param limit at most that many records
-   */
+  /** Reads at most {@code limit} records after a position; see {@link Scan}. */
   record ScanRequest(Id id, String key, String prefix, int limit)
       implements RecordMessage, SentOnce {
     public ScanRequest {
@@ -71,10 +65,10 @@ public sealed interface RecordMessage extends ClientMessage {
   /**
    * Writes a key.
    *
-   * @param born where the arc's log was at the least when the first try was sent: what a record has
-   *     forgotten since then may have been this
-   * @param endedBefore the operations of the same session with a lower counter have ended: their
-   *     callers have their answers, and records need not remember them; 0: nothing is said
+   * @param born a lower bound of the arc's log index at the first attempt; an operation that a
+   *     record has forgotten since then may have been this one
+   * @param endedBefore the session's operations with a lower counter have ended, so records need
+   *     not remember them; 0: no information
    */
   record WriteRequest(OpId op, Write write, long born, @Added long endedBefore)
       implements ByKey, Mutation, SentOnce {
@@ -104,7 +98,7 @@ public sealed interface RecordMessage extends ClientMessage {
     }
   }
 
-  /** Writes keys of whatever arcs the receiver leads; each write is decided for itself. */
+  /** Writes keys on any arcs that the receiver leads; each write is independent. */
   record WriteAll(List<WriteRequest> writes) implements RecordMessage, SentOnce {
     public WriteAll {
       FieldRanges.atMost(Records.MAX_BATCH, "the number of writes", writes.size());
@@ -112,7 +106,7 @@ public sealed interface RecordMessage extends ClientMessage {
     }
   }
 
-  /** The record. */
+  /** The reply to a read of one key. */
   public record ReadReply(long version, Optional<Bytes> value, @Added Optional<String> contentType)
       implements RecordMessage, Reply {
     public ReadReply {
@@ -134,24 +128,23 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /**
-   * Records.
+   * The reply to {@link ReadAll}, in request order.
    *
-   * @param found in the order of the question
-   * @param full whether there may be more that had no room; if not, the others are not here
+   * @param full whether keys were omitted for size; otherwise omitted keys are led elsewhere
    */
   record ReadAllReply(List<At> found, boolean full) implements RecordMessage, Reply {
     public ReadAllReply {
       found = List.copyOf(found);
     }
 
-    /** The record of one of the keys, counted from 0. */
+    /** The record of the key at a position of the request, counted from 0. */
     public record At(int position, ReadReply found) implements Message {
       public At {
         FieldRanges.notNegative("a place", position);
       }
     }
 
-    /** Whether it can be an answer about so many keys. */
+    /** Whether this is a valid reply to a request with this many keys. */
     public boolean fits(int asked) {
       int next = 0;
       for (At at : found) {
@@ -165,10 +158,8 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /**
-   * A page.
-   *
-   * @param next the id at which to go on; empty: there is no more
-   * @param nextKey the key after which to go on
+   * A page of a scan, which continues after {@code next} and {@code nextKey}; {@code next} is empty
+   * at the end.
    */
   record ScanReply(List<Scan.Listed> records, Optional<Id> next, String nextKey)
       implements RecordMessage, Reply {
@@ -181,18 +172,14 @@ public sealed interface RecordMessage extends ClientMessage {
     }
   }
 
-  /**
-   * The write was decided.
-   *
-   * @param applied where the log is now
-   */
+  /** The outcome of a committed write, with the current log index. */
   record WriteReply(WriteOutcome outcome, long applied) implements RecordMessage, MutationReply {
     public WriteReply {
       FieldRanges.notNegative("an index", applied);
     }
   }
 
-  /** What becomes of each of several writes, in the order of the question. */
+  /** The replies to a batch of writes, in request order. */
   record WriteAllReply(List<MutationReply> each) implements RecordMessage, Reply {
     public WriteAllReply {
       each = List.copyOf(each);
@@ -200,10 +187,8 @@ public sealed interface RecordMessage extends ClientMessage {
   }
 
   /**
-   * So many writes came in between that the record cannot tell whether this one was among them;
-   * nothing was done.
-   *
-   * @param applied where the log is now
+   * Rejects a write without effect, because after many later writes the record cannot tell whether
+   * it is a duplicate. {@code applied} is the current log index.
    */
   record Forgotten(long applied) implements RecordMessage, MutationReply {
     public Forgotten {

@@ -8,33 +8,32 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The claim of a recovered arc over its former members. They may come back, even as a majority, and
- * give the arc up as soon as they hear of the claim. Every arc that is split off inherits it.
+ * Fences off the former members of an arc after a forced recovery. They may return, even as a
+ * majority, and discard the arc as soon as they learn of the fence. Arcs that are split off inherit
+ * it.
  *
- * <p>A generation has three parts: how often there was a recovery, 11 bits; a number drawn at the
- * last one, 20 bits, so that of two that did not know of each other one wins; and the changes since
- * then, 32 bits. The first two are the lineage. Of two lineages the higher one is right. Terms and
- * indexes of its log begin at its first generation, far above all that were before.
+ * <p>A generation has three parts: the number of recoveries (11 bits); a random number drawn at the
+ * last recovery (20 bits), which decides between two independent recoveries; and the changes since
+ * then (32 bits). The first two are the lineage, and the higher lineage wins. Its terms and log
+ * indexes start at its first generation, far above all earlier ones.
  *
- * @param arc its number when it was recovered
- * @param from first id of the arc then
- * @param to first id after it
- * @param generation the first one of the lineage
- * @param former the members of before, at most {@value #MAX_FORMER}
+ * @param arc the arc's number at the recovery, when it covered {@code from} to {@code to}
+ * @param generation the first generation of the lineage
+ * @param former at most {@value #MAX_FORMER} former members
  */
 public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer> former) {
   private static final int CHANGE_BITS = 32;
   private static final int DRAWN_BITS = 20;
   private static final long MAX_RECOVERIES = (1L << (Long.SIZE - 1 - CHANGE_BITS - DRAWN_BITS)) - 1;
 
-  /** Further members of before are not told, but only answered. */
+  /** Further former members are not notified, only answered. */
   private static final int MAX_FORMER = 16;
 
   public RecoveryFence {
     former = List.copyOf(former);
   }
 
-  /** The claim of a replica that goes on from this configuration alone. */
+  /** Creates the fence of a replica that continues alone from this configuration. */
   static RecoveryFence by(long arc, Configuration before, RandomGenerator random) {
     long recoveries = 1 + (before.generation() >>> (CHANGE_BITS + DRAWN_BITS));
     long lineage = recoveries << DRAWN_BITS | random.nextInt(1 << DRAWN_BITS);
@@ -48,22 +47,22 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
         former.stream().distinct().limit(MAX_FORMER).toList());
   }
 
-  /** Which recovery a generation comes after; 0: none. */
+  /** Returns the lineage of a generation; 0 before any recovery. */
   public static long lineage(long generation) {
     return generation >>> CHANGE_BITS;
   }
 
-  /** Whether one more change, or election, leaves its number in its lineage. */
+  /** Whether the next generation or term is still in the same lineage. */
   public static boolean hasNext(long number) {
     return lineage(number + 1) == lineage(number);
   }
 
-  /** A term as high as this one, as far as the lineage of a generation has any. */
+  /** Caps a term at the end of a generation's lineage. */
   public static long termWithin(long generation, long term) {
     return Math.min(term, lastOfLineage(generation));
   }
 
-  /** The highest generation, or term, of the same lineage. */
+  /** Returns the highest generation or term of the same lineage. */
   static long lastOfLineage(long generation) {
     return ((lineage(generation) + 1) << CHANGE_BITS) - 1;
   }
@@ -77,7 +76,7 @@ public record RecoveryFence(long arc, Id from, Id to, long generation, List<Peer
     return new Arc(from, to);
   }
 
-  /** Whether it goes over a replica of this generation. */
+  /** Whether this fence supersedes a replica of that generation. */
   public boolean isAbove(long other) {
     return lineage(generation) > lineage(other);
   }

@@ -3,25 +3,22 @@ package io.kringle.replication.messages;
 import io.kringle.ring.Id;
 import java.util.List;
 
-/** How an arc without a majority is found, and goes on from one replica. */
+/** A message of the forced recovery of an arc without a majority. */
 public sealed interface RecoveryMessage extends ReplicationMessage {
   /**
-   * What do you keep of this part of the circle? Asked before a recovery.
-   *
-   * @param number of the survey
+   * Requests the receiver's replicas in a range, before a recovery; {@code number} names the
+   * survey.
    */
   record Survey(long arc, long generation, long term, long number, Id from, Id to)
       implements RecoveryMessage {
-    /** Checks the ranges. */
     public Survey {
       FieldRanges.sameLineage(generation, term);
     }
   }
 
-  /** All that overlaps it. */
+  /** Lists the sender's replicas that overlap the surveyed range. */
   record SurveyReply(long arc, long generation, long term, long number, List<ReplicaInfo> replicas)
       implements RecoveryMessage {
-    /** Checks the ranges, and copies the list. */
     public SurveyReply {
       FieldRanges.sameLineage(generation, term);
       replicas = List.copyOf(replicas);
@@ -29,12 +26,10 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
   }
 
   /**
-   * A replica, in a {@link SurveyReply}.
+   * The state of one replica, in a {@link SurveyReply}.
    *
    * @param generation of its newest configuration
-   * @param lastIndex of the last entry in its log
-   * @param lastTerm of that entry
-   * @param complete whether it has all records up to there
+   * @param complete whether it has all records up to {@code lastIndex}
    * @param broken whether its disk has failed
    */
   record ReplicaInfo(
@@ -45,7 +40,6 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       long lastTerm,
       boolean complete,
       boolean broken) {
-    /** Checks the ranges. */
     public ReplicaInfo {
       FieldRanges.notNegative("a generation", generation);
       FieldRanges.notNegative("a term", term);
@@ -54,16 +48,10 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
     }
   }
 
-  /**
-   * The arc was recovered: its former members give it up.
-   *
-   * @param generation the first of its lineage
-   * @param splits which the arc has been through
-   */
+  /** Tells former members to discard a recovered arc; {@code generation} starts the new lineage. */
   record Recovered(
       long arc, long generation, long term, RecoveryFence fence, List<PastSplit> splits)
       implements RecoveryMessage {
-    /** Checks the ranges, and copies the list. */
     public Recovered {
       FieldRanges.sameLineage(generation, term);
       // The arc has gone on since the recovery, and may have been split.

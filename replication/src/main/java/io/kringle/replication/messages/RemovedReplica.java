@@ -6,13 +6,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What is kept of a replica that was given up, in place of its {@link ArcMeta}.
+ * The tombstone of a removed replica, stored in place of its {@link ArcMeta}.
  *
- * @param generation of a committed configuration that the node is no member of
- * @param term highest that the replica had heard of
- * @param number of this removal among those of the node, ascending
- * @param merge by which the arc ended; empty if it went on without this node
- * @param splits which the arc had been through when it ended
+ * @param generation of a committed configuration that excludes this node
+ * @param term the replica's last term
+ * @param number orders the removals of this node
+ * @param merge the merge that ended the arc; empty if the arc continued without this node
+ * @param splits the arc's past splits when it ended
  */
 public record RemovedReplica(
     long generation,

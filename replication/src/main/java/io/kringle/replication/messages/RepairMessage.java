@@ -4,44 +4,34 @@ import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Optional;
 
-/** How the members compare their records, and repair those that differ. */
+/** A message of anti-entropy, by which members compare and repair their records. */
 public sealed interface RepairMessage extends ReplicationMessage {
-  /**
-   * By what my records are known, as of an audit's entry.
-   *
-   * @param digests one for each of the equal parts that the arc is divided into, in their order
-   */
+  /** Reports a member's digests as of an audit entry, one per part of the arc. */
   record AuditReport(long arc, long generation, long term, long round, List<Long> digests)
       implements RepairMessage {
-    /** Checks the ranges, and copies the list. */
     public AuditReport {
       FieldRanges.sameLineage(generation, term);
       digests = List.copyOf(digests);
     }
   }
 
-  /**
-   * The receiver's records of a part of the arc differ from those of most members: it has to repair
-   * them.
-   */
+  /** Tells a member to repair a range in which it differs from the majority. */
   record DigestMismatch(long arc, long generation, long term, Id from, Id to)
       implements RepairMessage {
-    /** Checks the ranges. */
     public DigestMismatch {
       FieldRanges.sameLineage(generation, term);
     }
   }
 
   /**
-   * Asks any member for its records of a part of the arc.
+   * Requests a member's records in a range.
    *
-   * @param after key of the last one that was repaired already
-   * @param applied how far the sender has applied its log; only a member that is as far can answer
+   * @param after key of the last repaired record
+   * @param applied the sender's applied index, which the receiver must have reached
    */
   record RepairRequest(
       long arc, long generation, long term, Id from, Id to, Optional<String> after, long applied)
       implements RepairMessage {
-    /** Checks the ranges. */
     public RepairRequest {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("an applied index", applied);
@@ -49,11 +39,10 @@ public sealed interface RepairMessage extends ReplicationMessage {
   }
 
   /**
-   * All records of a part of the arc: as much of what was asked for as fits a message.
+   * Carries the next chunk of the requested records.
    *
-   * @param after as asked
-   * @param isLast whether no more follow
-   * @param applied entries up to this one are contained
+   * @param after as in the request
+   * @param applied the records reflect the entries up to this index
    */
   record RepairReply(
       long arc,
@@ -66,7 +55,6 @@ public sealed interface RepairMessage extends ReplicationMessage {
       long applied,
       List<SnapshotMessage.Item> records)
       implements RepairMessage {
-    /** Checks the ranges, and copies the list. */
     public RepairReply {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("an applied index", applied);

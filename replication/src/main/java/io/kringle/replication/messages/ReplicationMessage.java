@@ -3,29 +3,24 @@ package io.kringle.replication.messages;
 import io.kringle.ring.Message;
 import java.util.Optional;
 
-/**
- * What members of one arc's group say to each other. Each subject has a sealed interface of its
- * own.
- */
+/** A message between the members of an arc's Raft group. Each subject has a sealed subtype. */
 public interface ReplicationMessage extends Message {
-  /** The arc's number. */
   long arc();
 
-  /** The newest configuration that the sender knows of. */
+  /** Returns the generation of the sender's newest configuration. */
   long generation();
 
-  /** The sender's term. */
   long term();
 
   /**
-   * Something that others rely on, so that its sender must not forget it. It goes with the state of
-   * the sender's disk, which contains all that it says; an older node leaves that out.
+   * A message that others rely on, so that its sender must never forget it. It carries the state of
+   * the sender's disk, which includes everything that the message asserts.
    */
   interface Promise extends ReplicationMessage {
-    /** The sender's. */
+    /** Returns the state of the sender's disk. */
     Optional<DiskState> disk();
 
-    /** The same with that state. */
+    /** Returns a copy with that disk state. */
     Promise on(DiskState disk);
   }
 }

@@ -12,14 +12,14 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Schema;
 
 /**
- * The numbers of this layer: 100 to 199, and 300 to 349. {@code Peer} and {@code Endpoint} are the
- * ring's to register.
+ * Assigns the wire numbers of replication: 100 to 199, and 300 to 349. The ring registers {@code
+ * Peer} and {@code Endpoint}.
  */
 public final class ReplicationWireNumbers {
 
   private ReplicationWireNumbers() {}
 
-  /** Adds everything that replication sends or stores. */
+  /** Registers every type that replication sends or stores. */
   public static void register(Schema schema) {
     schema
         .add(100, ElectionMessage.RequestVote.class)

@@ -7,17 +7,14 @@ import io.kringle.ring.Id;
 import java.util.List;
 import java.util.Optional;
 
-/** How a member gets the records that the log no longer reaches back to. */
+/** A message of a snapshot transfer, to a member that cannot catch up from the log. */
 public sealed interface SnapshotMessage extends ReplicationMessage {
   /**
-   * Offers an arc's records to a member that the log no longer reaches.
+   * Offers a snapshot to a member.
    *
-   * @param restart whether what is there is to be cleared; if not, it may be a beginning
-   * @param index the log goes on after this one
-   * @param configuration as of {@code index}, like all that follows
-   * @param splits which the arc has been through
-   * @param watermark what is left of tombstones
-   * @param time of the arc's clock
+   * @param restart whether to discard a partial snapshot; otherwise the transfer may resume it
+   * @param index the log continues after this index
+   * @param configuration as of {@code index}, like the splits, the watermark and the arc's time
    */
   record InstallSnapshot(
       long arc,
@@ -31,7 +28,6 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       TombstoneWatermark watermark,
       long time)
       implements SnapshotMessage {
-    /** Checks the ranges, and copies the list. */
     public InstallSnapshot {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.sameLineage(configuration.generation(), term);
@@ -43,11 +39,10 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
   }
 
   /**
-   * A piece of the records that were offered.
+   * Carries the next records of the snapshot at {@code index}.
    *
-   * @param index of the offer
-   * @param after key of the last record of the piece before
-   * @param last whether nothing follows
+   * @param after the last key of the previous chunk
+   * @param last whether this is the final chunk
    */
   record Chunk(
       long arc,
@@ -59,7 +54,6 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       List<Item> records,
       boolean last)
       implements SnapshotMessage {
-    /** Checks the ranges, and copies the list. */
     public Chunk {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("an index", index);
@@ -76,12 +70,12 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
   }
 
   /**
-   * Answers an offer or a piece by where the receiver stands.
+   * Answers an offer or a chunk with the receiver's position.
    *
-   * @param index of the offer that it goes by; 0: of none
-   * @param to end of its arc
-   * @param cursor key of the last record that it has
-   * @param complete whether everything up to {@code index} is there and durable
+   * @param index of the snapshot that it is installing; 0: none
+   * @param to the end of its arc
+   * @param cursor the key of its last record
+   * @param complete whether everything up to {@code index} is durable
    */
   record SnapshotStatus(
       long arc,
@@ -94,14 +88,13 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       boolean complete,
       @Added Optional<DiskState> disk)
       implements SnapshotMessage, Promise {
-    /** Checks the ranges. */
     public SnapshotStatus {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.notNegative("an index", index);
       FieldRanges.notNegative("a term", indexTerm);
     }
 
-    /** Before it is sent. */
+    /** Creates a status without a disk state, which is added when it is sent. */
     public SnapshotStatus(
         long arc,
         long generation,

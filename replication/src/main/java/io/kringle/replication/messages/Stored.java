@@ -3,10 +3,10 @@ package io.kringle.replication.messages;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Message;
 
-/** What lies in storage under an id and a key. */
+/** A value in the records table: a record, a ledger's head or items, or a collection item. */
 public sealed interface Stored extends Message
     permits StoredState, LedgerHead, LedgerItems, Stored.CollectionItem {
-  /** The log entry that touched it last; entries up to that one have had their effect. */
+  /** Returns the log index of the last change; all entries up to it have taken effect. */
   long index();
 
   /** An item of an item collection. */

@@ -12,30 +12,26 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A record as it is stored.
+ * The stored form of a record. Each replica creates one per write, so the code avoids iterators.
  *
- * <p>Each replica makes one for each write: so lists are walked here without iterators.
- *
- * <p>It remembers the operations that may be tried again, so that each takes effect once.
- * Invariant: of an operation that was carried out here by the entry {@code i},
+ * <p>It remembers the operations that may be retried, so that each takes effect once. Invariant:
+ * for an operation that entry {@code i} executed here,
  *
  * <ul>
  *   <li>the outcome is in {@code done},
- *   <li>or its origin has said that it has ended ({@link #hasEnded}): no caller waits for it,
- *   <li>or {@code i <= forgotten}: a try that may be as old as that is turned away ({@link
+ *   <li>or its origin has declared it ended ({@link #hasEnded}), so no caller waits for it,
+ *   <li>or {@code i <= forgotten}, and an attempt that may be that old is rejected ({@link
  *       #mayForget}).
  * </ul>
  *
- * @param index of the log entry that touched it last; entries up to that one have had their effect
- * @param changed index of the last entry that gave it this version
- * @param version 0 if it was only ever asked for in vain
- * @param value empty: a tombstone
- * @param time of the arc's clock when it was touched last
- * @param expires when its value is to be gone by the arc's clock; 0: never
- * @param done operations with what became of them, oldest first: the latest of each session, and
- *     those that have not ended
- * @param forgotten index of the last operation that is no longer remembered
- * @param contentType of the value; empty: none was said
+ * @param index log index of the last entry that touched it; entries up to it have taken effect
+ * @param changed log index of the entry that created this version
+ * @param version 0 if all writes so far failed their condition
+ * @param value empty for a tombstone
+ * @param time the arc's time when it was last touched
+ * @param expires the arc's time at which the value expires; 0: never
+ * @param done outcomes, oldest first: the latest of each session, and those that have not ended
+ * @param forgotten log index of the last forgotten operation
  */
 public record StoredState(
     long index,
@@ -48,7 +44,7 @@ public record StoredState(
     long forgotten,
     @Added Optional<String> contentType)
     implements Stored {
-  /** How many operations a record remembers at the most. */
+  /** The maximum number of operations that a record remembers. */
   static final int DEDUP_WINDOW = 16;
 
   private static final long NEVER = 0;
@@ -59,32 +55,25 @@ public record StoredState(
     MediaType.check(contentType);
   }
 
-  /** Of a key without a record: it was never written, or its tombstone was collected. */
+  /** Returns the state of a key that was never written, or whose tombstone was collected. */
   public static StoredState absent(TombstoneWatermark watermark) {
     return new StoredState(
         0, 0, 0, Optional.empty(), 0, 0, List.of(), watermark.index(), Optional.empty());
   }
 
-  /**
-   * One operation, the entry that carried it, and its outcome.
-   *
-   * @param endedBefore of its session, the operations with a lower counter have ended
-   */
+  /** An operation, its log index and outcome, and its session's {@code endedBefore}. */
   record CompletedOp(OpId op, long index, WriteOutcome outcome, @Added long endedBefore) {
     boolean isOf(OpId another) {
       return op.session() == another.session();
     }
   }
 
-  /**
-   * Whether an operation that began when the log was at {@code born} may have been carried out and
-   * forgotten since.
-   */
+  /** Whether an operation that started at log index {@code born} may be executed and forgotten. */
   public boolean mayForget(long born) {
     return forgotten > born;
   }
 
-  /** What became of an operation that was here before. */
+  /** Returns the outcome of a remembered operation. */
   public Optional<WriteOutcome> outcomeOf(OpId op) {
     for (int i = 0; i < done.size(); i++) {
       if (done.get(i).op().equals(op)) {
@@ -94,12 +83,12 @@ public record StoredState(
     return Optional.empty();
   }
 
-  /** Whether the origin of an operation has said that it waits for it no longer. */
+  /** Whether the origin has declared that it no longer waits for an operation. */
   public boolean hasEnded(OpId op) {
     return op.counter() < endedBefore(op);
   }
 
-  /** The counter below which all operations of the same session have ended, as far as is known. */
+  /** Returns the counter below which all operations of the session are known to have ended. */
   private long endedBefore(OpId op) {
     long ended = 0;
     for (int i = 0; i < done.size(); i++) {
@@ -114,7 +103,7 @@ public record StoredState(
     return expires != NEVER && expires <= now;
   }
 
-  /** The record as it is at this time: once its own is over it is deleted, by a version. */
+  /** Returns the state at this time. Expiry deletes the value, and increments the version. */
   public StoredState asOf(long now, long entryIndex) {
     return isExpired(now)
         ? new StoredState(
@@ -130,7 +119,7 @@ public record StoredState(
         : this;
   }
 
-  /** What a write would come to now. */
+  /** Returns the outcome that a write with this condition would have now. */
   public WriteOutcome evaluate(WriteCondition condition, TombstoneWatermark watermark) {
     boolean met;
     if (condition instanceof WriteCondition.AtVersion at) {
@@ -149,8 +138,8 @@ public record StoredState(
   }
 
   /**
-   * The record after an operation with this outcome. A conflict is remembered too, or a second try
-   * might succeed after the first was answered.
+   * Returns the state after an operation. A conflict is remembered too, or a retry might succeed
+   * after the first attempt was answered.
    */
   public StoredState after(long entryIndex, Entry.Put put, WriteOutcome outcome) {
     long ended = Math.max(put.endedBefore(), endedBefore(put.op()));
@@ -180,14 +169,14 @@ public record StoredState(
         put.write().value().flatMap(present -> put.write().contentType()));
   }
 
-  /** The version that follows; the last one there is follows itself. */
+  /** Returns the next version; it saturates. */
   private static long after(long version) {
     return version == Long.MAX_VALUE ? version : version + 1;
   }
 
   /**
-   * When a value is to be gone. A log of an older build may hold lives that do not fit the clock:
-   * one that is too long never ends, and one that is negative ends at once.
+   * Returns the expiry time. On overflow, a positive duration never ends, and a negative one ends
+   * immediately.
    */
   private static long end(long time, Duration ttl) {
     try {

@@ -3,14 +3,14 @@ package io.kringle.replication.messages;
 import io.kringle.ring.Message;
 
 /**
- * What is left of an arc's tombstones once they are collected: enough for none of them to be
- * missed. A write that may have been remembered by one is turned away, and no version comes twice.
+ * Summarizes an arc's collected tombstones, so that no version is reused, and a write that one of
+ * them may have remembered is rejected.
  *
- * @param index of the last entry that any of them remembered
- * @param version the highest that any of them had
+ * @param index the highest log index that any of them remembered
+ * @param version the highest version that any of them had
  */
 public record TombstoneWatermark(long index, long version) implements Message {
-  /** Nothing was collected yet. */
+  /** The watermark before any collection. */
   public static final TombstoneWatermark NONE = new TombstoneWatermark(0, 0);
 
   public TombstoneWatermark raisedBy(Entry.Tombstone tombstone) {

@@ -9,18 +9,15 @@ import io.kringle.spi.MediaType;
 import java.util.List;
 import java.util.Optional;
 
-/** What has changed on a part of the circle; see ADR 7. */
+/** A request or reply of a watch; see ADR 7. */
 public sealed interface WatchMessage extends ClientMessage {
   /**
-   * What has changed on a part of the circle? See ADR 7.
+   * Polls the leader of {@code at} for the changes from {@code at} to {@code to}, within its arc.
    *
-   * @param at from here, clockwise; the leader of this id is asked
-   * @param to up to here, and not beyond the end of the leader's arc
-   * @param text a key, or the beginning of keys
-   * @param exact whether it is a key
-   * @param values whether values are wanted
-   * @param after changes by later entries of the log; 0: everything there is; {@link #FROM_NOW}
-   * @param target and by none after this one; 0: by all that are applied
+   * @param text a key if {@code exact}, otherwise a prefix
+   * @param values whether to include values
+   * @param after the exclusive lower log index; 0: all records; or {@link #FROM_NOW}
+   * @param target the inclusive upper log index; 0: the applied index
    * @param hold whether to wait for a change if there is none
    */
   record WatchRequest(
@@ -39,10 +36,10 @@ public sealed interface WatchMessage extends ClientMessage {
       FieldRanges.notNegative("an index", target);
     }
 
-    /** In place of an index: only what changes from now on. */
+    /** The value of {@code after} that requests only future changes. */
     public static final long FROM_NOW = -1;
 
-    /** As much of what is asked about as lies on {@code range}, on which {@link #at} does. */
+    /** Returns the requested ids within {@code range}, which must contain {@link #at}. */
     public Arc within(Arc range) {
       Id whole = to.minus(at);
       Id here = range.to().minus(at);
@@ -57,13 +54,12 @@ public sealed interface WatchMessage extends ClientMessage {
   }
 
   /**
-   * What has changed.
+   * Reports the changes from the requested id up to {@code end}.
    *
-   * @param end from where it was asked up to here it is told
-   * @param arcEnd up to where it could be told by further questions to the same leader
-   * @param upTo changes by entries up to this one
-   * @param all whether nothing more was decided about this part before the question came
-   * @param reset deletions may be missing: nothing is told, and the question is to be asked anew
+   * @param arcEnd the end of the ids that this leader can report on
+   * @param upTo the log index up to which changes are included
+   * @param all whether it includes everything that was committed before the request arrived
+   * @param reset whether deletions may be missing; the reply is then empty, and the watch restarts
    */
   record WatchReply(Id end, Id arcEnd, long upTo, boolean all, boolean reset, List<Change> changes)
       implements WatchMessage, Reply {
@@ -74,10 +70,8 @@ public sealed interface WatchMessage extends ClientMessage {
   }
 
   /**
-   * A record that has changed.
-   *
-   * @param value empty also where it was not asked for
-   * @param contentType of that value
+   * A changed record. {@code value} and {@code contentType} are also empty if values were not
+   * requested.
    */
   record Change(
       String key,

@@ -1,6 +1,6 @@
 /**
- * What replicas send each other and store, and its numbers on the wire: messages of the protocol,
- * entries of the log, configurations, and the state that a disk keeps.
+ * The types that replicas send and store, with their wire numbers: protocol messages, log entries,
+ * configurations and persistent state.
  */
 @NullMarked
 package io.kringle.replication.messages;

@@ -8,25 +8,18 @@ import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import java.util.List;
 
-/** How well the groups of a node can do without its replicas; of all its groups, the worst. */
+/** Rates how well a node's groups can survive the loss of its replicas, by the worst group. */
 public enum Redundancy {
-  /** The node is the only voter of an arc: what it loses is lost. */
+  /** The node is the only voter of an arc, so its data has no copy. */
   ALONE,
 
-  /** Of two voters the other has everything, but cannot decide alone. */
+  /** The other voter of a pair has everything, but is no majority alone. */
   IN_PAIRS,
 
-  /** In each group where the node votes, most voters are others. */
+  /** In each group in which the node votes, the other voters are a majority. */
   AMPLE;
 
-  /**
-   * Reads it from what a node has stored of its arcs.
-   *
-   * @param metas maybe old ones; what cannot be read is passed over
-   * @param codec of all messages
-   * @param id of the node
-   * @param incarnation of the node
-   */
+  /** Computes the redundancy of a node from its arc metadata, which may be stale or unreadable. */
   public static Redundancy of(List<ArcStorage.Meta> metas, Codec codec, Id id, long incarnation) {
     Redundancy worst = AMPLE;
     for (ArcStorage.Meta each : metas) {

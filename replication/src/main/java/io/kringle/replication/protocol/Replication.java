@@ -69,18 +69,17 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Replicated records: a Raft group for each arc of the circle, brought after the ring's changes one
- * safe step at a time. The ring says which node should own an arc; the arc's group decides which
- * one does.
+ * Runs the replication protocol of one node: a Raft group for each arc, which follows the changes
+ * of the ring in safe single steps. The ring says which node should own an arc; the arc's group
+ * decides which node leads it.
  *
- * <p>Entered one step at a time, like every protocol. Replicas of one node never overlap. What is
- * promised to another node, or answered to a caller, is durable first.
+ * <p>Like every protocol, it runs one step at a time. The replicas of one node never overlap. Every
+ * promise to another node, and every reply to a caller, is durable first.
  */
 public final class Replication {
   private static final Duration TICK = Duration.ofMillis(500);
   private static final long FIRST_ARC = 1;
 
-  /** The replicas of this node. */
   final RaftGroups groups = new RaftGroups();
 
   private final ReplicationContext node;
@@ -107,7 +106,7 @@ public final class Replication {
   private final ItemCollections collections;
   private boolean hasStarted;
 
-  /** A protocol that does nothing before {@link #start}. */
+  /** Creates the protocol, which does nothing before {@link #start}. */
   public Replication(
       World world,
       Codec codec,
@@ -143,7 +142,7 @@ public final class Replication {
     this.collections = new RingCollections(node, client, server);
   }
 
-  /** Recovers what storage holds, and begins to listen. Called once, before anything else. */
+  /** Recovers the replicas from storage, and starts listening. Call it once, first. */
   public void start() {
     for (ArcStorage.Meta stored : node.storage.metas()) {
       Message meta = node.codec.decode(stored.meta().array());
@@ -165,15 +164,15 @@ public final class Replication {
     node.world.after(TICK, this::tick);
   }
 
-  /** Whether there is a replica of anything here. */
+  /** Whether this node has any replica. */
   public boolean hasReplicas() {
     return !groups.all().isEmpty();
   }
 
   /**
-   * Makes the first arc of a new ring: the whole circle, kept by this node alone.
+   * Creates the first arc of a new ring: the whole circle, with this node as the only voter.
    *
-   * @throws IllegalStateException if there is a replica here already
+   * @throws IllegalStateException if this node already has a replica
    */
   public void bootstrap() {
     if (hasReplicas()) {
@@ -185,8 +184,8 @@ public final class Replication {
   }
 
   /**
-   * Takes a message from another member. One that comes before {@link #start} is lost: without its
-   * records this node would answer as one that has lost its disk.
+   * Handles a message from another member. Messages before {@link #start} are dropped: without its
+   * records this node would reply as if it had lost its disk.
    */
   public void received(Peer from, ReplicationMessage message) {
     if (!hasStarted) {
@@ -222,29 +221,27 @@ public final class Replication {
   }
 
   /**
-   * Sets the listener for a disk that is an old copy, or has lost something that this node had
-   * promised, while its fellow members have everything. The node has to start again as a new
-   * member, without records. Until then it sends nothing that other members would rely on.
+   * Sets the listener for a disk that is an old copy or has lost promised writes, while the other
+   * members have everything. The node must then restart as a new, empty member, and makes no
+   * promises until then.
    *
-   * @param listener called once at most, with the reason; without one, a step throws
+   * @param listener called at most once, with the reason; without a listener, a step throws
    */
   public void onOutdated(Consumer<String> listener) {
     diskCheck.onOutdated(listener);
   }
 
-  /** What keeps this node's disk from being used, in words; empty if nothing does. */
+  /** Describes the problem that keeps this node's disk from being used, if any. */
   public Optional<String> diskProblem() {
     return diskCheck.problem();
   }
 
-  /**
-   * How far this node knows the storage of another to have been, also if it ends now; 0: unknown.
-   */
+  /** Returns another node's highest storage sequence number that is persisted here, or 0. */
   public long durableSequenceOf(Peer other) {
     return node.memberDisks.durableSequenceOf(other);
   }
 
-  /** Hears that a connection was lost: pings the peer if a replica here follows it. */
+  /** Handles a lost connection: pings the peer if a local replica follows it. */
   public void unreachable(Peer peer, String reason) {
     for (RaftGroup group : List.copyOf(groups.all())) {
       if (group.replica.leader().filter(leader -> leader.id().equals(peer.id())).isPresent()) {
@@ -254,12 +251,11 @@ public final class Replication {
   }
 
   /**
-   * Has the others do without this node before it stops for a while: hands over what it leads, and
-   * asks them to keep its place for {@link ReplicationConfig.Stop#keepPlace}. Where the members of
-   * an arc are so few that the others could not go on as they are, it gives its place up, as by
-   * {@link #handOver}. Finally persists the clocks of its arcs.
+   * Prepares a temporary stop: transfers leadership, asks the groups to keep this member for {@link
+   * ReplicationConfig.Stop#keepPlace}, and persists the arcs' clocks. If a group is too small to
+   * continue without this node, the node gives up its memberships as in {@link #handOver}.
    *
-   * @param done called once, when the others are ready or the time for it is over
+   * @param done called once, when the groups are ready or the stop timeout has passed
    */
   public void prepareRestart(Runnable done) {
     decommission.cancel();
@@ -274,7 +270,7 @@ public final class Replication {
   /**
    * Hands all replicas over before this node leaves the ring, as far as other nodes can take them.
    *
-   * @param done called once, when this node keeps nothing any more or the time for it is over
+   * @param done called once, when no replica is left or the stop timeout has passed
    */
   public void handOver(Runnable done) {
     decommission.cancel();
@@ -282,13 +278,13 @@ public final class Replication {
   }
 
   /**
-   * Leaves all groups for good: others are filled first, and take over what this node leads.
+   * Decommissions this node: other nodes catch up first, then take over its replicas.
    *
-   * @param forced whether it goes although arcs have too few copies then, at the beginning or later
-   * @param within after which it is given up, and the node stays; positive
-   * @param done how many replicas are left, if no other node can take them; {@code TIMEOUT} when
-   *     the time is over, {@code REFUSED} if too few others are there, {@code CLOSED} after {@link
-   *     #cancelLeave}, {@code OVERLOADED} if the node is leaving already
+   * @param forced whether to leave even if arcs would have too few replicas
+   * @param within the positive timeout, after which the node stays
+   * @param done the number of replicas that no other node can take; or {@code TIMEOUT}, {@code
+   *     REFUSED} if too few nodes remain, {@code CLOSED} after {@link #cancelLeave}, {@code
+   *     OVERLOADED} if the node is already leaving
    */
   public void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
     if (decommission.isInFlight()) {
@@ -298,7 +294,7 @@ public final class Replication {
     }
   }
 
-  /** Whether no replica here has a record or a ledger, or has agreed to what may become one. */
+  /** Whether no local replica has any data, or any unapplied log entry. */
   public boolean isEmpty() {
     return groups.all().stream()
         .allMatch(
@@ -307,12 +303,12 @@ public final class Replication {
                     && node.storage.count(group.replica.range()) == 0);
   }
 
-  /** Takes {@link #leave} back, if that is under way; what was given away comes back in time. */
+  /** Cancels a running {@link #leave}. Replicas that were handed over return eventually. */
   public void cancelLeave() {
     decommission.cancel();
   }
 
-  /** What speaks against leaving for good, one line each; nothing if there are others enough. */
+  /** Lists the reasons against leaving permanently; empty if enough nodes remain. */
   public List<String> obstaclesToLeaving() {
     return decommission.obstacles();
   }
@@ -347,28 +343,28 @@ public final class Replication {
     return groups.all().stream().anyMatch(group -> group.replica.configuration().includes(peer));
   }
 
-  /** The records of the ring, as seen from here. */
+  /** Returns the replicated records of the ring. */
   public Records records() {
     return records;
   }
 
-  /** The ledgers of the ring, as seen from here. */
+  /** Returns the ledgers of the ring. */
   public Ledgers ledgers() {
     return ledgers;
   }
 
-  /** The item collections of the ring, as seen from here. */
+  /** Returns the item collections of the ring. */
   public ItemCollections collections() {
     return collections;
   }
 
   /**
-   * Looks at an arc that has lost its majority, and has this node's replica go on without the
-   * others if that is wanted: see {@link Recovery}. Other arcs are not touched.
+   * Surveys an arc that has lost its majority and, with consent, forces the local replica to
+   * continue alone: see {@link Recovery}. Other arcs are not affected.
    *
-   * @param arc its number, as {@link ArcStatus#number} tells it
-   * @param done what was found, and done; {@code INVALID} if this node has no replica of the arc,
-   *     {@code OVERLOADED} while it looks at another
+   * @param arc the {@link ArcStatus#number}
+   * @param done the report; {@code INVALID} if this node has no replica of the arc, {@code
+   *     OVERLOADED} during another survey
    */
   public void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done) {
     recoveries.recover(
@@ -382,7 +378,7 @@ public final class Replication {
         });
   }
 
-  /** The arcs kept here that no leader serves at the moment, in the order of their numbers. */
+  /** Returns the local arcs that no leader currently serves, ordered by number. */
   public List<UnavailableArc> unavailableArcs() {
     return groups.all().stream().flatMap(group -> group.availability.report().stream()).toList();
   }
@@ -392,7 +388,7 @@ public final class Replication {
     return groups.all().stream().map(ArcHealthCheck::of).toList();
   }
 
-  /** Figures of this node. */
+  /** Returns the metrics of this node. */
   public ReplicationStats stats() {
     int leading = 0;
     int broken = 0;
@@ -416,11 +412,7 @@ public final class Replication {
         node.space());
   }
 
-  /**
-   * Checks what must always hold between steps.
-   *
-   * @throws IllegalStateException if it does not
-   */
+  /** Checks the invariants that hold between steps; throws IllegalStateException otherwise. */
   public void checkInvariants() {
     groups.checkInvariants();
   }

@@ -1,6 +1,6 @@
 /**
- * The protocol of one node: {@link io.kringle.replication.protocol.Replication}, which a node
- * creates, and gives the messages that it receives.
+ * The entry point of replication: a node creates one {@link
+ * io.kringle.replication.protocol.Replication}, and passes it the messages that it receives.
  */
 @NullMarked
 package io.kringle.replication.protocol;

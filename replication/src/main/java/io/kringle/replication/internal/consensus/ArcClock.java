@@ -5,41 +5,38 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The time of an arc, in milliseconds since it was made. The leader counts it, and tells the other
- * members along with the log. Each member counts on from what it was told last, so that the next
- * leader goes on from there. The clock stands still only while all members are down. After a
- * restart it resumes from the time of the orderly stop, or else from the latest time in the log or
- * the metadata.
+ * The replicated clock of an arc, in milliseconds since its creation. The leader sends its time
+ * with the log, and each member counts on from there, so that the next leader continues. The clock
+ * stops only while all members are down. After a restart it resumes from the time of the graceful
+ * stop, or else from the latest time in the log or the metadata.
  *
- * <p>A member may be ahead of its leader: its clock is faster, or it counted while the present
- * majority was down. It then goes back to the leader's time. Otherwise records that were written
- * since would expire too soon once it leads itself.
+ * <p>A member that is ahead of its leader (its clock is faster, or it counted while the current
+ * majority was down) goes back to the leader's time. Otherwise newer records would expire too soon
+ * once it leads.
  *
- * <p>Invariant: a member with an entry in its log has the time of a leader that had the entry, or
- * an earlier time; so no record expires too soon. Along the log, times do not fall.
+ * <p>Invariant: a member with an entry in its log has at most the time of a leader that had the
+ * entry, so no record expires too soon. Times do not decrease along the log.
  *
- * <p>It begins at 0 and stands still at the last number there is.
- *
- * <p>It needs no clock of the day, which nodes may disagree about by hours; drift of the leader's
- * clock is all that it suffers from.
+ * <p>The clock starts at 0 and saturates. It needs no wall clock, on which nodes may disagree by
+ * hours; only the drift of the leader's clock affects it.
  */
 public final class ArcClock {
-  /** So much less than the time is noted, so that a delay of messages does not change the note. */
+  /** A checkpoint is this far behind, so that message delays do not invalidate it. */
   private static final long RESERVE_MILLIS = Duration.ofSeconds(1).toMillis();
 
   private final World world;
   private long base;
   private long since;
 
-  /** What the leader of this term has told last; what was sent before that may come after it. */
+  /** The latest time from this term's leader; older messages may still arrive. */
   private long leaderTime;
 
   private long term;
 
-  /** Of the latest committed entry, which every leader has from now on. */
+  /** The time of the latest committed entry, which every future leader has. */
   private long committedTime;
 
-  /** From where on a restart would count. */
+  /** The time from which a restart would resume. */
   private long checkpointed;
 
   private long reserve = RESERVE_MILLIS;
@@ -61,23 +58,19 @@ public final class ArcClock {
     return Math.min(base, Long.MAX_VALUE - counted) + counted;
   }
 
-  /** An entry, which this node is to lead with, is of this time. */
+  /** Advances to the time of an entry with which this node is about to lead. */
   public void advanceTo(long time) {
     if (time > now()) {
       set(time);
     }
   }
 
-  /** An entry of this time is committed. */
+  /** Records the time of a committed entry. */
   public void applied(long time) {
     committedTime = Math.max(committedTime, time);
   }
 
-  /**
-   * It is this late for the leader of a term.
-   *
-   * @return whether that is so much earlier that it is to be noted anew
-   */
+  /** Adopts the leader's time; returns whether it is so early that a new checkpoint is needed. */
   boolean follow(long newTerm, long time) {
     if (newTerm == term && time <= leaderTime) {
       return false;
@@ -85,7 +78,7 @@ public final class ArcClock {
     term = newTerm;
     leaderTime = time;
     set(time);
-    // A restart initializes settled from the note, which may be ahead of this leader.
+    // A restart initializes this from the checkpoint, which may be ahead of this leader.
     committedTime = Math.min(committedTime, time);
     return time < checkpointed;
   }
@@ -100,7 +93,7 @@ public final class ArcClock {
     reserve = 0;
   }
 
-  /** The time to go on from after a restart. */
+  /** Returns the time to resume from after a restart. */
   public long checkpoint() {
     checkpointed = Math.max(committedTime, now() - reserve);
     return checkpointed;

@@ -6,32 +6,32 @@ import io.kringle.ring.Peer;
 import java.util.Optional;
 
 /**
- * When a change of voters that is not committed may be taken back. A new voter may lose its disk
- * just after it has told the leader that it is there. The change then never gets its majority,
- * although the voters of before have one.
+ * Decides when an uncommitted change of voters may be rolled back. A new voter may lose its disk
+ * just after it has replied to the leader. The change then never gets its majority, although the
+ * previous voters have one.
  *
- * <p>This is safe because only one change is taken back, and no other change has followed it. The
- * two sets of voters differ by one node, so that any majority of one has a voter in common with any
- * majority of the other (Ongaro 2014, section 4.1). What one set elects or commits, the other knows
- * of. Another change can have followed only if this one was committed,
+ * <p>A rollback is safe because it undoes only one change, which no other change has followed. The
+ * two voter sets differ by one node, so their majorities intersect (Ongaro 2014, section 4.1): each
+ * set learns what the other elects or commits. Another change can have followed only if this one
+ * was committed,
  *
  * <ul>
- *   <li>by a leader of a later term: a majority of the voters has its first entry, so that one of
- *       the former voters has it, and elects no candidate without it;
- *   <li>or by the leader that proposed this change: it proposes no other before it has recorded
- *       that this one is committed, and then takes nothing back.
+ *   <li>by a leader of a later term: a majority of the voters has its first entry, so one of the
+ *       previous voters has it, and elects no candidate without it;
+ *   <li>or by the leader that proposed this change: it proposes no other change before it has
+ *       persisted this commit, and then rolls nothing back.
  * </ul>
  *
- * <p>A voter that the change has added hears only of the committed rollback ({@link
- * Configurations#lastFor}). Should the leader be lost before, a candidate that has the change in
- * its log needs this vote.
+ * <p>A voter that the change added receives the rollback only once it is committed ({@link
+ * Configurations#lastFor}). If the leader fails earlier, a candidate with the change in its log
+ * needs that vote.
  */
 public final class ChangeRollback {
   private ChangeRollback() {}
 
   /**
-   * The configuration to which a leader may return by another change, when too few of its voters
-   * answer. The leader votes there: else it would lead a group that cannot elect it.
+   * Returns the configuration to which a leader may roll back when too few voters reply. The leader
+   * must vote in it, or it would lead a group that cannot elect it.
    */
   public static Optional<Configuration> ofLeader(Replica replica) {
     return replica
@@ -42,8 +42,8 @@ public final class ChangeRollback {
   }
 
   /**
-   * The former configuration, if its voters may elect this node so that it returns to them: only
-   * the node that has proposed the change, after a restart.
+   * Returns the previous configuration if its voters may elect this node for a rollback. That holds
+   * only for the node that proposed the change, after a restart.
    */
   public static Optional<Configuration> ofCandidate(Replica replica) {
     return ofLeader(replica).filter(before -> hasProposedTheLatest(replica));

@@ -4,15 +4,11 @@ import io.kringle.replication.ReplicationConfig;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Decides when a log is cut. Each time that half of the allowed length was applied, everything
- * before the last such moment goes, so that between half of the limit and all of it stays for
- * members that lag behind.
+ * Compacts the Raft log. Whenever half of the limit has been applied, it discards the entries
+ * before the previous such point. So lagging members find between half of the limit and all of it.
  */
 final class Compaction {
-  /**
-   * How many times the allowed length is kept while a member is being filled; with more than that
-   * it is begun anew.
-   */
+  /** The log may grow to this multiple of its limit during a snapshot, which then restarts. */
   private static final int MAX_LOG_FACTOR = 32;
 
   private static final int OVERHEAD = 64;
@@ -24,24 +20,18 @@ final class Compaction {
   private long delayedBytes;
   private long needed = Long.MAX_VALUE;
 
-  /**
-   * Nothing is cut yet.
-   *
-   * @param neededByMembers the log after this index is needed by members, given what was needed
-   *     before
-   */
+  /** {@code neededByMembers} maps the previously needed index to the one that members need now. */
   Compaction(Replica replica, LongUnaryOperator neededByMembers) {
     this.replica = replica;
     this.neededByMembers = neededByMembers;
     this.cutIndex = replica.log.base();
   }
 
-  /** An entry with a value of this size. */
   void applied(int valueBytes) {
     bytes += OVERHEAD + valueBytes;
   }
 
-  /** The log after {@code index} is needed. */
+  /** Retains the log after {@code index}. */
   void keep(long index) {
     needed = index;
   }

@@ -8,11 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The configuration as of the records, and those that the log has announced since. A member acts by
- * the newest in its log, whether that is committed or not (Ongaro 2014, section 4.1), and goes back
- * when the entry is taken back.
+ * Tracks the applied configuration of a group, and the later ones in its log. A member uses the
+ * newest, committed or not (Ongaro 2014, section 4.1), and reverts if that entry is truncated.
  *
- * <p>Invariant: indexes and generations ascend; the first is the applied one.
+ * <p>Invariant: indexes and generations ascend; the first configuration is the applied one.
  */
 public final class Configurations {
   private final List<At> known = new ArrayList<>();
@@ -31,12 +30,11 @@ public final class Configurations {
     return known.get(known.size() - 1).configuration();
   }
 
-  /** Where the latest was decided. */
   public long latestIndex() {
     return known.get(known.size() - 1).index();
   }
 
-  /** The one before the latest, if of all that are known only the latest is not committed. */
+  /** Returns the previous configuration, if the latest is the only uncommitted one. */
   Optional<Configuration> beforeTheOnlyOneAfter(long commit) {
     int before = known.size() - 2;
     boolean isOnlyOne =
@@ -45,12 +43,9 @@ public final class Configurations {
   }
 
   /**
-   * The last entry that the leader sends to a member while no more than {@code commit} is
-   * committed. A voter that a change removes gets that change only once it is committed. Until
-   * then, candidates that know only the configuration before may need its vote, and would not get
-   * it if its log were longer than theirs.
-   *
-   * @param last of the log
+   * Returns the last index, up to {@code last}, that the leader may send to a member. A voter
+   * receives the change that removes it only once that is committed. Until then, candidates with
+   * the previous configuration may need its vote, which it would refuse if its log were longer.
    */
   long lastFor(Peer member, long commit, long last) {
     int before = known.size() - 2;
@@ -62,9 +57,7 @@ public final class Configurations {
     return losesVote ? latestIndex() - 1 : last;
   }
 
-  /**
-   * The one by which a member acts if its log ends at {@code index}, which is committed or later.
-   */
+  /** Returns the configuration in effect at {@code index}, which must not be before the commit. */
   Configuration asOf(long index) {
     Configuration found = applied();
     for (At at : known) {
@@ -73,12 +66,10 @@ public final class Configurations {
     return found;
   }
 
-  /** Whether a node is a member by any of them. */
   public boolean contains(Peer peer) {
     return known.stream().anyMatch(at -> at.configuration().includes(peer));
   }
 
-  /** The members by any of them. */
   public List<Peer> members() {
     return known.stream().flatMap(at -> at.configuration().members().stream()).distinct().toList();
   }
@@ -95,7 +86,6 @@ public final class Configurations {
     }
   }
 
-  /** The records have come to the change at {@code index}. */
   public void applied(long index) {
     while (known.size() > 1 && known.get(1).index() <= index) {
       known.remove(0);

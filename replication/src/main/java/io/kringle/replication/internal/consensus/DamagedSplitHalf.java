@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The half that a committed split will take from this replica's arc, if records in it are damaged.
- * The other members have applied the split, so that none has these records any more as of before.
- * This replica gives up what it has of the half: it applies its log up to the split without it, and
- * begins the half without records, to be filled by the other members like a {@link SkippedArc}.
+ * The half that a committed split takes from a replica, when records in that half are corrupt. The
+ * other members have applied the split, so none can supply the earlier records. The replica
+ * therefore applies its log up to the split without the half, and starts the half empty, to receive
+ * a snapshot like a {@link SkippedArc}.
  *
- * @param split index of the entry
- * @param arc of the half
+ * @param split log index of the split
+ * @param arc range of the half
  */
 public record DamagedSplitHalf(long split, Arc arc) {
   private static final int CHUNK_BYTES = 256 * 1024;
 
-  /** The half that some of a damaged part will be in; empty if none will, as far as is known. */
+  /** Returns the half that will contain part of a damaged range, if such a split is known. */
   public static Optional<DamagedSplitHalf> of(Replica replica, Arc damaged) {
     if (replica.configuration().arc().covers(damaged)) {
       return Optional.empty();
@@ -39,15 +39,14 @@ public record DamagedSplitHalf(long split, Arc arc) {
     return Optional.empty();
   }
 
-  /** Whether an entry before the split is about something in the half. */
+  /** Whether an entry before the split changes something in the half. */
   boolean has(Entry entry) {
     return entry.targetId().filter(arc::contains).isPresent();
   }
 
   /**
-   * Something that stays, and that the log up to the split cannot be applied to, for it is damaged
-   * as well. Where nothing is, all that comes before the split is applied at once, so that this
-   * replica never stands between.
+   * Returns a damaged id outside the half that the log before the split needs. If there is none,
+   * all entries up to the split are applied in one step, so the replica never stops in between.
    */
   public Optional<Arc> damageInRemainder(Replica replica) {
     for (long index = replica.applied() + 1; index < split; index++) {

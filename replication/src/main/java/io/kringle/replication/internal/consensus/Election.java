@@ -16,13 +16,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Elections (Ongaro, Ousterhout 2014, section 5.2) with pre-votes: a candidate first asks whether a
- * majority would vote for it (Ongaro 2014, section 9.6). Leaders send no heartbeats. A follower
- * gives its leader up when the ring finds it dead; or when a caller or another member does not
- * reach it, and it answers none of three pings.
+ * Runs Raft elections (Ongaro, Ousterhout 2014, section 5.2) with pre-vote (Ongaro 2014, section
+ * 9.6). Leaders send no heartbeats. A follower abandons its leader when the ring finds it dead, or
+ * when a caller or member cannot reach it and three pings go unanswered.
  *
- * <p>A voter that is bound by the {@linkplain LeaseGrant lease} of its leader answers a candidate
- * once the lease has ended, so that the candidate need not ask again; and stands no earlier itself.
+ * <p>A voter that is bound by its leader's {@linkplain LeaseGrant lease} defers its reply to a
+ * candidate until the lease ends, which saves a retry. It does not campaign earlier either.
  */
 public final class Election {
   private static final long MIN_WAIT_MILLIS = 150;
@@ -37,7 +36,7 @@ public final class Election {
   private final ReplicationContext node;
   private final List<Id> granted = new ArrayList<>();
 
-  /** Requests that came while this voter was bound by a lease: the latest of each member. */
+  /** The latest vote request of each member that waits for the end of a lease. */
   private final Map<Id, Timer> held = new HashMap<>();
 
   private Stage stage = Stage.WAITING;
@@ -45,12 +44,12 @@ public final class Election {
   private Timer pingTimer = NONE;
   private boolean pinging;
 
-  /** The leader before has asked this node to stand, and has given up its lease. */
+  /** Whether the previous leader has sent TimeoutNow, and so released its lease. */
   private boolean released;
 
   private int attempts;
 
-  /** A candidate has missed the leader before this voter did. */
+  /** Whether this voter refused a candidate that noticed the leader's failure first. */
   private boolean refused;
 
   private enum Stage {
@@ -65,7 +64,6 @@ public final class Election {
     this.node = replica.node;
   }
 
-  /** Takes the messages by which a leader is found, or missed. */
   public void listen(MessageDispatcher inbox) {
     inbox.on(ElectionMessage.RequestVote.class, this::onRequestVote);
     inbox.on(ElectionMessage.VoteReply.class, this::onVoteReply);
@@ -74,11 +72,11 @@ public final class Election {
     inbox.on(ElectionMessage.NotLeading.class, this::onNotLeading);
   }
 
-  // Giving up a leader.
+  // Detecting a lost leader.
 
   /**
-   * There is no leader any more. The voter that the ring prefers stands at once, the others after a
-   * random wait; but at once, too, where a candidate came too early and was refused.
+   * Handles the loss of the leader. The voter that the ring prefers campaigns immediately, as does
+   * one that has refused an early candidate; the others wait a random time.
    */
   public void leaderLost() {
     roles.follow(replica.term(), Optional.empty());
@@ -86,12 +84,12 @@ public final class Election {
     refused = false;
   }
 
-  /** After a restart no leader is known: stands after a random wait, unless one shows itself. */
+  /** Campaigns after a random wait, unless a leader appears. Called after a restart. */
   public void begin() {
     schedule(randomWait());
   }
 
-  /** Looks whether the ring still knows the leader. */
+  /** Checks whether the ring still considers the leader alive. */
   public void checkLeader() {
     if (replica.leader().filter(node::isGone).isPresent()) {
       leaderLost();
@@ -100,7 +98,7 @@ public final class Election {
     }
   }
 
-  /** A caller or another member has not reached the leader: pings it. */
+  /** Pings the leader, because a caller or another member could not reach it. */
   public void pingLeader() {
     if (!pinging && !replica.isLeader() && replica.leader().isPresent()) {
       pinging = true;
@@ -124,7 +122,6 @@ public final class Election {
     }
   }
 
-  /** A member asks whether its leader, for which it takes this node, is there. */
   void onPing(Peer from) {
     if (replica.isLeader()) {
       roles.sendHeartbeat(from);
@@ -133,7 +130,7 @@ public final class Election {
     }
   }
 
-  /** Lets the other voters know that they have to find another leader. */
+  /** Tells the other voters to find another leader. */
   public void announceNotLeading() {
     for (Peer voter : replica.configuration().voters()) {
       if (!node.isSelf(voter)) {
@@ -155,7 +152,6 @@ public final class Election {
     }
   }
 
-  /** The replica follows a leader as of now, or none. */
   public void followed() {
     if (pinging) {
       pingTimer.cancel();
@@ -210,7 +206,7 @@ public final class Election {
     }
   }
 
-  /** Whether the ring would have this node lead: the live voter nearest to the arc's owner. */
+  /** Whether this node is the live voter nearest to the arc's owner. */
   private boolean isPreferred() {
     Id owner = node.ring.leafSet().closest(replica.range().from()).id();
     Peer best = node.self();
@@ -224,7 +220,7 @@ public final class Election {
     return node.isSelf(best);
   }
 
-  // Standing.
+  // Campaigning.
 
   private boolean mayCampaign() {
     return replica.isAlive()
@@ -248,7 +244,7 @@ public final class Election {
     request(true, replica.term() + 1);
   }
 
-  /** Stands without asking first, unless this voter is bound by a lease. */
+  /** Campaigns without a pre-vote, unless a lease binds this voter. */
   public void campaignNow() {
     campaign(false);
   }
@@ -361,10 +357,7 @@ public final class Election {
     }
   }
 
-  /**
-   * Whether a request has to wait for the end of a lease. If the leader has the next one by then,
-   * the request is not answered.
-   */
+  /** Defers a request until the lease ends; it is dropped if the lease was renewed by then. */
   private boolean holdWhileLeased(Peer from, ElectionMessage.RequestVote request) {
     Duration bound = replica.lease.remainingFor(from);
     if (!bound.isZero() && Configuration.contains(electorate(), from)) {
@@ -396,9 +389,9 @@ public final class Election {
   }
 
   /**
-   * Answers a pre-vote. A follower of a live leader refuses, so that a node that was cut off does
-   * not disturb the others. A leader that asks for votes leads no more: it has restarted, maybe
-   * without the end of its log, and needs a leader itself.
+   * Answers a pre-vote. A follower of a live leader refuses, so that a partitioned node does not
+   * disrupt the group. A leader that asks for votes no longer leads: it has restarted, perhaps
+   * without the end of its log.
    */
   private void onPreVote(Peer from, ElectionMessage.RequestVote request) {
     Optional<Peer> leader = replica.leader();
@@ -424,9 +417,9 @@ public final class Election {
   }
 
   /**
-   * A candidate lacks something that this voter has, and would ask in vain: this voter stands at
-   * once. Members that get new entries a little later are often the first to stand. If it has asked
-   * already, it asks again: the candidate may have refused it while it still had a leader.
+   * Campaigns immediately, because the candidate's log is behind this voter's. Members that receive
+   * entries lazily often campaign first. An earlier pre-vote is repeated, as the candidate may have
+   * refused it while it still had a leader.
    */
   private void campaignOverStaleCandidate() {
     if (replica.leader().isPresent()) {
@@ -438,9 +431,7 @@ public final class Election {
     }
   }
 
-  /**
-   * A member with another disk than it was taken in with has promised nothing, and decides nothing.
-   */
+  /** A node with another disk than it joined with has made no promises, and may not vote. */
   private boolean mayVote() {
     return replica.configuration().includes(node.self());
   }

@@ -16,7 +16,7 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The receiver's side of replication (Ongaro, Ousterhout 2014, figure 2, AppendEntries). */
+/** Handles AppendEntries as a Raft follower (Ongaro, Ousterhout 2014, figure 2). */
 public final class Follower {
   private static final Logger LOG = LoggerFactory.getLogger(Follower.class);
 
@@ -25,7 +25,7 @@ public final class Follower {
   private final LogApplier applier;
   private final RecordConsistency consistency;
 
-  /** Up to here the log is known to be the leader's, in this term. */
+  /** The log matches the leader's up to this index, in this term. */
   private long verified;
 
   private long round;
@@ -39,12 +39,11 @@ public final class Follower {
     this.consistency = consistency;
   }
 
-  /** Takes the entries that a leader sends. */
   public void listen(MessageDispatcher inbox) {
     inbox.on(LogMessage.Append.class, this::append);
   }
 
-  /** Another term: its leader may have another log. */
+  /** Resets the state of the previous term, as the new leader may have another log. */
   public void forgetTerm() {
     verified = 0;
     round = 0;
@@ -88,8 +87,7 @@ public final class Follower {
   }
 
   /**
-   * Whether the sender leads in this term or a later one; then it is followed. If not, it hears of
-   * the present term.
+   * Follows the sender if it leads in this term or a later one; otherwise replies with this term.
    */
   public boolean acceptsLeader(Peer from, ReplicationMessage message) {
     boolean leadsItself = message.term() == replica.term() && replica.isLeader();
@@ -108,10 +106,7 @@ public final class Follower {
     return true;
   }
 
-  /**
-   * Where to try next if the log does not fit: before the whole term that differs (Raft, section
-   * 5.3).
-   */
+  /** On a mismatch, returns the index before the conflicting term (Raft, section 5.3). */
   private Optional<Long> findConflict(LogMessage.Append append) {
     Log log = replica.log;
     long previous = append.previous();
@@ -129,7 +124,7 @@ public final class Follower {
     return Optional.of(hint);
   }
 
-  /** All of them or none: what a newer or a broken peer sends must not be half taken over. */
+  /** Decodes all entries or none: input from a newer or faulty peer must not be half accepted. */
   private Optional<List<Entry>> read(LogMessage.Append append) {
     List<Entry> entries = new ArrayList<>(append.entries().size());
     for (Bytes encoded : append.entries()) {
@@ -147,8 +142,8 @@ public final class Follower {
   }
 
   /**
-   * Whether these entries can come after {@code previous}, up to which the log is the leader's: of
-   * another log they need not. Those that are committed here are not taken over again.
+   * Whether the uncommitted entries are valid successors of {@code previous}. The log must match
+   * the leader's up to there.
    */
   private boolean arePossible(long previous, List<Entry> entries) {
     long index = previous;
@@ -165,7 +160,7 @@ public final class Follower {
     return true;
   }
 
-  /** Whether a change can come after this configuration. */
+  /** Whether a change can follow this configuration. */
   private static boolean isPossible(Entry entry, Configuration configuration) {
     Arc arc = configuration.arc();
     if (entry instanceof Entry.CommitMerge merge) {
@@ -177,7 +172,7 @@ public final class Follower {
     return !(entry instanceof Entry.Split split) || arc.canSplit(split.at());
   }
 
-  /** Whether a leader of this term can have it in its log. */
+  /** Whether a leader of this term can have the entry in its log. */
   private static boolean isValid(Entry entry, long term) {
     boolean isOfMembers =
         !(entry instanceof Entry.ChangeMembers change)
@@ -185,7 +180,7 @@ public final class Follower {
     return entry.term() >= 0 && entry.term() <= term && isOfMembers;
   }
 
-  /** With a full disk it takes no more values, but all that comes before the first of them. */
+  /** With a full disk, returns only the entries before the first one that adds data. */
   private List<Entry> withinSpace(List<Entry> entries) {
     int count = 0;
     while (count < entries.size()
@@ -213,7 +208,7 @@ public final class Follower {
     }
   }
 
-  /** Something became durable: one answer for all that waited. */
+  /** Sends one reply for all appends that have become durable. */
   public void saved() {
     if (replyDue && verified <= replica.log.durable() && replica.leader().isPresent()) {
       replyDue = false;
@@ -221,7 +216,7 @@ public final class Follower {
     }
   }
 
-  /** The disk has come to be full, or is so no more: the leader needs to know. */
+  /** Tells the leader that the space level has changed. */
   public void spaceChanged() {
     if (replica.leader().isEmpty() || replica.isLeader()) {
       return;

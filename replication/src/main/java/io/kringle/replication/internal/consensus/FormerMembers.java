@@ -6,14 +6,14 @@ import io.kringle.replication.messages.RemovedReplica;
 import io.kringle.ring.Peer;
 import java.util.Optional;
 
-/** Tells nodes that they are members of an arc no more. */
+/** Notifies nodes that they were removed from a replica group. */
 public final class FormerMembers {
   private FormerMembers() {}
 
   /**
-   * Tells a former member so, if the change is committed: it keeps no more than a {@link
-   * RemovedReplica}. What is committed has one configuration of each generation, so that a member's
-   * other one of the same generation was never committed.
+   * Notifies a former member once its removal is committed; it then keeps only a {@link
+   * RemovedReplica}. Each generation has one committed configuration, so a different one of the
+   * same generation was never committed.
    */
   public static void notifyRemoved(Replica replica, Peer peer, long itsGeneration) {
     Configuration committed = replica.configurations.applied();

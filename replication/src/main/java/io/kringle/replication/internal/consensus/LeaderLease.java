@@ -3,16 +3,15 @@ package io.kringle.replication.internal.consensus;
 import java.time.Duration;
 
 /**
- * The time for which no other node can have become the leader, so that reads are answered without
- * asking the members again (Ongaro 2014, section 6.4.1). A majority has granted it: see {@link
- * LeaseGrant}. It is asked for with the rounds that confirm the leader, and only while there are
- * reads: an idle arc has none.
+ * The leader's read lease: while it holds, no other node can be elected, so reads need no round
+ * trip (Ongaro 2014, section 6.4.1). A majority grants it ({@link LeaseGrant}) in the rounds that
+ * confirm leadership, and only while there are reads.
  *
- * <p>Invariants: the leader counts from before it asked, each voter from after, and the leader
- * takes eight ninths of the time that the voters grant. So it ends before theirs, as long as no two
- * clocks run at rates that differ by more than an eighth. The majority is one of the newest
- * configuration. A leader that has asked another node to stand has no lease again in its term, as
- * its voters may elect that node at any time.
+ * <p>Invariants: the leader counts from before its request, each voter from after it, and the
+ * leader uses eight ninths of the granted time. So its lease ends first, unless clock rates differ
+ * by more than an eighth. The majority is one of the newest configuration. After sending
+ * TimeoutNow, a leader holds no lease for the rest of its term, as the voters may elect the
+ * successor at any time.
  */
 public final class LeaderLease {
   private static final double PART_USED = 8.0 / 9;
@@ -23,7 +22,7 @@ public final class LeaderLease {
   private final long requestedMillis;
   private final long usableNanos;
 
-  /** The round whose answers count for the next lease, and when it began; 0 if none does. */
+  /** The round whose replies count for the next lease (0: none), and its start time. */
   private long round;
 
   private long since;
@@ -40,15 +39,15 @@ public final class LeaderLease {
     this.usableNanos = (long) (PART_USED * lease.toNanos());
   }
 
-  /** For how many milliseconds the voters are asked; 0 if they are not. */
+  /** Returns the lease to request from the voters; 0 for none. */
   long requestedMillis() {
     return released ? 0 : requestedMillis;
   }
 
   /**
-   * Whether the leader has it at this moment. An arc that is about to be merged has none: the
-   * voters may elect another leader for the arc of both. A step may be held up at any point, so a
-   * read looks here after it has got the record.
+   * Whether the lease holds now. An arc that is about to merge has none, as the voters may elect
+   * another leader for the merged arc. A step may stall at any point, so a read must check this
+   * after fetching the record.
    */
   public boolean isHeld() {
     return held
@@ -56,7 +55,7 @@ public final class LeaderLease {
         && replica.configuration().merging().isEmpty();
   }
 
-  /** It is made use of: asks for the next one in good time. */
+  /** Records a use, and renews the lease early enough. */
   public void use() {
     boolean isYoung = until - replica.node.world.clock() > usableNanos / 2;
     if (!isYoung && round == 0) {
@@ -65,7 +64,7 @@ public final class LeaderLease {
     }
   }
 
-  /** A new round has begun: the members are about to be asked. */
+  /** Called before the messages of a new round are sent. */
   void roundBegun() {
     if (round == 0 && requestedMillis() > 0) {
       round = rounds.round();
@@ -73,7 +72,6 @@ public final class LeaderLease {
     }
   }
 
-  /** A member has answered. */
   void onReply() {
     if (round > 0 && members.agreed(progress -> progress.leasedRound, round) >= round) {
       round = 0;
@@ -82,13 +80,13 @@ public final class LeaderLease {
     }
   }
 
-  /** Other voters count from now on. */
+  /** Drops the lease, as other voters count from now on. */
   void membersChanged() {
     round = 0;
     held = false;
   }
 
-  /** Another node is asked to stand. */
+  /** Gives up the lease for a leadership transfer. */
   void release() {
     membersChanged();
     released = true;

@@ -12,12 +12,10 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * One term of office: how the leader of an arc replicates its log in one term, and commits it. Made
- * when it is elected, dropped when it steps down. It serves no client: the duties of a leader are
- * other classes, which use this one.
+ * Replicates and commits the log as the Raft leader, for one term. It is created at the election
+ * and dropped at the step-down. Other classes serve clients on top of it.
  *
- * <p>Invariant: nothing is served before this term's first entry is committed, and with it all
- * before it.
+ * <p>Invariant: nothing is served before this term's first entry is committed.
  */
 public final class Leadership {
   private static final Duration TICK = Duration.ofMillis(200);
@@ -43,45 +41,35 @@ public final class Leadership {
 
   private long ownTerm;
 
-  /** Since when it has been settled; meaningless before. */
+  /** When the first entry of this term was applied. */
   private long settledAt;
 
-  /** Since when there has been work without progress; meaningless while there is none. */
+  /** Since when pending work has made no progress; valid only while {@code busy}. */
   private long busySince;
 
   private boolean busy;
 
-  /** A committed change is not on this node's disk yet: {@link ChangeRollback} needs it there. */
+  /** Whether a committed change is not persisted here yet, as {@link ChangeRollback} requires. */
   private boolean recording;
 
   private boolean over;
   private Timer tick = NONE;
   private Timer lazyTimer = NONE;
 
-  /** Decides which nodes are to be members, and which of them is to lead. */
+  /** Chooses the members of the group, and its leader. */
   public interface Placement {
-    /** Takes the next step, if there is one to take and none under way. */
+    /** Takes the next step, unless one is in flight. */
     void step();
 
-    /** Whether it waits for an answer before it takes the next step. */
+    /** Whether the next step waits for a reply. */
     boolean isWaiting();
 
-    /**
-     * Takes back a change of voters that is under way, by another one.
-     *
-     * @return whether there is a way back: see {@link ChangeRollback}
-     */
+    /** Proposes a {@link ChangeRollback} of the pending change; returns whether one is possible. */
     boolean tryRollBack();
 
     public void end();
   }
 
-  /**
-   * A term that has not begun.
-   *
-   * @param transfers made for members that are behind the log
-   * @param placement made for this term
-   */
   public Leadership(
       Replica replica,
       RoleTransitions roles,
@@ -112,7 +100,6 @@ public final class Leadership {
     return members;
   }
 
-  /** Questions that wait for this leader to be confirmed. */
   public ReadQueue reads() {
     return reads;
   }
@@ -125,22 +112,22 @@ public final class Leadership {
     return lease;
   }
 
-  /** Whether the records are as of everything that any leader has ever committed up to now. */
+  /** Whether everything that any leader has committed so far is applied. */
   public boolean isCurrent() {
     return !over && replica.applied() >= Math.max(replica.commit(), ownStart);
   }
 
-  /** Index of the first entry of this term: with it all before it is committed. */
+  /** Returns the index of this term's first entry. */
   public long ownStart() {
     return ownStart;
   }
 
-  /** A member has lost something of what it had: nothing is known of its log any more. */
+  /** Resets the progress of a member that has lost writes. */
   public void forget(Peer member) {
     members.progress(member).ifPresent(progress -> progress.forget(replica.log.last()));
   }
 
-  /** Whether this leader may add entries of its own making. */
+  /** Whether this leader may propose entries of its own. */
   public boolean mayPropose() {
     return !over
         && isSettled()
@@ -149,12 +136,12 @@ public final class Leadership {
         && members.mayReachMajority();
   }
 
-  /** Whether the arc is about to be merged with another, so that its records have to stay. */
+  /** Whether a pending merge freezes the records. */
   public boolean isMerging() {
     return replica.configuration().merging().isPresent();
   }
 
-  /** Asks the members with full disks whether they have room again. */
+  /** Polls the members that are out of space. */
   public void pollSpace() {
     for (MemberProgress progress : members.others()) {
       if (!progress.hasSpace && node.world.now() - progress.sentAt >= SPACE_POLL_NANOS) {
@@ -169,15 +156,11 @@ public final class Leadership {
     return replica.applied() >= ownStart;
   }
 
-  /** For how long it has been settled, as it is. */
   public Duration settledFor() {
     return Duration.ofNanos(node.world.now() - settledAt);
   }
 
-  /**
-   * Commits what a majority has (Raft, section 5.4.2: only by an entry of the own term), and serves
-   * reads.
-   */
+  /** Commits what a majority has, by an entry of this term (Raft, section 5.4.2); serves reads. */
   public void advance() {
     long candidate = members.agreed(progress -> progress.match, replica.log.durable());
     if (candidate > replica.commit() && replica.log.termAt(candidate) == replica.term()) {
@@ -213,7 +196,7 @@ public final class Leadership {
     }
   }
 
-  /** Tells the members what they have not heard yet: entries, and what is committed. */
+  /** Sends each member the entries and the commit index that it lacks. */
   private void sendPending() {
     lazyTimer = NONE;
     for (MemberProgress progress : members.others()) {
@@ -224,22 +207,19 @@ public final class Leadership {
     }
   }
 
-  /** Tells all members at once what is committed. */
+  /** Sends the commit index to all members immediately. */
   public void broadcastCommit() {
     members.others().forEach(replicator::sendEmpty);
   }
 
-  /**
-   * Asks a member for a sign of life, unless the leader sent it something just now: its answer may
-   * be what makes the leader ask again.
-   */
+  /** Probes a member, unless it was just sent something: its reply may trigger the next probe. */
   public void probe(Peer member) {
     progress(member)
         .filter(progress -> node.world.now() - progress.sentAt >= PROBE_INTERVAL_NANOS)
         .ifPresent(replicator::sendEmpty);
   }
 
-  /** Asks every member for an answer to a new question; the number of that round. */
+  /** Requests a new round of replies from all members; returns its number. */
   public long startRound() {
     replica.touch();
     return reads.wantRound();
@@ -249,7 +229,6 @@ public final class Leadership {
     return progress(member).filter(progress -> progress.ackedRound >= round).isPresent();
   }
 
-  /** Shows {@code from} that its leader lives. */
   public void sendHeartbeat(Peer from) {
     progress(from).ifPresent(replicator::sendEmpty);
   }
@@ -292,7 +271,7 @@ public final class Leadership {
     }
   }
 
-  /** Proposes a change of members or of range; the caller has made sure that none is under way. */
+  /** Proposes a change of members or range. No other change may be in flight. */
   public void change(Entry entry) {
     replica.append(entry);
     members.followConfiguration();
@@ -300,8 +279,8 @@ public final class Leadership {
   }
 
   /**
-   * A change is committed: tells the removed members. The next change may follow once this node has
-   * recorded the commit.
+   * Notifies the removed members of a committed change. The next change may follow once this node
+   * has persisted the commit.
    */
   public void membersChanged(Configuration before) {
     Configuration now = replica.configurations.applied();
@@ -325,27 +304,24 @@ public final class Leadership {
     reconcile();
   }
 
-  /**
-   * Makes the voters of before a change the voters again, after they have elected this node for
-   * that.
-   */
+  /** Restores the previous voters, who have elected this node for that purpose. */
   public void rollBack() {
     placement.tryRollBack();
   }
 
-  /** Compares the group with the ring, and takes the next step towards it. */
+  /** Compares the group with the ring, and takes the next step to match it. */
   public void reconcile() {
     if (!over && isSettled() && !recording && !transfer.isInFlight() && node.ring.isActive()) {
       placement.step();
     }
   }
 
-  /** Whether the arc does without {@code member} while that is away. */
+  /** Whether the arc keeps an up-to-date majority without {@code member}. */
   public boolean canSpare(Peer member) {
     return isSettled() && members.canSpare(member);
   }
 
-  /** A member is back from an absence: it is brought up to date, out of the log if that reaches. */
+  /** Catches up a member that is back from an absence, from the log if possible. */
   public void returned(Peer member) {
     progress(member)
         .ifPresent(
@@ -356,12 +332,11 @@ public final class Leadership {
             });
   }
 
-  /** Hands over to {@code peer}. */
   public void transferTo(Peer peer) {
     transfer.begin(peer);
   }
 
-  /** The log after this index is needed by members that are being filled. */
+  /** Returns the index after which members that are catching up need the log. */
   public long needed(long inherited) {
     return members.needed(inherited);
   }
@@ -424,14 +399,14 @@ public final class Leadership {
     replica.touch();
   }
 
-  /** Check-quorum (Ongaro 2014, section 6.2): callers that wait are better sent to another node. */
+  /** CheckQuorum (Ongaro 2014, section 6.2): waiting callers should try another node. */
   private boolean hasActiveQuorum() {
     long timeout = node.config.quorumTimeout().toNanos();
     long now = node.world.now();
     return members.agree(progress -> now - Math.max(progress.heardAt, busySince) <= timeout);
   }
 
-  /** The term is over. */
+  /** Steps down. */
   public void end() {
     if (isSettled()) {
       node.world.report(replica.event("arc-lead-ended").with("term", ownTerm));

@@ -10,12 +10,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * How a leader hands over: it takes no more writes, and asks its successor to stand once that has
- * everything (Ongaro 2014, section 3.10). Given up after a second. Writes that come meanwhile wait
- * until it is over, and are sent to the successor then, or go on here if there is none: a caller
- * that is turned away earlier would only ask in vain, with growing pauses.
+ * Transfers leadership (Ongaro 2014, section 3.10): the leader stops taking writes, and sends
+ * TimeoutNow once the successor has caught up. It aborts after a second. Writes wait meanwhile, and
+ * are then redirected, or resumed after an abort; rejecting them earlier would only cause futile
+ * retries with growing back-off.
  *
- * <p>Invariant: at most {@value #MAX_HELD} writes wait; more are turned away.
+ * <p>Invariant: at most {@value #MAX_HELD} writes wait; more are rejected.
  */
 public final class LeadershipTransfer {
   private static final long TIMEOUT_NANOS = Duration.ofSeconds(1).toNanos();
@@ -29,7 +29,7 @@ public final class LeadershipTransfer {
   private Optional<Peer> successor = Optional.empty();
   private long since;
 
-  /** A write that waits: it is begun here after all, or the caller is sent elsewhere. */
+  /** A waiting write, which is either resumed here or redirected. */
   private record Held(Runnable goOn, Consumer<ClientMessage.Reply> caller) {}
 
   LeadershipTransfer(Replica replica, Quorum members, LeaderLease lease) {
@@ -49,10 +49,8 @@ public final class LeadershipTransfer {
   }
 
   /**
-   * A write came, of which nothing was begun, while this is under way or the arc is about to be
-   * merged.
-   *
-   * @param goOn begins it if this node leads on
+   * Holds a write during a transfer or merge; {@code goOn} resumes it if this node stays the
+   * leader.
    */
   public void hold(Runnable goOn, Consumer<ClientMessage.Reply> caller) {
     if (held.size() < MAX_HELD) {
@@ -62,13 +60,13 @@ public final class LeadershipTransfer {
     }
   }
 
-  /** This node leads no more. */
+  /** Redirects the waiting writes after the step-down. */
   void end() {
     ClientMessage.NotLeader elsewhere = new ClientMessage.NotLeader(successor, List.of());
     takeHeld().forEach(write -> write.caller().accept(elsewhere));
   }
 
-  /** This node leads on. */
+  /** Resumes the waiting writes, as this node stays the leader. */
   private void abort() {
     takeHeld().forEach(write -> write.goOn().run());
   }
@@ -80,7 +78,7 @@ public final class LeadershipTransfer {
     return waiting;
   }
 
-  /** At the end of a turn: asks the successor if it is ready, or gives up. */
+  /** Sends TimeoutNow if the successor is ready, or aborts. Called at the end of a turn. */
   void advance() {
     if (successor.isEmpty() && replica.configuration().merging().isPresent()) {
       return;

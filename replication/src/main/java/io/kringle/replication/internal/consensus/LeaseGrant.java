@@ -9,13 +9,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A voter's part in the lease of its leader (Ongaro 2014, section 6.4.1): until the time is over
- * that it was asked for, it elects no other node, itself included. {@link LeaderLease} is the
- * leader's part.
+ * A voter's side of the {@link LeaderLease} (Ongaro 2014, section 6.4.1): until the granted time
+ * ends, the voter elects no other node, including itself.
  *
- * <p>Invariant: a grant never becomes shorter, whatever else the voter hears. One that it may have
- * forgotten in a restart was no longer than {@link ReplicationConfig#MAX_LEASE}, so for that long
- * it takes itself for bound.
+ * <p>Invariant: a grant never becomes shorter. A restart may forget a grant, so the voter then
+ * considers itself bound for {@link ReplicationConfig#MAX_LEASE}.
  */
 final class LeaseGrant {
   private final World world;
@@ -23,29 +21,24 @@ final class LeaseGrant {
   private boolean given;
   private long until;
 
-  /** Latest round of the present leader with which it asked for the lease, and got it. */
+  /** The latest round in which the current leader was granted the lease. */
   private long round;
 
   LeaseGrant(World world) {
     this.world = world;
   }
 
-  /** This node has started anew, and may have granted something before. */
+  /** Assumes the longest grant, as a restart may have forgotten one. */
   void restarted() {
     extend(ReplicationConfig.MAX_LEASE.toNanos());
   }
 
-  /** Another term: its leader counts its own rounds. */
+  /** Resets the round, as each leader counts its own. */
   void termEnded() {
     round = 0;
   }
 
-  /**
-   * The leader asks for its lease.
-   *
-   * @param newRound with which it asks; that it asks again with the same changes nothing
-   * @param millis from now on; 0 if it does not ask
-   */
+  /** Grants a lease of {@code millis} from now, if positive. Repeating a round changes nothing. */
   void grant(Peer leader, long newRound, long millis) {
     if (newRound > round && millis > 0 && millis <= ReplicationConfig.MAX_LEASE.toMillis()) {
       holder = Optional.of(leader);
@@ -60,12 +53,12 @@ final class LeaseGrant {
     given = true;
   }
 
-  /** Whether the lease was granted that was asked for with this round, or with a later one. */
+  /** Whether a lease was granted in this round or a later one. */
   boolean covers(long askedRound) {
     return round > 0 && round >= askedRound;
   }
 
-  /** How long the voter has to wait before it may elect this candidate; zero if it may now. */
+  /** Returns how long the voter must wait before it may elect this candidate. */
   Duration remainingFor(Peer candidate) {
     boolean isHolder = holder.filter(each -> Configuration.same(each, candidate)).isPresent();
     return !given || isHolder

@@ -9,16 +9,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One arc's log: its tail in memory, all of it in storage.
+ * The Raft log of one arc, kept in storage, with its tail cached in memory.
  *
  * <p>Invariants: base ≤ durable ≤ stored ≤ last; every entry that is not durable is in memory;
  * memory holds the entries {@code cachedFrom} to {@code last} without a gap.
  */
 public final class Log {
-  /**
-   * How many bytes stay in memory once they are in storage; up to twice as many before older ones
-   * are let go.
-   */
+  /** The target size of the cache, which shrinks when it reaches twice this size. */
   private static final int CACHE_BYTES = 256 * 1024;
 
   private final long arc;
@@ -30,24 +27,23 @@ public final class Log {
   private long base;
   private long baseTerm;
 
-  /** Lowest and highest index that storage may hold, committed batches counted. */
+  /** The lowest and highest index that storage may hold, including committed batches. */
   private long storedFirst;
 
   private long storedLast;
 
-  /** Up to here the entries in storage are the ones in memory. */
+  /** Storage matches memory up to this index. */
   private long saved;
 
   private long durable;
   private long truncations;
   private long written;
 
-  /** An entry in memory. */
   private static final class Slot {
     private final long term;
     private final Bytes bytes;
 
-    /** Null once it is applied: few parts ask for it then, and it would outlive young garbage. */
+    /** Null once applied: it is rarely needed then, and would survive young collections. */
     private @Nullable Entry entry;
 
     Slot(Entry entry, Bytes bytes) {
@@ -57,7 +53,7 @@ public final class Log {
     }
   }
 
-  /** What a batch wrote, to be remembered until it is durable. */
+  /** Identifies the entries that a batch wrote, until the batch is durable. */
   record SavePoint(long last, long truncations) {}
 
   public Log(long arc, ArcStorage storage, Codec codec, long base, long baseTerm) {
@@ -69,7 +65,7 @@ public final class Log {
     storedLast = base;
   }
 
-  /** Reads back what storage has; everything there is durable. */
+  /** Reloads the log from storage, where everything is durable. */
   public void recover() {
     while (true) {
       List<ArcStorage.LogEntry> read = storage.log(arc, last() + 1, Long.MAX_VALUE, CACHE_BYTES);
@@ -109,7 +105,7 @@ public final class Log {
     return durable;
   }
 
-  /** The term of an entry from {@code base} to {@code last}. */
+  /** Returns the term of an entry between {@code base} and {@code last}. */
   public long termAt(long index) {
     if (index == base) {
       return baseTerm;
@@ -133,7 +129,7 @@ public final class Log {
     return (Entry) codec.decode(bytes.array());
   }
 
-  /** An entry is part of the records now. */
+  /** Releases the decoded form of an applied entry. */
   void applied(long index) {
     if (index >= cachedFrom) {
       slot(index).entry = null;
@@ -148,7 +144,6 @@ public final class Log {
     return read.get(0).entry();
   }
 
-  /** Adds an entry, and the same encoded. */
   void add(Entry entry, Bytes bytes) {
     slots.add(new Slot(entry, bytes));
     written += bytes.size();
@@ -158,7 +153,6 @@ public final class Log {
     }
   }
 
-  /** How many bytes of entries were ever added. */
   long written() {
     return written;
   }
@@ -172,10 +166,7 @@ public final class Log {
     cachedFrom += drop;
   }
 
-  /**
-   * Takes back the entries from {@code index} on, which a newer leader does not have (Raft, section
-   * 5.3).
-   */
+  /** Removes the entries from {@code index} on, which a newer leader lacks (Raft, section 5.3). */
   public void truncateFrom(long index) {
     if (index < cachedFrom) {
       slots.clear();
@@ -191,7 +182,7 @@ public final class Log {
     truncations++;
   }
 
-  /** Lets go of the entries up to {@code index}, which are applied. */
+  /** Discards the entries up to {@code index}, which must be applied. */
   public void compactTo(long index) {
     baseTerm = termAt(index);
     base = index;
@@ -203,7 +194,7 @@ public final class Log {
     }
   }
 
-  /** Begins anew after {@code index}: a snapshot takes the place of everything before. */
+  /** Restarts the log after {@code index}, for a snapshot. */
   public void reset(long index, long term) {
     slots.clear();
     cachedBytes = 0;
@@ -215,9 +206,7 @@ public final class Log {
     truncations++;
   }
 
-  /**
-   * Encoded entries from {@code first} on, at most {@code maxBytes} of them except for the first.
-   */
+  /** Returns encoded entries from {@code first} on, up to {@code maxBytes} but at least one. */
   public List<Bytes> slice(long first, int maxBytes) {
     List<Bytes> slice = new ArrayList<>();
     if (first < cachedFrom) {
@@ -240,7 +229,7 @@ public final class Log {
     return saved == last() && storedLast == last() && storedFirst > base;
   }
 
-  /** Writes what is new, and removes what is no longer there. */
+  /** Adds the new entries and the removals to a batch. */
   public void save(ArcStorage.Batch batch) {
     remove(batch, storedFirst, Math.min(base, storedLast));
     storedFirst = base + 1;
@@ -252,7 +241,6 @@ public final class Log {
     storedLast = last();
   }
 
-  /** Removes everything. */
   public void erase(ArcStorage.Batch batch) {
     remove(batch, storedFirst, storedLast);
   }
@@ -267,7 +255,7 @@ public final class Log {
     return new SavePoint(saved, truncations);
   }
 
-  /** What was written up to {@code mark} is durable; batches become so in order. */
+  /** Marks a save point as durable; batches become durable in order. */
   void durable(SavePoint mark) {
     if (mark.truncations() == truncations) {
       durable = Math.max(durable, mark.last());

@@ -21,8 +21,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * What is committed becomes part of the records, entry by entry and in the order of the log; a
- * change of members or of range takes effect here.
+ * Applies committed entries to the records, in log order. Changes of members and range take effect
+ * here.
  *
  * <p>Invariants: applied ≤ commit, and both only grow, except when a snapshot begins.
  */
@@ -34,34 +34,29 @@ public final class LogApplier {
   private final Compaction compaction;
   private final LogTrimmer trimmer;
 
-  /** What is not applied any more, up to the split that takes it away; only while that is done. */
+  /** The half whose entries are skipped up to its split; set only during that catch-up. */
   private Optional<DamagedSplitHalf> lost = Optional.empty();
 
-  /** What applied entries lead to, besides records. */
+  /** Receives the effects of applied entries. */
   public interface Listener {
-    /** The records were changed, and these entries came to this. */
     void applied(Effects effects);
 
-    /** All replicas are to be compared as of here. */
+    /** Called when all replicas must be compared as of this entry. */
     void auditBegun(Entry.Audit audit);
 
-    /** Another configuration is decided; this node is still a member. */
+    /** Called when a configuration that includes this node is applied. */
     void membersChanged(Configuration before);
 
-    /** This node is no member any more. */
+    /** Called when this node is removed from the group. */
     void removed();
 
-    /** The arc has been split, and the other half is stored under this number. */
+    /** Called after a split; the other half is stored under {@code number}. */
     void split(long number, ArcMeta half);
 
-    /** The arc ends by this entry of its log, and one of it and of the next arc begins. */
+    /** Called when the entry at {@code index} merges this arc with the next one. */
     void merged(long index, Entry.CommitMerge merge, Configuration before);
 
-    /**
-     * The log after this index is needed by members that are being filled.
-     *
-     * @param inherited what was needed as far as this node knew before
-     */
+    /** Returns the index after which members need the log, given the previous value. */
     long needed(long inherited);
   }
 
@@ -74,12 +69,10 @@ public final class LogApplier {
     this.trimmer = new LogTrimmer(replica);
   }
 
-  /** The log after this index is needed. */
   long needed() {
     return compaction.needed();
   }
 
-  /** The log after {@code index} is to be kept. */
   void keep(long index) {
     compaction.keep(index);
   }
@@ -93,7 +86,6 @@ public final class LogApplier {
     trimmer.run(members);
   }
 
-  /** Everything up to {@code index} is committed: applies it. */
   public void commitTo(long index) {
     if (index > replica.commit()) {
       replica.committed(index);
@@ -101,16 +93,12 @@ public final class LogApplier {
     }
   }
 
-  /**
-   * Applies the splits that the log of this replica contains.
-   *
-   * @param splits of this arc, all of them committed
-   */
+  /** Applies those of the arc's committed splits that the local log contains. */
   public void applyKnown(List<PastSplit> splits) {
     splits.forEach(split -> applyKnown(split.index(), split.term()));
   }
 
-  /** Applies everything up to an entry that is known to be committed, if it is in the log. */
+  /** Applies the log up to an entry that is known to be committed, if the log has it. */
   public void applyKnown(long index, long term) {
     boolean isInLog =
         !replica.isInstalling()
@@ -122,12 +110,11 @@ public final class LogApplier {
     }
   }
 
-  /** Goes on after it has stood still. */
   public void resume() {
     apply();
   }
 
-  /** Goes on without what a split is to take away. */
+  /** Resumes applying, and skips the half that a split will remove. */
   public void resumeWithout(DamagedSplitHalf half) {
     lost = Optional.of(half);
     apply();
@@ -148,7 +135,7 @@ public final class LogApplier {
         drain(effects);
       }
       if (entry instanceof Entry.CommitMerge && isValid && replica.isAlive()) {
-        // The callers that wait are told before the arc is over.
+        // Waiting callers get their replies before the arc ends.
         listener.applied(effects);
         effects = new Effects();
       }
@@ -169,7 +156,7 @@ public final class LogApplier {
     }
   }
 
-  /** What an entry does to records; whether those were sound. */
+  /** Applies an entry to the records; returns false if one is corrupt. */
   private boolean apply(long index, Entry entry, Effects effects) {
     if (lost.filter(half -> index < half.split() && half.has(entry)).isPresent()) {
       return true;
@@ -224,7 +211,7 @@ public final class LogApplier {
     return reply.isPresent();
   }
 
-  /** Stores what was applied. If that fails, the replica is over: it would apply more over less. */
+  /** Stores the applied changes. A failure stops the replica, as it would apply over a gap. */
   private void drain(Effects effects) {
     if (machine.hasChanges()) {
       ArcStorage.Batch batch = node.storage.batch();
@@ -243,11 +230,11 @@ public final class LogApplier {
   }
 
   /**
-   * What entries came to, for the leader.
+   * The results of applied entries, for the leader.
    *
-   * @param touched records
-   * @param added items of ledgers
-   * @param kept ledgers with old items that may go
+   * @param touched changed records
+   * @param added appended ledger items
+   * @param kept ledgers that may need trimming
    */
   public record Effects(
       List<Outcome> outcomes,
@@ -259,7 +246,7 @@ public final class LogApplier {
     }
   }
 
-  /** What became of a write; the items of one entry have one each, in their order. */
+  /** The reply to a write. An entry with several items has one outcome per item, in order. */
   public record Outcome(long index, ClientMessage.Reply reply) {}
 
   private void changed(long index, Entry entry) {
@@ -277,16 +264,13 @@ public final class LogApplier {
     }
   }
 
-  /** By what is committed, or will be if the newest entry is. */
+  /** Whether this node is in the applied or the newest configuration. */
   private boolean isMember() {
     return replica.configurations.applied().includes(node.self())
         || replica.configuration().includes(node.self());
   }
 
-  /**
-   * Both halves are stored in one batch: there is no moment at which two replicas overlap, or an id
-   * has none.
-   */
+  /** Stores both halves in one batch, so that replicas never overlap or leave a gap. */
   private void split(long index, Entry.Split split, Configuration before) {
     long number = PastSplit.numberOfHalf(replica.arc, index);
     boolean isLost = lost.filter(each -> each.split() == index).isPresent();

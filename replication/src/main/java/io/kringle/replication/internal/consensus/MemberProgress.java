@@ -7,51 +7,50 @@ import java.util.Deque;
 import java.util.Optional;
 
 /**
- * How far one member is, as its leader sees it.
+ * Tracks the replication progress of one member at the leader, like etcd's Progress.
  *
- * <p>Invariant: match &lt; next; while {@code probing}, at most one message with entries is under
- * way.
+ * <p>Invariant: match &lt; next; while {@code probing}, at most one message with entries is in
+ * flight.
  */
 public final class MemberProgress {
-  /** Entries that a member may be behind and still count as up to date. */
+  /** The lag, in entries, up to which a member counts as caught up. */
   private static final long SMALL_LAG = 64;
 
   static final long MIN_TIMEOUT = Duration.ofMillis(300).toNanos();
   private static final long MAX_TIMEOUT = Duration.ofSeconds(2).toNanos();
   private static final int WINDOW = 16;
 
-  /** So often, with growing pauses, that a node which has died is missed by then. */
+  /** With back-off, enough probes for the ring to detect a dead node. */
   private static final int MAX_PROBES = 4;
 
   final Peer peer;
 
-  /** Highest index that is known to be durable there. */
+  /** The highest index that is known to be durable at the member. */
   public long match;
 
-  /** Index that is sent next. */
+  /** The next index to send. */
   long next;
 
-  /** What it knows, and what it was told, to be committed. */
+  /** The commit index that the member has acknowledged, and the one that it was sent. */
   long knownCommit;
 
   long sentCommit;
 
-  /** Latest round of confirming leadership that it answered, and that it was asked. */
+  /** The latest confirmation round that the member has acknowledged, and that it was sent. */
   long ackedRound;
 
   long sentRound;
 
-  /** Latest round with which it has granted the leader's lease. */
+  /** The latest round in which the member granted the lease. */
   long leasedRound;
 
   long heardAt;
   long sentAt;
   long timeout = MIN_TIMEOUT;
 
-  /** How often it was asked for the end of its log since it was heard of. */
+  /** The number of probes since the member's last message. */
   private int probes;
 
-  /** Whether its disk takes more values. */
   public boolean hasSpace = true;
 
   /** Whether its storage rejects even values that the leader has accepted. */
@@ -60,21 +59,21 @@ public final class MemberProgress {
   /** Whether it can take part in a merge. */
   boolean mergeable;
 
-  /** The next index is a guess. */
+  /** Whether {@code next} is a guess. */
   boolean probing = true;
 
-  /** Whether it knows of item collections; taken for granted until it says that it does not. */
+  /** Whether the member supports item collections; assumed until it denies that. */
   boolean knowsCollections = true;
 
-  /** It was among the first to have what was committed last. */
+  /** Whether the member was in the majority that made the last commit. */
   boolean prompt;
 
-  /** {@link Log#written} when it had been sent everything. */
+  /** The value of {@link Log#written} when the member had last been sent everything. */
   long sentBytes;
 
   Optional<SnapshotTransfer> snapshot = Optional.empty();
 
-  /** It has got its records, but not yet the log that goes with them. */
+  /** Whether the member has installed a snapshot, but still lacks the log after it. */
   boolean catchingUp;
 
   private final Deque<Long> inFlight = new ArrayDeque<>();
@@ -90,42 +89,36 @@ public final class MemberProgress {
     return peer;
   }
 
-  /** Highest index that is known to be durable there. */
   public long match() {
     return match;
   }
 
-  /** When it said something last. */
   public long heardAt() {
     return heardAt;
   }
 
-  /** Whether its disk takes more values. */
   public boolean hasSpace() {
     return hasSpace;
   }
 
-  /** Whether it has all of a log up to {@code index}, and knows that to be committed. */
+  /** Whether the member has the log up to {@code index}, and knows that it is committed. */
   public boolean knowsCommitted(long index) {
     return match >= index && knownCommit >= index;
   }
 
-  /** Whether it can take part in a merge. */
   public boolean isMergeable() {
     return mergeable;
   }
 
-  /** Whether it gets a snapshot. */
   public boolean isInstallingSnapshot() {
     return snapshot.isPresent();
   }
 
-  /** Something is sent to it now. */
   public void sending(long now) {
     sentAt = now;
   }
 
-  /** Whether it has all of a log that ends at {@code last}, but for the last few entries. */
+  /** Whether the member lacks at most a few entries of a log that ends at {@code last}. */
   public boolean isCloseTo(long last) {
     return match > 0 && match + SMALL_LAG >= last;
   }
@@ -158,9 +151,7 @@ public final class MemberProgress {
   }
 
   /**
-   * The log after this index is needed.
-   *
-   * @param inherited what is needed by members of which nothing is known
+   * Returns the index after which the member needs the log; {@code inherited} if that is unknown.
    */
   long needed(long inherited) {
     if (snapshot.isPresent()) {
@@ -172,7 +163,7 @@ public final class MemberProgress {
     return catchingUp ? match : Long.MAX_VALUE;
   }
 
-  /** Begins again from {@code index}, one message at a time, until one is accepted. */
+  /** Resends from {@code index}, one message at a time, until one is accepted. */
   void probeFrom(long index) {
     probing = true;
     inFlight.clear();
@@ -180,9 +171,9 @@ public final class MemberProgress {
   }
 
   /**
-   * Begins again behind what it is known to have. If nothing is known, it is asked a few times how
-   * far its log goes: it may lack only a little of what the leader's has. One that may promise
-   * nothing never says, until it is offered everything.
+   * Resends from after {@code match}. Without a match, it first probes the end of the log a few
+   * times, as the member may lack little. A member that may make no promises never replies, until
+   * it is offered everything.
    */
   void probeAgain(long last) {
     boolean isAsked = match == 0 && probes < MAX_PROBES;
@@ -190,12 +181,12 @@ public final class MemberProgress {
     probeFrom(isAsked ? last + 1 : match + 1);
   }
 
-  /** It cannot be asked at present. */
+  /** Resets the probes, as the member is unreachable. */
   void absent() {
     probes = 0;
   }
 
-  /** Whatever it has said of its log is not so any more. */
+  /** Discards what the member has reported about its log. */
   void forget(long last) {
     match = 0;
     probeFrom(last + 1);
@@ -207,7 +198,7 @@ public final class MemberProgress {
     probes = 0;
   }
 
-  /** Waits longer next time; whether it has waited for as long as it ever does. */
+  /** Doubles the timeout; returns whether it has reached the maximum. */
   boolean backOff() {
     timeout = Math.min(MAX_TIMEOUT, 2 * timeout);
     return timeout == MAX_TIMEOUT;

@@ -7,13 +7,12 @@ import java.util.Map;
 import java.util.function.BiConsumer;
 
 /**
- * What other nodes say of an arc, passed on to the part of its group that has registered for the
- * kind of message. Messages arrive here only after their sender has been verified.
+ * Dispatches the messages for one arc to their handlers, by type. The sender has been verified
+ * before a message arrives here.
  */
 public final class MessageDispatcher {
   private final Map<Class<?>, BiConsumer<Peer, ReplicationMessage>> handlers = new HashMap<>();
 
-  /** Has all messages of a kind taken by this handler. */
   public <M extends ReplicationMessage> void on(Class<M> kind, BiConsumer<Peer, M> handler) {
     handlers.put(kind, (from, message) -> handler.accept(from, kind.cast(message)));
   }

@@ -5,11 +5,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The splits of an arc, to be told to members that a snapshot or their removal takes past them: see
- * {@link SkippedArc}.
+ * Remembers the splits of an arc, for members that skip them by a snapshot or a removal: see {@link
+ * SkippedArc}.
  *
- * <p>Invariant: indexes ascend; at most {@value #MAX_SPLITS} are known, and a member that was away
- * for more than that stays without the oldest.
+ * <p>Invariant: indexes ascend. Only the last {@value #MAX_SPLITS} are kept; a member that missed
+ * more does not learn the oldest.
  */
 public final class PastSplits {
   private static final int MAX_SPLITS = 64;
@@ -24,7 +24,6 @@ public final class PastSplits {
     return List.copyOf(known);
   }
 
-  /** A split has been applied, or heard of. */
   void add(PastSplit split) {
     if (known.isEmpty() || known.get(known.size() - 1).index() < split.index()) {
       known.add(split);

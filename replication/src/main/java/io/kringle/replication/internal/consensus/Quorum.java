@@ -15,10 +15,10 @@ import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 /**
- * How far the other members are, as their leader knows it.
+ * Tracks the progress of all other members at the leader, and evaluates majorities.
  *
- * <p>Invariant: there is a {@link MemberProgress} for every other member of the newest
- * configuration, and for no other node.
+ * <p>Invariant: exactly the other members of the newest configuration have a {@link
+ * MemberProgress}.
  */
 public final class Quorum {
   private final Replica replica;
@@ -30,7 +30,6 @@ public final class Quorum {
     this.node = replica.node;
   }
 
-  /** Takes over the newest configuration. */
   void followConfiguration() {
     Configuration newest = replica.configuration();
     for (MemberProgress progress : List.copyOf(others.values())) {
@@ -56,7 +55,7 @@ public final class Quorum {
         .filter(progress -> Configuration.same(progress.peer, peer));
   }
 
-  /** The highest value that a majority of the voters has reached, this node with {@code own}. */
+  /** Returns the highest value that a majority of voters has reached; this node has {@code own}. */
   long agreed(ToLongFunction<MemberProgress> value, long own) {
     Configuration configuration = replica.configuration();
     long[] values = new long[configuration.voters().size()];
@@ -68,17 +67,17 @@ public final class Quorum {
     return values[values.length - configuration.majority()];
   }
 
-  /** Whether it holds for a majority of the voters, this node included. */
+  /** Whether the condition holds for a majority of voters; it holds for this node. */
   boolean agree(Predicate<MemberProgress> condition) {
     return agreed(progress -> condition.test(progress) ? 1 : 0, 1) == 1;
   }
 
-  /** A majority has the log up to {@code index}: it is the one that gets new entries first. */
+  /** Marks the members that have {@code index} as prompt: they get new entries first. */
   void reached(long index) {
     others.values().forEach(progress -> progress.prompt = progress.match >= index);
   }
 
-  /** Whether the members that get new entries first are there, and enough. */
+  /** Whether the live prompt members are a majority. */
   boolean isPromptMajority() {
     return agree(progress -> progress.prompt && !node.isGone(progress.peer));
   }
@@ -94,7 +93,7 @@ public final class Quorum {
     return alive >= configuration.majority();
   }
 
-  /** Whether most of the voters are there and up to date, {@code one} not counted. */
+  /** Whether a majority of voters is alive and caught up without {@code one}. */
   boolean canSpare(Peer one) {
     long last = replica.log.last();
     long current =
@@ -121,16 +120,14 @@ public final class Quorum {
     return others().stream().allMatch(MemberProgress::hasSpace);
   }
 
-  /** Whether no member is known to be of a build that does not know of item collections. */
+  /** Whether no member has denied that it supports item collections. */
   public boolean knowCollections() {
     return others().stream().allMatch(progress -> progress.knowsCollections);
   }
 
   /**
-   * The log after this index is needed by members that are being filled, or are away and expected
-   * back; by the latter all that is there, if it is not known how far they are.
-   *
-   * @param inherited what was needed as far as this node knew before
+   * Returns the index after which members that are catching up, or absent, need the log. An absent
+   * member with unknown progress needs all of it. {@code inherited} is the previous value.
    */
   long needed(long inherited) {
     long oldest = Long.MAX_VALUE;
@@ -144,7 +141,6 @@ public final class Quorum {
     return oldest;
   }
 
-  /** Nothing more is sent to them. */
   void end() {
     others.values().forEach(MemberProgress::endSnapshot);
   }

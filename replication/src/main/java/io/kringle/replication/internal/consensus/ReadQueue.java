@@ -6,13 +6,13 @@ import java.util.Deque;
 import java.util.function.Consumer;
 
 /**
- * Reads that wait for proof that no newer leader has taken over since they came (Ongaro 2014,
- * section 6.4). One round of messages serves all that came in a turn; rounds overlap.
+ * Queues reads until a majority has confirmed the leader (ReadIndex; Ongaro 2014, section 6.4). One
+ * round of messages serves all reads of a turn; rounds overlap.
  *
  * <p>Invariant: rounds and indexes ascend along the queue.
  */
 public final class ReadQueue {
-  /** More reads than this are turned away. */
+  /** Further reads are rejected. */
   private static final int MAX_WAITING = 16_384;
 
   private final Deque<Waiting> waiting = new ArrayDeque<>();
@@ -22,17 +22,12 @@ public final class ReadQueue {
   private record Waiting(
       long round, long index, Read request, Consumer<ClientMessage.Reply> done) {}
 
-  /** What is asked of the records. */
+  /** A read that replies from the applied state, now or later. */
   public interface Read {
-    /** Answers it from what is applied, now or later. */
     void answer(Consumer<ClientMessage.Reply> done);
   }
 
-  /**
-   * Adds a read.
-   *
-   * @param index what must be applied before it is answered: everything committed by now
-   */
+  /** Adds a read, which also waits until {@code index}, the current commit index, is applied. */
   public void add(Read request, long index, Consumer<ClientMessage.Reply> done) {
     if (waiting.size() >= MAX_WAITING) {
       done.accept(new ClientMessage.Busy());
@@ -41,13 +36,13 @@ public final class ReadQueue {
     waiting.add(new Waiting(wantRound(), index, request, done));
   }
 
-  /** Has a round begin at the end of this turn; its number. */
+  /** Requests a round at the end of this turn; returns its number. */
   long wantRound() {
     wanted = true;
     return round + 1;
   }
 
-  /** Begins a round if one was wanted since the last; whether it did. */
+  /** Starts a round if one was requested; returns whether it did. */
   boolean startRound() {
     boolean begins = wanted;
     wanted = false;
@@ -67,7 +62,7 @@ public final class ReadQueue {
     return waiting.size();
   }
 
-  /** A majority has confirmed {@code confirmed}, and the records are as of {@code applied}. */
+  /** Serves the reads up to the confirmed round and the applied index. */
   void serve(long confirmed, long applied) {
     while (!waiting.isEmpty()
         && waiting.peekFirst().round() <= confirmed
@@ -77,7 +72,7 @@ public final class ReadQueue {
     }
   }
 
-  /** Leadership is over: they are asked elsewhere. */
+  /** Redirects all reads after a step-down. */
   public void end() {
     while (!waiting.isEmpty()) {
       waiting.removeFirst().done().accept(ClientMessage.NotLeader.UNKNOWN);

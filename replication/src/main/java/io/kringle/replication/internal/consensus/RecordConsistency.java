@@ -1,36 +1,36 @@
 package io.kringle.replication.internal.consensus;
 
 /**
- * Whether the records of a replica are of one moment. After a restart, a snapshot or a repair they
- * may contain entries that are yet to be applied, and lack tombstones that a later entry collected;
- * while the log is applied over them, some are as they never were. All is well once everything is
- * applied that was committed when that began.
+ * Tracks whether a replica's records form a consistent state. After a restart, snapshot or repair
+ * they may reflect entries that are not applied yet, and lack tombstones that a later entry
+ * collected. While the log is replayed, some records have states that never existed. They are
+ * consistent once everything that was committed at the start is applied.
  *
- * <p>A leader that has committed an entry of its own term has committed all that ever was (Ongaro,
- * Ousterhout 2014, section 8). So what it says to be committed is far enough.
+ * <p>A leader that has committed an entry of its own term has committed all earlier ones (Ongaro,
+ * Ousterhout 2014, section 8), so its commit index suffices.
  */
 public final class RecordConsistency {
   private static final long UNKNOWN = Long.MAX_VALUE;
 
   private final Replica replica;
 
-  /** With everything up to here applied, the records are of one moment. */
+  /** The records are consistent once this index is applied. */
   private long from = UNKNOWN;
 
-  /** Whatever is in the log may have been applied before. */
+  /** Any entry in the log may have been applied before. */
   private long atLeast;
 
   public RecordConsistency(Replica replica) {
     this.replica = replica;
   }
 
-  /** The records are of several moments as of now. */
+  /** Marks the records as inconsistent. */
   public void lost() {
     from = UNKNOWN;
     atLeast = replica.log.last();
   }
 
-  /** The leader of this term says that everything up to {@code index} is committed. */
+  /** Records the commit index of the current leader. */
   void committed(long index) {
     Log log = replica.log;
     boolean isInLog = index >= log.base() && index <= log.last();

@@ -23,12 +23,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What this node has of one arc, and what it knows of its group: the state of a Raft server
- * (Ongaro, Ousterhout 2014, figure 2) and its records. It decides nothing: the parts of the group
- * decide, and change it.
+ * Holds the state of one Raft server (Ongaro, Ousterhout 2014, figure 2) and its records. It makes
+ * no decisions; the other parts of the group change it.
  *
- * <p>Invariants: the term never falls; one vote in a term; applied ≤ commit ≤ last, and the first
- * two only grow, except when a snapshot begins; what is committed is never taken back.
+ * <p>Invariants: the term never decreases; one vote per term; applied ≤ commit ≤ last, and the
+ * first two only grow, except when a snapshot begins; a committed entry is never truncated.
  */
 public final class Replica implements Journal.Writer {
   public final ReplicationContext node;
@@ -53,18 +52,17 @@ public final class Replica implements Journal.Writer {
   private boolean alive = true;
   private boolean broken;
 
-  /** Has to act when something happens to the storage of a replica. */
+  /** Receives the storage events of a replica. */
   public interface Owner {
-    /** Something became durable. */
     void saved();
 
-    /** All that was decided in this turn is on its way to the disk. */
+    /** Called when this turn's changes have been submitted to the disk. */
     void turnEnded();
 
-    /** The disk has failed: this replica says nothing any more. */
+    /** Called when the disk has failed; the replica stays silent from then on. */
     void failed();
 
-    /** The records of a part of the arc are not what was written. */
+    /** Called when records in a part of the arc are corrupt. */
     void damaged(Arc part);
   }
 
@@ -86,7 +84,6 @@ public final class Replica implements Journal.Writer {
     this.cursor = meta.cursor();
   }
 
-  /** Reads the log back after a restart. */
   public void recover() {
     log.recover();
     for (long index = applied + 1; index <= log.last(); index++) {
@@ -112,9 +109,7 @@ public final class Replica implements Journal.Writer {
         clock.checkpoint());
   }
 
-  /**
-   * Where operations belong: as applied, so that every replica draws the line at the same entry.
-   */
+  /** Returns the applied range, so that all replicas switch ranges at the same entry. */
   public Arc range() {
     return configurations.applied().arc();
   }
@@ -137,7 +132,7 @@ public final class Replica implements Journal.Writer {
     return vote;
   }
 
-  /** The leader of this term, as far as it is known; maybe this node. */
+  /** Returns the leader of this term, if known; possibly this node. */
   public Optional<Peer> leader() {
     return leader;
   }
@@ -146,12 +141,11 @@ public final class Replica implements Journal.Writer {
     return leader.filter(node::isSelf).isPresent();
   }
 
-  /** Follows this leader as of now, or none; this node, once it is elected. */
+  /** Sets the leader, which is this node once it is elected. */
   public void follow(Optional<Peer> newLeader) {
     leader = newLeader;
   }
 
-  /** Goes on to a later term, in which this node has not voted. */
   public void enterTerm(long newTerm) {
     term = newTerm;
     vote = Optional.empty();
@@ -163,7 +157,7 @@ public final class Replica implements Journal.Writer {
     metaChanged();
   }
 
-  /** It is this late for the leader. */
+  /** Adopts the leader's time. */
   public void followTime(long time) {
     if (clock.follow(term, time)) {
       metaChanged();
@@ -205,21 +199,16 @@ public final class Replica implements Journal.Writer {
     return applied;
   }
 
-  /** Everything up to {@code index} is committed. */
   void committed(long index) {
     commit = index;
   }
 
-  /** The records contain everything up to {@code index}. */
   public void applied(long index) {
     applied = index;
     log.applied(index);
   }
 
-  /**
-   * Whether the arc is known to have gone on in a term after this one, without having been merged
-   * before.
-   */
+  /** Whether the arc has committed an entry of a later term, without a merge before it. */
   public boolean hasOutlived(long older) {
     boolean isMerged = false;
     for (long index = applied + 1; index <= commit; index++) {
@@ -229,9 +218,9 @@ public final class Replica implements Journal.Writer {
   }
 
   /**
-   * The index up to which callers may be told that they know the arc. One that waits to be merged
-   * goes on by elections alone, and the whole begins behind its {@link Entry.PrepareMerge}: what
-   * comes after that comes again.
+   * Returns the index that callers may be given as their knowledge of the arc. An arc that waits
+   * for a merge advances only by elections, and the merged arc starts after its {@link
+   * Entry.PrepareMerge}, so later indexes are reused.
    */
   public long known() {
     return configuration().merging().isPresent()
@@ -241,7 +230,7 @@ public final class Replica implements Journal.Writer {
 
   // The records.
 
-  /** What is stored under a key, as far as it is applied; empty if it is damaged. */
+  /** Returns the applied state of a key; empty if it is corrupt. */
   public Optional<StoredState> read(Id id, String key) {
     return machine.read(id, key);
   }
@@ -251,7 +240,7 @@ public final class Replica implements Journal.Writer {
     return machine.readAhead(id, key);
   }
 
-  /** This node proposes no more writes. */
+  /** Drops the read-ahead, as this node stops proposing writes. */
   public void forgetReadAhead() {
     machine.forgetReadAhead();
   }
@@ -260,17 +249,17 @@ public final class Replica implements Journal.Writer {
     return machine.watermark();
   }
 
-  /** Whether the records are yet to come from another member. */
+  /** Whether the replica is waiting for the rest of a snapshot. */
   public boolean isInstalling() {
     return installing;
   }
 
-  /** While installing, the key of the last record that is there; empty if none is. */
+  /** Returns the key of the last installed record; empty if there is none yet. */
   public Optional<String> cursor() {
     return cursor;
   }
 
-  /** A snapshot takes the place of everything: its records are yet to come. */
+  /** Replaces all state with the header of a snapshot, whose records follow. */
   public void reset(SnapshotMessage.InstallSnapshot offer) {
     installing = true;
     cursor = Optional.empty();
@@ -282,18 +271,16 @@ public final class Replica implements Journal.Writer {
     machine.reset(offer.watermark());
   }
 
-  /** The records of the snapshot are there up to this key. */
   public void installedTo(String key) {
     cursor = Optional.of(key);
   }
 
-  /** All records of the snapshot are there. */
   public void installed() {
     installing = false;
     cursor = Optional.empty();
   }
 
-  /** Whether some of the records are not to be trusted, so that nothing is applied. */
+  /** Whether corrupt records are being repaired; nothing is applied meanwhile. */
   public boolean isRepairing() {
     return repairing;
   }
@@ -302,35 +289,32 @@ public final class Replica implements Journal.Writer {
     repairing = isInFlight;
   }
 
-  /** The records of a part of the arc are not what was written. */
+  /** Reports corrupt records in a part of the arc. */
   public void damaged(Arc part) {
     owner.damaged(part);
   }
 
-  /** What is stored under an id is not what was written. */
   public void damaged(Id id) {
     damaged(new Arc(id, id.next()));
   }
 
   // Storage.
 
-  /** Whether it is still this node's, on a disk that works. */
+  /** Whether the replica is neither removed nor broken. */
   @Override
   public boolean isAlive() {
     return alive && !broken;
   }
 
-  /** Whether its disk has failed: it says nothing any more. */
+  /** Whether its disk has failed, so that it stays silent. */
   public boolean isBroken() {
     return broken;
   }
 
-  /** Whether this node has given it up. */
   public boolean isRetired() {
     return !alive;
   }
 
-  /** This node gives the replica up. */
   public void retire() {
     alive = false;
   }
@@ -340,15 +324,12 @@ public final class Replica implements Journal.Writer {
     touch();
   }
 
-  /** Has the turn end with a look at this replica. */
+  /** Schedules this replica for the end of the turn. */
   public void touch() {
     node.journal.touch(this);
   }
 
-  /**
-   * Runs {@code action} once all that was decided so far is durable, unless the replica is gone by
-   * then.
-   */
+  /** Runs {@code action} once all changes so far are durable, unless the replica ends first. */
   public void whenSaved(Runnable action) {
     whenSaved.add(action);
     touch();
@@ -372,7 +353,7 @@ public final class Replica implements Journal.Writer {
     return result -> saved(mark, actions, result);
   }
 
-  /** Writes a batch together with whatever this replica has to write. */
+  /** Commits a batch together with this replica's pending changes. */
   public void write(ArcStorage.Batch batch) {
     metaChanged = true;
     node.storage.commit(batch, save(batch));
@@ -387,7 +368,7 @@ public final class Replica implements Journal.Writer {
     }
   }
 
-  /** Once its disk has failed a replica keeps silent, as it might forget what it says. */
+  /** Stops the replica after a disk failure, as it might forget any further promise. */
   public void checked(Result<Void> result) {
     if (result instanceof Result.Failed<Void> failed && !broken) {
       broken = true;
@@ -401,7 +382,7 @@ public final class Replica implements Journal.Writer {
     owner.turnEnded();
   }
 
-  /** An event of this arc. */
+  /** Creates an event that names this arc. */
   public Event event(String name) {
     return Event.of(name).with("arc", "%016x".formatted(arc));
   }

@@ -8,14 +8,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
-/**
- * Brings the other members' logs to the leader's: several messages on the way to each, as long as
- * they fit.
- */
+/** Sends the leader's log to the other members, with a window of pipelined messages each. */
 final class Replicator {
   private static final int BATCH_BYTES = 256 * 1024;
 
-  /** So many entries, or bytes of them, wait at the most for {@link #mayWait}. */
+  /** The maximum number of entries, and bytes, that {@link #mayWait} holds back. */
   static final int MAX_HELD = 32;
 
   private static final int MAX_HELD_BYTES = 64 * 1024;
@@ -27,11 +24,6 @@ final class Replicator {
   private final LeaderLease lease;
   private final Function<MemberProgress, SnapshotTransfer> transfers;
 
-  /**
-   * Sends nothing yet.
-   *
-   * @param transfers made for members that are behind the log
-   */
   Replicator(
       Replica replica,
       LogApplier applier,
@@ -47,9 +39,9 @@ final class Replicator {
   }
 
   /**
-   * Whether a member may get new entries a little later, when a majority gets them now. So the last
-   * copy comes in a few large messages. Not while a configuration is undecided: a merge ends the
-   * arc once a majority has it, and a member that lacks it would be filled anew.
+   * Whether a member may get new entries slightly later than the majority, in fewer and larger
+   * messages. Not while a configuration is uncommitted: a merge ends the arc once a majority has
+   * it, and a member without it would need a snapshot.
    */
   boolean mayWait(MemberProgress progress) {
     return !progress.prompt
@@ -62,7 +54,7 @@ final class Replicator {
         && replica.configuration().votes(progress.peer);
   }
 
-  /** Sends what there is room for. */
+  /** Sends as many entries as the window allows. */
   void sendEntries(MemberProgress progress) {
     if (progress.snapshot.filter(SnapshotTransfer::isOutdated).isPresent()) {
       progress.endSnapshot();
@@ -100,24 +92,21 @@ final class Replicator {
     return replica.configurations.lastFor(progress.peer, replica.commit(), replica.log.last());
   }
 
-  /** Whether its disk has room for the next entry, as far as that is in the log. */
+  /** Whether the member has space for the next entry, if the log still has that entry. */
   private boolean acceptsNext(MemberProgress progress) {
     return !progress.exhausted
         || progress.next <= replica.log.base()
         || !replica.log.entry(progress.next).hasValue();
   }
 
-  /** Sends no entries, but what is committed and the present round. */
+  /** Sends only the commit index and the current round. */
   void sendEmpty(MemberProgress progress) {
     if (progress.next > replica.log.base()) {
       send(progress, List.of());
     }
   }
 
-  /**
-   * Shows a member that receives a snapshot that its leader lives. The answer shows that the member
-   * does.
-   */
+  /** Exchanges a sign of life with a member that is receiving a snapshot. */
   private void sendKeepAlive(MemberProgress progress) {
     send(progress, replica.log.last(), List.of());
   }
@@ -172,8 +161,8 @@ final class Replicator {
   }
 
   /**
-   * Only once the records are as of a configuration that names the receiver. A change that is under
-   * way has to be waited for only if it takes the receiver in; any other may itself wait for it.
+   * Starts a snapshot once the applied configuration includes the receiver. It waits only for the
+   * change that adds the receiver; any other change may itself wait for the snapshot.
    */
   private void beginSnapshot(MemberProgress progress) {
     if (progress.snapshot.isEmpty()
@@ -207,7 +196,7 @@ final class Replicator {
         || progress.snapshot.filter(SnapshotTransfer::isOverdue).isPresent();
   }
 
-  /** Sends again what was not answered in time, ever more seldom. */
+  /** Retransmits after a timeout, with exponential back-off. */
   void retry(MemberProgress progress) {
     if (!isOutstanding(progress) || !isOverdue(progress) || node.isAway(progress.peer)) {
       return;
@@ -229,7 +218,7 @@ final class Replicator {
     probe(progress);
   }
 
-  /** Asks a member how far it is, by the next entries if it is known to take them. */
+  /** Probes a member's log, with the next entries if the member is known to accept them. */
   void probe(MemberProgress progress) {
     if (node.isGone(progress.peer)) {
       progress.absent();

@@ -3,24 +3,17 @@ package io.kringle.replication.internal.consensus;
 import io.kringle.ring.Peer;
 import java.util.Optional;
 
-/** How the parts of a Raft server change its role (Ongaro, Ousterhout 2014, figure 4). */
+/** The role transitions of a Raft server (Ongaro, Ousterhout 2014, figure 4). */
 public interface RoleTransitions {
-  /**
-   * Goes on as a follower in {@code term}, which is not lower than the present one (section 5.1).
-   */
+  /** Becomes a follower in {@code term}, which is at least the current one (section 5.1). */
   void follow(long term, Optional<Peer> leader);
 
-  /** Begins a term of its own, by voting for itself. */
+  /** Starts a new term, and votes for itself. */
   void beginTerm();
 
-  /**
-   * Leads, once it is elected.
-   *
-   * @param rollsBack whether only the voters of before a change have elected it: see {@link
-   *     ChangeRollback}
-   */
+  /** Becomes the leader; for a {@link ChangeRollback} if only the previous voters elected it. */
   void lead(boolean rollsBack);
 
-  /** Shows a member that its leader lives, if that is this node. */
+  /** Sends a heartbeat to a member, if this node leads. */
   void sendHeartbeat(Peer member);
 }

@@ -10,33 +10,27 @@ import io.kringle.ring.Bytes;
 import java.util.List;
 
 /**
- * An arc that has ids of a replica by a split or a merge that the replica never applies, since a
- * snapshot or its end takes it past.
+ * An arc created by a split or merge that a replica never applies, because a snapshot or its
+ * removal skips the entry.
  *
- * <p>A member of the arc that was split is a member of both halves, and its word may be needed in
- * either. If it has the split in its log, all before that is as it was decided (Raft's log
- * matching), and it applies the split after all: see {@link LogApplier#applyKnown}. If not, it
- * makes the other half without records, to be filled: it has promised nothing there yet, for the
- * split is what would have taken it in. The same is true of merges.
+ * <p>A member of a split arc is a member of both halves, and either half may need its vote. If its
+ * log has the split, all earlier entries match (Raft's log matching), and it applies the split
+ * after all ({@link LogApplier#applyKnown}). Otherwise it creates the other half empty, to receive
+ * a snapshot. That is safe: it has made no promise there, as only the split would have added it.
+ * The same holds for merges.
  *
- * @param arc its number
- * @param meta of a replica that is to be filled
+ * @param arc the arc's number
+ * @param meta the metadata of the new replica
  */
 public record SkippedArc(long arc, ArcMeta meta) {
-  /**
-   * The halves that a replica has not come to, and that this node is a member of.
-   *
-   * @param splits of its arc, all of them committed
-   */
+  /** Returns those skipped halves of these committed splits that include this node. */
   public static List<SkippedArc> of(Replica replica, List<PastSplit> splits) {
     return halves(replica, splits).stream().filter(half -> half.isOf(replica.node)).toList();
   }
 
   /**
-   * The halves that a replica has not come to: those within its range, for a replica that was begun
-   * after a split has never covered the other half.
-   *
-   * @param splits of its arc, all of them committed
+   * Returns the skipped halves of these committed splits within the replica's range. A replica that
+   * was created after a split has never covered the other half.
    */
   public static List<SkippedArc> halves(Replica replica, List<PastSplit> splits) {
     return splits.stream()
@@ -50,12 +44,11 @@ public record SkippedArc(long arc, ArcMeta meta) {
         .toList();
   }
 
-  /** The ids that it has. */
   public Arc range() {
     return meta.configuration().arc();
   }
 
-  /** Whether this node is a member of it, and has not been removed since. */
+  /** Whether this node is a member, and has not been removed since. */
   public boolean isOf(ReplicationContext node) {
     Configuration members = meta.configuration();
     return members.includes(node.self())
@@ -67,17 +60,17 @@ public record SkippedArc(long arc, ArcMeta meta) {
     return range.covers(half) && range.canSplit(half.from());
   }
 
-  /** Stores it by the batch that takes away, or narrows, the replica that has missed it. */
+  /** Adds the metadata to the batch that removes or narrows the lagging replica. */
   public void store(ReplicationContext node, ArcStorage.Batch batch) {
     batch.putMeta(arc, Bytes.of(node.codec.encode(meta)));
   }
 
-  /** Begins it, once that batch is committed. */
+  /** Starts the replica, after that batch is committed. */
   public void begin(ReplicationContext node) {
     begin(node, false);
   }
 
-  /** The same; this node may stand for election at once. */
+  /** Starts the replica, which may campaign immediately. */
   public void begin(ReplicationContext node, boolean campaigns) {
     node.replicas.begin(arc, meta, campaigns);
   }

@@ -2,43 +2,30 @@ package io.kringle.replication.internal.consensus;
 
 import io.kringle.replication.messages.SnapshotMessage;
 
-/** An arc's records on their way to one member, as its leader sees it. */
+/** A snapshot transfer to one member, as the leader sees it. */
 public interface SnapshotTransfer {
-  /** Asks for a turn. */
   void begin();
 
-  /** Asks for a turn to send again what may have been lost. */
+  /** Schedules a retransmission. */
   void repeat();
 
-  /** Gives up, or has done. */
+  /** Ends the transfer, complete or not. */
   void end();
 
-  /** Whether something was sent that is not answered, so that it may have been lost. */
+  /** Whether a sent message is unacknowledged. */
   boolean isAwaiting();
 
-  /**
-   * Whether it certainly was: nothing has been said to it for long, whatever the receiver has said
-   * meanwhile to other messages.
-   */
+  /** Whether that message must be lost, whatever the receiver has replied to other messages. */
   boolean isOverdue();
 
-  /**
-   * Whether a split has moved the border meanwhile, so that the transfer is of an arc that is no
-   * more; or the log was cut.
-   */
+  /** Whether a split or a log compaction has invalidated the transfer. */
   boolean isOutdated();
 
   /**
-   * The log after this index is needed.
-   *
-   * @param inherited what may be needed by a transfer that was begun by another leader
+   * Returns the index after which the log is needed; {@code inherited} is from an earlier leader.
    */
   long needed(long inherited);
 
-  /**
-   * The receiver says where it stands.
-   *
-   * @return whether it has all that the transfer is to bring
-   */
+  /** Handles the receiver's status; returns whether the transfer is complete. */
   boolean onStatus(SnapshotMessage.SnapshotStatus reply);
 }

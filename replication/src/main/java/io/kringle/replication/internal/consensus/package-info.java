@@ -1,6 +1,6 @@
 /**
- * Consensus on the log of one arc, after Raft: elections, leader and followers, replication of
- * entries, changes of members, splits, and the application of what is committed.
+ * Raft consensus on the log of one arc: elections, log replication, membership changes, splits, and
+ * applying committed entries.
  */
 @NullMarked
 package io.kringle.replication.internal.consensus;

@@ -8,7 +8,7 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What the members of one group say to each other about those that go away for a while. */
+/** Exchanges notices of temporary absence between the members of one group. */
 public final class AbsenceNotices {
   private final RaftGroup group;
   private final ReplicationContext node;
@@ -18,15 +18,11 @@ public final class AbsenceNotices {
     this.node = group.replica.node;
   }
 
-  /** Takes what members say of that. */
   void listen(MessageDispatcher inbox) {
     inbox.on(MemberMessage.Away.class, this::onAway);
   }
 
-  /**
-   * A member says that it goes, or is back; or passes on what it knows of another one, which counts
-   * only where nothing is known.
-   */
+  /** Handles a member's own notice, or a forwarded one, which counts only if none is known. */
   private void onAway(Peer from, MemberMessage.Away away) {
     Peer member = away.member();
     Configuration now = group.replica.configuration();
@@ -45,7 +41,7 @@ public final class AbsenceNotices {
     }
   }
 
-  /** This node is here, whatever another one has heard. */
+  /** Corrects a peer that believes this node to be absent. */
   private void denyTo(Peer from) {
     if (!node.absences.contains(node.self())) {
       send(from, node.self(), Duration.ZERO);
@@ -73,7 +69,7 @@ public final class AbsenceNotices {
                         lead.canSpare(member))));
   }
 
-  /** Any other message: a member that gave its word long ago is back. */
+  /** Treats any other message, long after a notice, as a return. */
   void heardFrom(Peer member) {
     long since = node.world.now() - node.config.stop().within().toNanos();
     if (!node.absences.isEmpty() && node.absences.isAnnouncedBefore(member, since)) {
@@ -81,7 +77,7 @@ public final class AbsenceNotices {
     }
   }
 
-  /** Tells every member that this node goes away for so long; zero: that it is back. */
+  /** Announces an absence of this length to all members; zero announces the return. */
   public void announce(Duration duration) {
     for (Peer member : group.replica.configuration().members()) {
       if (!node.isSelf(member)) {
@@ -90,7 +86,7 @@ public final class AbsenceNotices {
     }
   }
 
-  /** A new leader may not have heard of the members that are away. */
+  /** Forwards the known absences to a new leader, which may have missed them. */
   void informLeader(Peer leader) {
     if (node.absences.isEmpty()) {
       return;

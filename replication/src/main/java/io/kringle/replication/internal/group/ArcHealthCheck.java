@@ -14,9 +14,9 @@ import io.kringle.ring.Peer;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Looks how a group is, from where this node stands in it. */
+/** Computes the health and status of a replica group, from this node's point of view. */
 public final class ArcHealthCheck {
-  /** With fewer entries to go a member is as good as up to date. */
+  /** A smaller lag, in entries, is not reported. */
   private static final long NOTABLE_LAG = 1_000;
 
   private final RaftGroup group;
@@ -31,7 +31,6 @@ public final class ArcHealthCheck {
     this.now = group.replica.configuration();
   }
 
-  /** Returns the health of a group. */
   public static ArcHealth of(RaftGroup group) {
     ArcHealthCheck check = new ArcHealthCheck(group);
     check.checkLocalReplica();
@@ -40,7 +39,7 @@ public final class ArcHealthCheck {
     return check.verdict();
   }
 
-  /** How far each member is behind; empty at any node but the leader. */
+  /** Returns the lag of each member; empty except at the leader. */
   static List<ArcStatus.Lag> lags(RaftGroup group) {
     List<ArcStatus.Lag> lags = new ArrayList<>();
     for (Peer peer : group.replica.configuration().members()) {
@@ -55,7 +54,6 @@ public final class ArcHealthCheck {
     return lags;
   }
 
-  /** All that this node tells of an arc. */
   public static ArcStatus status(RaftGroup group) {
     Replica replica = group.replica;
     Configuration newest = replica.configuration();

@@ -10,14 +10,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Since when an arc has had no settled leader with a majority, as far as this node's replica can
- * tell. An idle arc has no heartbeats; what is known comes from the ring ({@link MemberLiveness}),
- * and for a leader or voter that the ring does not look after, from asking now and then.
+ * Tracks how long an arc has had no established leader with a majority. An idle arc has no
+ * heartbeats, so this relies on the ring ({@link MemberLiveness}), and periodically probes the
+ * members that the ring does not monitor.
  *
  * <p>It only observes: nothing in the protocol depends on it.
  */
 public final class Availability {
-  /** How long a member that is no leaf may be silent; it is asked a few times meanwhile. */
+  /** How long a member outside the leaf set may ignore probes. */
   private static final Duration SILENCE = Duration.ofSeconds(15);
 
   private static final Duration PROBE_INTERVAL = Duration.ofSeconds(5);
@@ -28,7 +28,6 @@ public final class Availability {
   private long since;
   private long probedAt;
 
-  /** Whether an operator was told that the arc is not served. */
   private boolean reported;
 
   Availability(RaftGroup group) {
@@ -38,7 +37,6 @@ public final class Availability {
     this.probedAt = since;
   }
 
-  /** Looks again. */
   public void check() {
     boolean served = isServed();
     if (!served && !unavailable) {
@@ -74,7 +72,7 @@ public final class Availability {
     return duration().toSeconds() + "s";
   }
 
-  /** Asks those that nothing else would show to be dead. */
+  /** Probes the members whose failure nothing else would reveal. */
   public void probe() {
     if (node.world.now() - probedAt < PROBE_INTERVAL.toNanos()) {
       return;
@@ -96,7 +94,7 @@ public final class Availability {
     }
   }
 
-  /** What there is to report; nothing of a replica that is broken, for it knows nothing. */
+  /** Returns the outage, if any. A broken replica reports none, as it knows nothing. */
   public Optional<UnavailableArc> report() {
     check();
     if (!unavailable || group.replica.isBroken()) {
@@ -110,14 +108,13 @@ public final class Availability {
         new UnavailableArc(group.replica.arc, group.replica.range(), duration(), members));
   }
 
-  /** Whether a leader with a majority serves the arc. */
   boolean isServed() {
     return isLed() && countReachable() >= group.replica.configuration().majority();
   }
 
   /**
-   * Whether there is a leader, which has committed an entry of its own term: before that it serves
-   * nothing. A replica that is being filled has no entries that could show it.
+   * Whether a leader has committed an entry of its own term, and so can serve. A replica that is
+   * installing a snapshot has no entries that could show that.
    */
   boolean isLed() {
     Optional<Leadership> lead = group.leadership();
@@ -129,19 +126,19 @@ public final class Availability {
             || group.replica.log.termAt(group.replica.commit()) == group.replica.term());
   }
 
-  /** How many voters are there, and may vote. */
+  /** Counts the voters that are reachable and may vote. */
   long countReachable() {
     return group.replica.configuration().voters().stream()
         .filter(voter -> isReachable(voter) && !isBarred(voter))
         .count();
   }
 
-  /** Whether a voter may not vote, because its disk has lost something. */
+  /** Whether a voter may not vote, because its disk has lost writes. */
   boolean isBarred(Peer voter) {
     return node.doubtedMembers.isBarred(voter, group.replica.configuration());
   }
 
-  /** Whether a member is there; of one that the ring does not watch its leader knows best. */
+  /** Whether a member is reachable. If the ring does not monitor it, the leader knows best. */
   boolean isReachable(Peer member) {
     if (node.liveness.isWatched(member)) {
       return true;

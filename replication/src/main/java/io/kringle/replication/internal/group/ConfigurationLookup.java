@@ -19,24 +19,24 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Looks up the members of an arc, after a message from a node that is no known member. An answer
- * counts if it is confirmed, either
+ * Looks up the members of an arc, after a message from an apparent non-member. A reply counts if it
+ * is confirmed
  *
  * <ul>
- *   <li>by a majority of the voters that it names, one of which this node has known before; or
- *   <li>by the arc's owner, found by routing. An owner without a replica has come lately, and this
- *       node cannot answer itself; then the nearest node by the ring speaks that has one; or
- *   <li>by a majority of the voters that it names alone, this node among them if it has a replica,
- *       where each of those that are known and of the nodes near the arc has answered that it has
- *       none (they were replaced, or have lost their disks), or one that is as late as this node's.
- *       Silence is no such answer.
+ *   <li>by a majority of the voters that it names, including one that this node already knew; or
+ *   <li>by the arc's owner, found by routing. If the owner has no replica yet, or is this node, the
+ *       nearest node with a replica answers instead; or
+ *   <li>by a majority of the voters that it names alone, counting this node if it has a replica,
+ *       provided that every known voter and every node near the arc has replied that it has no
+ *       replica (it was replaced, or lost its disk) or an equally stale one. Silence is not such a
+ *       reply.
  * </ul>
  *
- * Every node is asked by a message that is routed to its id. So only nodes of the ring answer, and
- * no address is dialled because a message has named it.
+ * Each request is routed to the node's id. So only nodes of the ring reply, and no address is
+ * dialled merely because a message named it.
  *
- * <p>Invariant: at most {@value #MAX_QUERIED} nodes are asked, each once; it ends once, when a
- * useful answer is confirmed, or no answer is outstanding.
+ * <p>Invariant: at most {@value #MAX_QUERIED} nodes are queried, each once. The lookup ends once,
+ * when a useful reply is confirmed or none is outstanding.
  */
 final class ConfigurationLookup {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -51,50 +51,39 @@ final class ConfigurationLookup {
   private final Map<Id, ConfigurationReport> reports = new LinkedHashMap<>();
   private final Set<Id> silent = new LinkedHashSet<>();
 
-  /** The leaders that were named by nodes which could say no more, by the id of the node. */
+  /** The leader that each node without a report has named. */
   private final Map<Id, Peer> leaders = new LinkedHashMap<>();
 
-  /** The nodes that this node knew before, but for itself. */
+  /** The other members that this node already knew. */
   private List<Id> known = List.of();
 
-  /**
-   * The nodes that may answer for the arc's owner, the nearest first: the first one with a replica
-   * does.
-   */
+  /** The nodes that may answer for the owner, nearest first; the first with a replica counts. */
   private List<Id> authorities = List.of();
 
   private boolean over;
 
-  /** What is asked, and what for. */
+  /** Defines the subject of a lookup, and which reports it accepts. */
   interface Checks {
     long arc();
 
-    /** Where it begins. */
+    /** Returns the first id of the arc. */
     Id from();
 
-    /** Whether a report is of the arc that is asked about. */
     boolean isAbout(ConfigurationReport report);
 
-    /** Whether this node has known a voter before it got the message that it asks about. */
+    /** Whether this node knew the voter before the message that caused the lookup. */
     boolean knows(Peer voter);
 
-    /** Whether this node has a replica of the arc, so that it may be one of the voters itself. */
+    /** Whether this node has a replica, and so may count as a voter. */
     boolean isKeptHere();
 
-    /**
-     * Whether a node cannot know any better than this one, so that it does not speak for others.
-     */
+    /** Whether the reporter knows no more than this node, and so cannot speak for others. */
     boolean isEquallyStale(ConfigurationReport report);
 
-    /** Whether a report, once confirmed, is what the lookup is made for. */
+    /** Whether a report, once confirmed, ends the lookup. */
     boolean isUseful(ConfigurationReport report);
   }
 
-  /**
-   * A lookup that has not begun.
-   *
-   * @param done called once: the useful account that was confirmed, if there is one
-   */
   ConfigurationLookup(
       ReplicationContext node, Checks checks, Consumer<Optional<ConfigurationReport>> done) {
     this.node = node;
@@ -102,7 +91,7 @@ final class ConfigurationLookup {
     this.done = done;
   }
 
-  /** Asks the arc's owner and these nodes, and then the nodes that they name. */
+  /** Queries the arc's owner and these members, then the nodes that they name. */
   void begin(List<Peer> members) {
     Id from = checks.from();
     boolean inSight = node.ring.leafSet().isWholeRing() || node.ring.leafSet().covers(from);
@@ -181,7 +170,7 @@ final class ConfigurationLookup {
     return Optional.empty();
   }
 
-  /** The newest configuration that most of its voters have come to, or gone past. */
+  /** Returns the newest configuration that a majority of its voters has reached or passed. */
   private Optional<ConfigurationReport> byMajority() {
     return reports.values().stream()
         .filter(this::isBacked)
@@ -202,7 +191,7 @@ final class ConfigurationLookup {
     return !backers.isEmpty() && backers.size() + (own ? 1 : 0) >= majority && knowOthersNoBetter();
   }
 
-  /** Whether a voter says the same, or more, or at least that it follows the node that does. */
+  /** Whether a voter reports this generation or a later one, or follows the reporter. */
   private boolean backs(Peer voter, ConfigurationReport report) {
     Optional<ConfigurationReport> own =
         Optional.ofNullable(reports.get(voter.id()))

@@ -16,14 +16,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * How this node leaves its groups for good: it announces that to all members again and again, and
- * the leaders fill other nodes and remove this one, one arc after the other. A member forgets an
- * announcement that is not repeated for as long as a hand-over may take, so that there is nothing
- * to take back when the node stays after all.
+ * Removes this node from its groups permanently. It repeatedly announces the departure to all
+ * members, and the leaders replace it, arc by arc. An announcement expires after the stop timeout,
+ * so a cancellation needs no message.
  *
- * <p>Invariant: a departure that is under way ends once: without replicas, when its time is over,
- * or when it is taken back. Once it has succeeded, the node begins no replica again: it is still in
- * the ring for a moment, and would take along a vote that a leader counts on.
+ * <p>Invariant: a decommission ends once: without replicas, at its deadline, or by cancellation.
+ * After a success the node creates no new replica: it stays in the ring for a moment, and would
+ * take away a vote that a leader counts on.
  */
 public final class Decommission {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -49,12 +48,11 @@ public final class Decommission {
   }
 
   /**
-   * Begins.
+   * Starts the decommission.
    *
-   * @param force whether it goes on when too few others are there meanwhile
-   * @param whenDone how many replicas are left, of which this node is the last to know; {@code
-   *     TIMEOUT} if others did not take all that they could within the time, {@code REFUSED} if too
-   *     few others are there
+   * @param force whether to continue when too few other nodes remain
+   * @param whenDone the number of replicas that no other node could take; {@code TIMEOUT}, or
+   *     {@code REFUSED} if too few nodes remain
    */
   public void begin(boolean force, Duration within, Consumer<Result<Integer>> whenDone) {
     done = Optional.of(whenDone);
@@ -63,7 +61,7 @@ public final class Decommission {
     poll();
   }
 
-  /** The node stays, or stops in another way. */
+  /** Cancels the decommission, as the node stays or stops in another way. */
   public void cancel() {
     end(Result.failed(Failure.Kind.CLOSED, "leaving was taken back"));
   }
@@ -105,7 +103,7 @@ public final class Decommission {
     }
   }
 
-  /** Tells every member: whichever leads next must know it too. */
+  /** Notifies every member, as any of them may lead next. */
   private void announce(RaftGroup group) {
     for (Peer member : group.replica.configuration().members()) {
       if (!node.isSelf(member)) {
@@ -117,7 +115,7 @@ public final class Decommission {
     }
   }
 
-  /** Why arcs would have too few copies without this node, or could not be given away; one each. */
+  /** Lists the reasons why arcs would have too few replicas, or could not be handed over. */
   public List<String> obstacles() {
     List<String> obstacles = new ArrayList<>();
     tooFew(this::stays).ifPresent(obstacles::add);
@@ -145,8 +143,8 @@ public final class Decommission {
   }
 
   /**
-   * Nodes that are told to leave at the same moment do not know of each other when they begin.
-   * Where not all of them can go, those with the lower ids do.
+   * Breaks the tie between nodes that start to leave simultaneously: if not all can leave, those
+   * with lower ids do.
    */
   private boolean staysLonger(Peer leaf) {
     return stays(leaf)

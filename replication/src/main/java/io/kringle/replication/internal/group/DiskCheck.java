@@ -30,34 +30,33 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds out, once a node has started anew, whether its disk still has all that it has promised: it
- * asks its fellow members how far they know its storage to have been. What they answer decides what
- * it is from then on; docs/internals/adr/0014 has the cases.
+ * Verifies after a restart that this node's disk still has everything that it promised, by asking
+ * the other members for the highest storage sequence number they have seen. ADR 14 has the cases.
  *
- * <p>Invariants: in an arc that was there at the start, nothing is promised before a majority of
- * its voters, this node included, has answered, by its log or by a later configuration ({@link
- * NewerVoterSets}). In one that a leader has offered since, nothing is before each of its voters
- * has answered or had the time for it: an old copy may know nothing of an arc in which it has
- * voted. While the disk is in doubt, which outlasts a restart, nothing is promised but in arcs of
- * two voters, where nothing is decided without the other one, which has everything. A node gives
- * its records up only if in each of its groups a majority of voters with sound disks is left.
+ * <p>Invariants: in an arc that existed at the start, nothing is promised before a majority of its
+ * voters, including this node, has replied, by its log or by a later configuration ({@link
+ * NewerVoterSets}). In an arc offered since, nothing is promised before each voter has replied or
+ * timed out: an old copy may know nothing of an arc in which it has voted. While the disk is in
+ * doubt, which survives a restart, promises are made only in arcs of two voters, where the other
+ * voter has everything and is needed for every decision. A node discards its records only if each
+ * of its groups keeps a majority of voters with intact disks.
  */
 public final class DiskCheck implements ReplicationContext.PromiseGate {
   private static final Logger LOG = LoggerFactory.getLogger(DiskCheck.class);
 
-  /** How long more than a majority is waited for: an election takes as long to begin. */
+  /** How long to wait for the voters beyond a majority; an election takes as long to start. */
   private static final Duration GRACE_PERIOD = Duration.ofMillis(200);
 
-  /** Voters that have not answered by then may have been replaced. */
+  /** Voters that have not replied by then may have been replaced. */
   private static final Duration STALL_TIMEOUT = Duration.ofSeconds(2);
 
   private static final long MIN_RETRY_MILLIS = 300;
   private static final long MAX_RETRY_MILLIS = 2_000;
 
-  /** After that a node in doubt goes on, though some may yet come back that have what it lacks. */
+  /** After this time a node in doubt continues, though nodes with the lost writes may return. */
   private static final Duration MAX_DOUBT = Duration.ofMinutes(5);
 
-  /** Of messages that are held back; beyond that the oldest is lost. */
+  /** Beyond this number, the oldest held message is dropped. */
   private static final int MAX_HELD = 1_024;
 
   private static final Timer NONE = () -> {};
@@ -66,7 +65,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   private final Collection<RaftGroup> groups;
   private final Function<RaftGroup, List<Configuration>> later;
 
-  /** Takes the node away, once its records are given up. */
+  /** Stops the node once it has to discard its records. */
   private Consumer<String> outdated =
       reason -> {
         throw new IllegalStateException(reason);
@@ -77,23 +76,21 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   private long startedAt;
 
   /**
-   * The voters of this node's groups, and while it is in doubt their leaders. A voter that has
-   * begun anew is another: some groups may have the one, and others the other yet.
+   * The voters of this node's groups, and while in doubt also their leaders. Each incarnation
+   * counts separately, as groups may have different ones.
    */
   private final Map<Incarnation, Witness> witnesses = new LinkedHashMap<>();
 
-  /** Arcs of before the start for which too few have answered. */
+  /** The arcs from before the start in which too few voters have replied. */
   private final Set<Long> closed = new TreeSet<>();
 
-  /** Arcs that were offered since, and until when their voters have time to answer. */
+  /** The arcs offered since the start, each with the deadline for its voters' replies. */
   private final Map<Long, Long> offered = new TreeMap<>();
 
-  /** What is yet to be told, the oldest first. */
+  /** The promises that wait, oldest first. */
   private final Deque<Held> held = new ArrayDeque<>();
 
-  /**
-   * The highest number that a fellow member knows; above {@code start} the disk has lost something.
-   */
+  /** The highest sequence number that a member has seen; above {@code start}, writes were lost. */
   private long known;
 
   private Optional<Long> doubtedAt = Optional.empty();
@@ -102,7 +99,6 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   private Timer timer = NONE;
   private long timeout = MIN_RETRY_MILLIS;
 
-  /** One life of a node. */
   record Incarnation(Id id, long incarnation) {
     static Incarnation of(Peer peer) {
       return new Incarnation(peer.id(), peer.incarnation());
@@ -112,8 +108,8 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   private record Held(Peer member, ReplicationMessage.Promise promise) {}
 
   /**
-   * A voter or leader that is asked, since when, what it has last said of its own disk, and which
-   * arcs it leads that do without this node's records.
+   * A queried voter or leader, the state of its own disk, and the arcs that it leads and that can
+   * spare this node's records.
    */
   private record Witness(
       Peer peer, long sentAt, Optional<DiskIntegrity> answer, List<Long> sparing) {
@@ -126,12 +122,6 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     }
   }
 
-  /**
-   * Knows of nothing yet.
-   *
-   * @param groups those of this node, a live view
-   * @param later configurations of a group that its own log may not have come to
-   */
   public DiskCheck(
       ReplicationContext node,
       Collection<RaftGroup> groups,
@@ -141,12 +131,11 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     this.later = later;
   }
 
-  /** Sets the listener that hears when this node has to become a new member. */
   public void onOutdated(Consumer<String> listener) {
     outdated = listener;
   }
 
-  /** The storage was read, and nothing said yet. */
+  /** Starts the check, after the storage is read and before any message is sent. */
   public void begin() {
     bootId = node.world.random().nextLong();
     Optional<DiskState> doubt = node.memberDisks.ownDoubt();
@@ -164,14 +153,14 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     }
   }
 
-  /** A leader has offered an arc. Its voters may know more of this node than those of others. */
+  /** Queries the voters of a newly offered arc, which may know more about this node. */
   public void offered(RaftGroup group) {
     offered.put(group.replica.arc, node.world.now() + GRACE_PERIOD.toNanos());
     node.world.after(GRACE_PERIOD, this::evaluate);
     evaluate();
   }
 
-  // ---- asking
+  // Queries.
 
   private void queryAll() {
     timer.cancel();
@@ -197,7 +186,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     }
   }
 
-  /** The voters beside this node. Those that were not asked yet are asked now, all at once. */
+  /** Returns the other voters, and queries all new ones concurrently. */
   private List<Witness> others(Configuration group) {
     return group.voters().stream().filter(voter -> !node.isSelf(voter)).map(this::witness).toList();
   }
@@ -212,9 +201,9 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     return found;
   }
 
-  // ---- what may be said
+  // Promises.
 
-  /** Tells it to a member: now, or once that may be, as if the network had held it back. */
+  /** Sends a promise now, or once that is safe, as if the network had delayed it. */
   @Override
   public void send(Peer member, ReplicationMessage.Promise promise) {
     if (over || (isInDoubt() && !isOfPair(promise.arc()))) {
@@ -230,7 +219,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     node.transmit(member, promise.on(state()));
   }
 
-  /** Whether the voters that this node knows of an arc have left it waiting for long. */
+  /** Whether the known voters of an arc have not replied for a long time. */
   public boolean isStalled(long arc) {
     return (isInDoubt() || closed.contains(arc))
         && node.world.now() - startedAt >= STALL_TIMEOUT.toNanos();
@@ -240,14 +229,14 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     return closed.contains(arc) || offered.containsKey(arc);
   }
 
-  /** Whether the other voter of an arc, if there is one, has said that it is there. */
+  /** Whether the arc has at most two voters, and the other one has replied. */
   private boolean isOfPair(long arc) {
     return pair(arc, node.self())
         .filter(group -> hasMajority(group.replica.configuration()))
         .isPresent();
   }
 
-  /** The arc, if this member votes there, and no more than one besides. */
+  /** Returns the arc's group if it has at most two voters, including this one. */
   Optional<RaftGroup> pair(long arc, Peer voter) {
     return groups.stream()
         .filter(group -> group.replica.arc == arc)
@@ -260,7 +249,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     return new DiskState(bootId, start, node.storage.sequence());
   }
 
-  /** Whether something is missing, and it is not decided yet what follows. */
+  /** Whether writes were lost, and the consequence is still undecided. */
   private boolean isInDoubt() {
     return known > start && !lossAccepted;
   }
@@ -272,7 +261,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     return closed.isEmpty() ? DiskIntegrity.SOUND : DiskIntegrity.UNSURE;
   }
 
-  /** What keeps this node from taking part, in words. */
+  /** Describes the problem that keeps this node from taking part. */
   public Optional<String> problem() {
     return isInDoubt() ? Optional.of(reason()) : Optional.empty();
   }
@@ -282,7 +271,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
         .formatted(start, known);
   }
 
-  // ---- what is heard
+  // Replies.
 
   /** Asks a peer that has just restarted again, unless it has replied. */
   void queryAgain(Peer peer) {
@@ -293,9 +282,8 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   }
 
   /**
-   * Hears how far this node's storage is known to have been. Only members of its groups can cast
-   * doubt on a disk that holds any, and those that were asked: an answer counts whole or not at
-   * all.
+   * Handles a reply with this node's highest known sequence number. Only group members and queried
+   * nodes can cast doubt on a disk that holds replicas: a reply counts wholly or not at all.
    */
   public void onRestartReply(Peer from, DiskMessage.RestartReply message) {
     if (message.bootId() != bootId) {
@@ -322,7 +310,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
             .anyMatch(configuration -> configuration.votes(peer));
   }
 
-  // ---- what follows
+  // Decisions.
 
   private void evaluate() {
     if (over) {
@@ -335,7 +323,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     }
   }
 
-  /** Arcs of which enough have answered are taken part in. */
+  /** Releases the promises of the arcs in which enough voters have replied. */
   private void open() {
     boolean isLate = node.world.now() - startedAt >= GRACE_PERIOD.toNanos();
     Set<Long> still = new TreeSet<>();
@@ -361,8 +349,8 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   }
 
   /**
-   * A majority is enough by which this node may be elected, or may help to elect another: voters
-   * that it knows may have been replaced while it was away, and will never answer.
+   * Accepts any majority that could elect this node, or elect another with its help: the voters
+   * that it knows may have been replaced during its absence, and never reply.
    */
   private boolean isOpen(RaftGroup group, boolean isLate) {
     boolean isEnough =
@@ -372,7 +360,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
         && (isLate || haveAllAnswered(group.replica.configuration()));
   }
 
-  /** Whether most of the voters have answered, and the rest have had the time. */
+  /** Whether a majority has replied, and the rest have timed out. */
   private boolean isHeard(Configuration group) {
     long askedBy = node.world.now() - GRACE_PERIOD.toNanos();
     return hasMajority(group)
@@ -405,8 +393,8 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   }
 
   /**
-   * Whether in each group that this node votes in, the others with sound disks are a majority. Its
-   * leader knows better: an old copy may name voters that were replaced since, and never answer.
+   * Whether each group in which this node votes has a majority of other voters with intact disks.
+   * The leader knows best: an old copy may name voters that were replaced, and never reply.
    */
   private boolean isMajorityLeft() {
     return voting()
@@ -429,17 +417,15 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
             each -> each.is(DiskIntegrity.SOUND) && each.sparing().contains(group.replica.arc));
   }
 
-  /**
-   * Or the node that the ring would have lead it: leaders say nothing while there is nothing new.
-   */
+  /** Returns the leader, or else the arc's owner, as an idle leader sends nothing. */
   private Peer leaderOf(RaftGroup group) {
     Id first = group.replica.range().from();
     return group.replica.leader().orElseGet(() -> node.ring.leafSet().closest(first));
   }
 
   /**
-   * Whether too many others are in doubt as well, or have yet to be found. Arcs of two voters do
-   * not count while there are larger ones: they get more voters, for this node takes part in them.
+   * Whether too many other voters are in doubt too, or are yet to be found. Arcs of two voters do
+   * not count beside larger ones: they will gain voters, as this node takes part in them.
    */
   private boolean isIrreplaceable() {
     List<Configuration> larger =
@@ -460,14 +446,14 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     return others(group).stream().filter(kind).count() >= group.majority();
   }
 
-  /** An operator has recovered an arc from this disk, and so accepts the disk as it is. */
+  /** Accepts the disk as it is, because an operator has recovered an arc from it. */
   public void accept() {
     if (isInDoubt() && !over) {
       acceptLoss();
     }
   }
 
-  /** As after a power cut of all at once: too few have more to replace this node's disk by. */
+  /** Continues with this disk, as too few nodes have more; for example after a power cut of all. */
   private void acceptLoss() {
     LOG.warn(
         "{}: {}; the node goes on with what it has, as too few others have everything",

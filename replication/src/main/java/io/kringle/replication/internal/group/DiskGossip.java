@@ -13,18 +13,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What members learn of each other's disks from their leader. Voters that follow say nothing to
- * each other, so without it a voter that has acknowledged something would be known to its leader
- * alone, and an old copy of its disk could decide with a third voter while that leader is away.
+ * Spreads the members' storage sequence numbers from the leader to the voters. Followers do not
+ * talk to each other, so otherwise only the leader would know what a voter has acknowledged, and an
+ * old copy of that voter's disk could form a majority with a third voter while the leader is away.
  *
- * <p>One message to each voter, at most every ten seconds; where nothing is new there is none.
+ * <p>Each voter gets at most one message every ten seconds, and none if nothing has changed.
  */
 public final class DiskGossip {
   private static final Duration PERIOD = Duration.ofSeconds(10);
 
   private final ReplicationContext node;
 
-  /** What the voters of each arc that this node leads were told last. */
+  /** The reports last sent for each arc that this node leads. */
   private final Map<Long, List<DiskReport>> sent = new TreeMap<>();
 
   private long sentAt;
@@ -33,7 +33,7 @@ public final class DiskGossip {
     this.node = node;
   }
 
-  /** Tells what is new to the voters of the groups that this node leads, if it is time for that. */
+  /** Sends the changed reports to the voters of the arcs led here, if that is due. */
   public void send(Collection<RaftGroup> groups) {
     if (node.world.now() - sentAt < PERIOD.toNanos()) {
       return;
@@ -60,7 +60,7 @@ public final class DiskGossip {
     }
   }
 
-  /** A fellow member tells it of others. */
+  /** Merges the reports of a group member about other members. */
   public void received(Peer from, DiskMessage.DiskReports message) {
     if (node.replicas.isGroupMember(from.id(), from.incarnation())) {
       message.members().stream()

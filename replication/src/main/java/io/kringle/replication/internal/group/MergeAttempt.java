@@ -8,14 +8,14 @@ import io.kringle.ring.Peer;
 import java.time.Duration;
 
 /**
- * One node leads two neighbouring arcs with the same members, and merges them: the right one stops
- * ({@link Entry.PrepareMerge}), all members get everything that it has come to, and the left one
- * decides ({@link Entry.CommitMerge}).
+ * Merges two adjacent arcs that have the same members and this node as leader. The right arc
+ * freezes ({@link Entry.PrepareMerge}), all its members catch up, and the left arc commits the
+ * merge ({@link Entry.CommitMerge}).
  *
- * <p>Invariants: only this attempt decides the merge that it has prepared, and only in the term of
- * the left arc in which it did. If it gives up, it either takes the right arc back itself, or has
- * the left arc go on to another term; by that any leader of the right arc knows that it may take it
- * back ({@link Replica#hasOutlived}).
+ * <p>Invariants: only this attempt commits the merge that it prepared, and only in the same term of
+ * the left arc. On abort it either rolls back the right arc, or forces the left arc into a new
+ * term, which tells any leader of the right arc that it may roll back ({@link
+ * Replica#hasOutlived}).
  */
 final class MergeAttempt {
   private static final Duration STEP = Duration.ofMillis(2);
@@ -32,7 +32,6 @@ final class MergeAttempt {
   private boolean isCommitSent;
   private boolean isInFlight = true;
 
-  /** An attempt that has not begun, of a node that leads both. */
   MergeAttempt(ReplicationContext node, RaftGroup left, RaftGroup right) {
     this.node = node;
     this.left = left;
@@ -84,7 +83,7 @@ final class MergeAttempt {
     }
   }
 
-  /** A rollback that is not committed may be lost with the leadership of the right arc. */
+  /** An uncommitted rollback may be lost with the leadership of the right arc. */
   private void awaitRollback(long index) {
     if (!isLed(left, leftTerm)) {
       return;
@@ -111,7 +110,7 @@ final class MergeAttempt {
     return true;
   }
 
-  /** Whether nothing has happened to the left arc that speaks against the merge. */
+  /** Whether the left arc still allows the merge. */
   private boolean isUnchanged() {
     return left.replica.generation() == leftGeneration && leading(left).mayPropose();
   }

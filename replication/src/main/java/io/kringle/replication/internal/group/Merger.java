@@ -14,13 +14,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Finds neighbouring arcs that this node leads, and that nothing keeps apart any more: when a node
- * has left the ring, another one leads its arc beside its own. One pair at a time is merged, once
- * both have rested for a while, so that a node that comes and goes does not have its neighbour
- * merge and split all the time.
+ * Finds adjacent arcs that this node leads and can merge, as happens after a node has left the
+ * ring. It merges one pair at a time, and only after both arcs have been stable for a while, so
+ * that a flapping node does not cause constant merges and splits.
  */
 public final class Merger {
-  /** By which a merge raises the generation, and some. */
+  /** An upper bound on the generations that a merge uses. */
   private static final int MAX_CHANGES = 8;
 
   private final ReplicationContext node;
@@ -32,7 +31,6 @@ public final class Merger {
     this.groups = groups;
   }
 
-  /** Begins to merge two arcs, if there are any. */
   public void check() {
     inFlight = inFlight.filter(MergeAttempt::isInFlight);
     boolean isReady =
@@ -70,7 +68,7 @@ public final class Merger {
         && belongTogether(left.replica, right.replica);
   }
 
-  /** Whether an arc is led as it should be, by members that have everything, for long enough. */
+  /** Whether an arc has had a stable leader and healthy members for long enough. */
   private boolean isStable(RaftGroup group) {
     Optional<Leadership> leadership = group.leadership();
     Replica replica = group.replica;
@@ -102,7 +100,7 @@ public final class Merger {
             == RecoveryFence.lineage(left.generation());
   }
 
-  /** Whether the ring would have both with the same owner, this node, and the same members. */
+  /** Whether the ring assigns both arcs to this node, with the current members. */
   private boolean belongTogether(Replica left, Replica right) {
     Configuration members = left.configuration();
     Neighbourhood around = Neighbourhood.of(node, members.voters());

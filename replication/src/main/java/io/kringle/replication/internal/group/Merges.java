@@ -22,18 +22,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the merge of two arcs does to the replicas of a member: both end, and one of the arc of both
- * begins, with the records of both as they lie there. It is all one batch, so that there is no
- * moment at which two replicas overlap, or an id has none.
+ * Applies a merge to the local replicas: both end, and one replica of the merged arc takes over
+ * their records in place. One batch does it all, so replicas never overlap or leave a gap.
  *
- * <p>Indexes go on behind those of both logs: each record knows the entry that changed it last.
+ * <p>Indexes continue after those of both logs, as each record stores the index of its last change.
  */
 public final class Merges {
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
   private final StaleReplicaCheck staleReplicas;
 
-  /** What has ids of late replicas, by the replica's arc, as long as some are not accounted for. */
+  /** The known successors of each stale replica, while some of its ids are unaccounted for. */
   private final Map<Long, List<SkippedArc>> known = new TreeMap<>();
 
   public Merges(
@@ -43,7 +42,7 @@ public final class Merges {
     this.staleReplicas = staleReplicas;
   }
 
-  /** The replica of the left arc has applied the merge. */
+  /** Carries out a merge that the replica of the left arc has applied. */
   public void apply(PastMerge merge, Entry.CommitMerge entry) {
     Replica left = Objects.requireNonNull(groups.get(merge.left())).replica;
     boolean leads = left.isLeader();
@@ -58,11 +57,11 @@ public final class Merges {
     replace(merge, ended(merge), List.of(new SkippedArc(merge.number(), meta)), leads);
   }
 
-  /** The replica of the right arc, if it has all that the arc had come to. */
+  /** Returns the replica of the right arc, if it is complete. */
   private Optional<Replica> right(Entry.CommitMerge entry) {
     @Nullable RaftGroup right = groups.get(entry.right());
     if (right != null && right.replica.isAlive()) {
-      // The merge was decided when all members had this.
+      // The merge was proposed only after all members had this entry.
       right.applyKnown(entry.prepared(), entry.preparedTerm());
     }
     return Optional.ofNullable(right)
@@ -86,21 +85,18 @@ public final class Merges {
         new TombstoneWatermark(
             Math.max(left.watermark().index(), right.watermark().index()),
             Math.max(left.watermark().version(), right.watermark().version())),
-        // Records must not expire too soon; by the later time of both they might.
+        // With the later of both times, records might expire too soon.
         Math.min(left.clock.now(), right.clock.now()));
   }
 
   /**
-   * This node hears that two arcs were merged. With the decision in its log, a replica of the left
-   * one applies it after all. Without, this node begins the arc of both without records, to be
-   * filled: it has promised nothing there yet, for the merge is what would have taken it in.
+   * Handles the news that {@code arc}, with these past splits, was merged. A replica of the left
+   * arc that has the entry in its log applies it. Otherwise this node creates the merged arc empty,
+   * to receive a snapshot: it has made no promise there, as only the merge would have added it.
    *
-   * <p>A replica that is very late may have ids that the arc of both has not: there were splits,
-   * and other merges. It ends when each of its ids is accounted for, as this node may be a member
-   * of any arc that has them now, and its word may be needed there.
-   *
-   * @param arc one of the two
-   * @param splits which that had been through: this node may have missed these as well
+   * <p>After further splits and merges, a very stale replica may have ids outside the merged arc.
+   * It ends only when all its ids are accounted for, as any arc that has them now may need this
+   * node's vote.
    */
   public void learn(PastMerge merge, long arc, List<PastSplit> splits) {
     @Nullable RaftGroup left = groups.get(merge.left());
@@ -129,8 +125,8 @@ public final class Merges {
   }
 
   /**
-   * The arcs that are known to have ids of a late replica. None overlaps another: what has an id
-   * has a higher generation than all that had it before.
+   * Returns the disjoint arcs that are known to cover ids of a stale replica. The arc that covers
+   * an id has a higher generation than all its predecessors.
    */
   private List<SkippedArc> successors(Replica late, PastMerge merge, List<PastSplit> splits) {
     List<SkippedArc> all = new ArrayList<>(known.getOrDefault(late.arc, List.of()));
@@ -146,7 +142,7 @@ public final class Merges {
     return latest;
   }
 
-  /** The replicas that end by a merge, and have not yet. */
+  /** Returns the local replicas that a merge ends. */
   private List<RaftGroup> ended(PastMerge merge) {
     return Stream.of(merge.left(), merge.right())
         .distinct()
@@ -154,11 +150,7 @@ public final class Merges {
         .toList();
   }
 
-  /**
-   * Ends the replicas, and begins what takes their place and is this node's to keep.
-   *
-   * @param leads whether this node stands for election there at once
-   */
+  /** Ends the replicas, and starts those successors that include this node. */
   private void replace(
       PastMerge merge, List<RaftGroup> over, List<SkippedArc> successors, boolean leads) {
     for (RaftGroup group : over) {

@@ -9,10 +9,10 @@ import io.kringle.ring.Peer;
 import java.util.Optional;
 
 /**
- * What is to be confirmed of a message about a replica that is here, before it is heeded.
+ * Defines the lookup that verifies a message for a local replica.
  *
  * @param sender a node that the replica does not know
- * @param isInQuestion whether the replica has asked its members in vain for a while
+ * @param isInQuestion whether the replica's members have not replied for a while
  */
 record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, boolean isInQuestion)
     implements ConfigurationLookup.Checks {
@@ -22,7 +22,7 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
     return group.replica.arc;
   }
 
-  /** The first id of the replica that the message is about. */
+  /** Returns the first id of the replica that the message concerns. */
   @Override
   public Id from() {
     Arc range = group.replica.range();
@@ -32,7 +32,7 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
         .orElse(range.from());
   }
 
-  /** The arc that has taken over, as the sender says. */
+  /** Returns the arc that the sender claims to be the successor. */
   private Optional<Arc> allegedSuccessor() {
     return message instanceof MemberMessage.Removed removed
         ? removed.merge().map(merge -> merge.whole().arc())
@@ -46,7 +46,7 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
         || report.fenceOver(group.replica).isPresent();
   }
 
-  /** The arc that has taken over in truth, if the sender says that one has. */
+  /** Returns the actual successor, if the sender claims that there is one. */
   Optional<PastMerge> successor(ConfigurationReport report) {
     return allegedSuccessor().flatMap(any -> report.successorOf(group.replica, from()));
   }
@@ -62,8 +62,8 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
   }
 
   /**
-   * Of members that have all missed what became of their arc, none can tell which members it has
-   * now, or which arc has its place. Each would only keep the others from finding out.
+   * Members that have all missed the fate of their arc cannot name its current members or
+   * successor, and would only keep each other from finding out.
    */
   @Override
   public boolean isEquallyStale(ConfigurationReport report) {

@@ -18,12 +18,12 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * The voters of arcs as other members know them, for a {@link DiskCheck} that waits in vain. The
- * voters in this node's log may have been replaced, and will never answer; and its log gets no
- * further while it promises nothing. A member's word about voters is as good as its entries.
+ * Fetches newer voter sets from other members, for a stalled {@link DiskCheck}. The voters in this
+ * node's log may have been replaced and never reply, and the log cannot advance while the node
+ * makes no promises. A member's report on voters is as trustworthy as its entries.
  *
- * <p>Invariant: there is one answer for an arc, the one with the latest configuration; each member
- * is asked about an arc once in a second at the most.
+ * <p>Invariant: each arc keeps the reply with the latest configuration; a member is queried about
+ * an arc at most once a second.
  */
 public final class NewerVoterSets {
   private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -38,7 +38,7 @@ public final class NewerVoterSets {
     this.node = node;
   }
 
-  /** Asks a node that is known or confirmed to be a member. */
+  /** Queries a known or confirmed member. */
   public void query(RaftGroup group, Peer member) {
     Query request = new Query(group.replica.arc, member.id());
     if (recentQueries.add(request)) {
@@ -65,7 +65,7 @@ public final class NewerVoterSets {
     return one.newest().generation() > next.newest().generation() ? one : next;
   }
 
-  /** The configurations that a member goes by, but for those that the replica is past. */
+  /** Returns the reported configurations, except those that the replica has passed. */
   public List<Configuration> of(RaftGroup group) {
     long applied = group.replica.configurations.applied().generation();
     return Stream.ofNullable(latest.get(group.replica.arc))
@@ -74,7 +74,6 @@ public final class NewerVoterSets {
         .toList();
   }
 
-  /** Forgets the answers about all other arcs. */
   public void retain(Predicate<Long> arcs) {
     latest.keySet().removeIf(arcs.negate());
   }

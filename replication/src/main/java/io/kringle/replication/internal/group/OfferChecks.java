@@ -5,8 +5,8 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 
 /**
- * What is to be confirmed of the offer of an arc that has no replica here, before one begins. Any
- * node that is reached by routing is of this ring.
+ * Defines the lookup that verifies a snapshot offer for an arc without a local replica. Any node
+ * that routing reaches belongs to this ring.
  */
 record OfferChecks(Peer self, Peer sender, SnapshotMessage.InstallSnapshot offer)
     implements ConfigurationLookup.Checks {

@@ -31,7 +31,7 @@ public final class PeerDiskCheck {
     this.own = own;
   }
 
-  /** Whether a promise may be relied on; if not, its sender is told. */
+  /** Whether a promise can be trusted; if not, its sender is notified. */
   public boolean isReliable(Peer from, ReplicationMessage.Promise promise) {
     if (promise.disk().isEmpty()) {
       return true;
@@ -50,7 +50,7 @@ public final class PeerDiskCheck {
     return pair.isPresent();
   }
 
-  /** From here on; of what its log had before, nothing is known. */
+  /** Trusts a member from now on, but forgets its earlier log. */
   private void rely(RaftGroup pair, Peer member, long peerBootId) {
     Relied now = new Relied(DiskCheck.Incarnation.of(member), peerBootId, pair.replica.arc);
     if (!relied.contains(now)) {
@@ -67,7 +67,7 @@ public final class PeerDiskCheck {
     node.transmit(to, new DiskMessage.RestartReply(peerBootId, sequence, own.integrity(), sparing));
   }
 
-  /** The arcs that this node leads, and that do without that voter's records. */
+  /** Returns the arcs that this node leads and that can spare the voter's records. */
   private List<Long> sparing(Peer voter) {
     return groups.stream()
         .filter(group -> group.replica.configuration().votes(voter))
@@ -77,7 +77,6 @@ public final class PeerDiskCheck {
         .toList();
   }
 
-  /** Another node has started anew. */
   public void onRestartNotice(Peer from, DiskMessage.RestartNotice message) {
     DiskState state = new DiskState(message.bootId(), message.start(), message.start());
     long lost = node.memberDisks.checkForLoss(from, state).orElse(0L);

@@ -14,16 +14,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How this node goes away for a while and keeps its place in its groups: it tells the other members
- * so, hands over what it leads, and waits until the leader of each arc has said that most of the
- * voters are up to date without it.
+ * Prepares a graceful stop after which this node keeps its memberships. It notifies the other
+ * members, transfers its leaderships, and waits until each leader confirms an up-to-date majority
+ * without it.
  *
- * <p>It does not wait where that cannot come true: where so many voters are missing already that
- * the rest is no majority. Nor for long where the leader does not answer, which may be of a version
- * that knows nothing of this.
+ * <p>It does not wait if the remaining voters cannot be a majority, and only briefly for a leader
+ * that does not reply.
  *
- * <p>Invariant: {@code spared} are arcs of which a leader has said since {@link #begin} that the
- * others do without this node.
+ * <p>Invariant: {@code spared} holds the arcs whose leader has sent that confirmation since {@link
+ * #begin}.
  */
 public final class PlannedAbsence {
   private static final Logger LOG = LoggerFactory.getLogger(PlannedAbsence.class);
@@ -33,7 +32,7 @@ public final class PlannedAbsence {
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
 
-  /** When a leader last said that the others do not do without this node yet. */
+  /** When each leader last replied that it cannot spare this node yet. */
   private final Map<Long, Long> heldBackAt = new TreeMap<>();
 
   private final List<Long> spared = new ArrayList<>();
@@ -46,7 +45,7 @@ public final class PlannedAbsence {
     this.groups = groups;
   }
 
-  /** Begins; {@code whenDone} is called once, within the time that is allowed for it. */
+  /** Starts; {@code whenDone} is called once, within the stop timeout. */
   public void begin(Runnable whenDone) {
     done = whenDone;
     begun = node.world.now();
@@ -55,7 +54,6 @@ public final class PlannedAbsence {
     poll();
   }
 
-  /** What the leader of an arc says to it. */
   public void onReply(Peer from, MemberMessage.AwayReply noted) {
     RaftGroup group = groups.get(noted.arc());
     if (!inFlight || group == null || group.replica.leader().filter(from::equals).isEmpty()) {
@@ -84,7 +82,7 @@ public final class PlannedAbsence {
 
   private void end(List<RaftGroup> left) {
     inFlight = false;
-    // Also to the groups that were ready at once: after a slow stop they take that word for void.
+    // Also to the groups that were ready early: after a slow stop their notice has expired.
     groups.values().forEach(group -> group.absenceNotices.announce(node.config.stop().keepPlace()));
     List<RaftGroup> shared =
         groups.values().stream()
@@ -106,7 +104,7 @@ public final class PlannedAbsence {
     done.run();
   }
 
-  /** Whether there is something to wait for. */
+  /** Whether the stop must wait for this group. */
   private boolean isHeld(RaftGroup group) {
     boolean concerns =
         group.replica.isAlive()
@@ -127,7 +125,7 @@ public final class PlannedAbsence {
     return node.world.now() - since;
   }
 
-  /** Whether the others that are there are no majority, and no learner comes to their help. */
+  /** Whether the other live voters are no majority, and no learner can help. */
   private boolean lacksQuorum(RaftGroup group) {
     Configuration now = group.replica.configuration();
     return now.learners().isEmpty() && countOtherVoters(group) < now.majority();
@@ -140,8 +138,8 @@ public final class PlannedAbsence {
   }
 
   /**
-   * Whether the others would be no majority though each of them is there: in groups of one or two.
-   * Then it takes another configuration for them to go on, without this node.
+   * Whether a complete group of one or two would lack a majority without this node. Such a group
+   * needs a membership change to continue.
    */
   public boolean isTooFew() {
     return !node.ring.leafSet().peers().isEmpty()

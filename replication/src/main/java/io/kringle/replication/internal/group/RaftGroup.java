@@ -37,17 +37,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * This node's part in the group of one arc: a Raft server (Ongaro, Ousterhout 2014). The {@link
- * Replica} is its state; {@link Follower}, {@link Election} and {@link Leadership} are its roles,
- * {@link LogApplier} turns what is committed into records, and {@link RecordService} serves them
- * while this node leads. Here is how they are put together, and how one role follows another.
+ * The Raft server of one arc on this node (Ongaro, Ousterhout 2014). It connects the state ({@link
+ * Replica}), the roles ({@link Follower}, {@link Election}, {@link Leadership}), the {@link
+ * LogApplier} and the leader's {@link RecordService}, and switches between the roles.
  *
  * <p>Invariant: nothing is promised to another node before it is durable.
  */
 public final class RaftGroup implements RoleTransitions {
-  /** Takes new replicas in. */
   public interface Adoption {
-    /** Takes in a replica. Its metadata is stored, or about to be. */
+    /** Registers a replica whose metadata is stored, or about to be. */
     RaftGroup adopt(long arc, ArcMeta meta);
   }
 
@@ -67,7 +65,7 @@ public final class RaftGroup implements RoleTransitions {
   private final SnapshotReceiver receiver;
   private Optional<Term> term = Optional.empty();
 
-  /** What this node does while it leads. */
+  /** The state of this node while it leads. */
   private record Term(Leadership leadership, RecordService service) {}
 
   public RaftGroup(ReplicationContext node, Transfers transfers, long arc, ArcMeta meta) {
@@ -106,23 +104,22 @@ public final class RaftGroup implements RoleTransitions {
         MemberMessage.Leave.class, (from, leave) -> node.leavingPeers.add(from, node.world.now()));
   }
 
-  /** Reads the log back after a restart. */
   public void recover() {
     replica.recover();
     consistency.lost();
   }
 
-  /** The present term, while this node leads. */
+  /** Returns the leadership, while this node leads. */
   public Optional<Leadership> leadership() {
     return term.map(Term::leadership);
   }
 
-  /** What serves callers, while this node leads. */
+  /** Returns the service for callers, while this node leads. */
   public Optional<RecordService> service() {
     return term.map(Term::service);
   }
 
-  // What others say.
+  // Messages.
 
   private void onReply(Peer from, LogMessage.AppendReply reply) {
     observeTerm(reply);
@@ -242,7 +239,7 @@ public final class RaftGroup implements RoleTransitions {
       leadership().ifPresent(Leadership::turnEnded);
     }
 
-    /** All that it still says is that it does not lead. */
+    /** The last message of a broken replica says that it does not lead. */
     @Override
     public void failed() {
       boolean led = replica.isLeader();
@@ -306,23 +303,20 @@ public final class RaftGroup implements RoleTransitions {
     }
   }
 
-  // Endings.
+  // Removal.
 
-  /**
-   * Applies everything in the log, on an operator's word that it is decided; this node leads no
-   * more.
-   */
+  /** Steps down and applies the whole log, which an operator has declared committed. */
   void applyAll() {
     follow(replica.term(), Optional.empty());
     applier.commitTo(replica.log.last());
   }
 
-  /** Applies everything up to an entry that is known to be committed, if it is in the log. */
+  /** Applies the log up to an entry that is known to be committed, if the log has it. */
   void applyKnown(long index, long raftTerm) {
     applier.applyKnown(index, raftTerm);
   }
 
-  /** Takes no part any more; its records stay, for another replica of the arc. */
+  /** Stops taking part, but leaves the records for another replica of the arc. */
   void retire() {
     replica.retire();
     quit();
@@ -337,9 +331,9 @@ public final class RaftGroup implements RoleTransitions {
   }
 
   /**
-   * Removes the replica, but for what it is a member of by a split that it has not come to.
+   * Removes the replica, except for skipped halves that include this node.
    *
-   * @param generation of a committed configuration that this node is no member of
+   * @param generation of a committed configuration that excludes this node
    */
   void discard(List<PastSplit> passed, long generation) {
     applier.applyKnown(passed);

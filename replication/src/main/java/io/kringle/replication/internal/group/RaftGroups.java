@@ -12,10 +12,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The groups that this node takes part in, by the number of the arc and by the ids on it.
+ * Indexes this node's Raft groups by arc number and by id.
  *
- * <p>Invariant: their arcs do not overlap, and an arc keeps its first id for as long as it exists.
- * So the only one that may contain an id is the one that begins last before it.
+ * <p>Invariant: arcs do not overlap, and an arc never changes its first id. So only the last arc
+ * that starts at or before an id can contain it.
  */
 public final class RaftGroups {
   private final Map<Long, RaftGroup> byArc = new TreeMap<>();
@@ -24,7 +24,6 @@ public final class RaftGroups {
   /** The configurations as of the last check for overlaps, which is skipped until one changes. */
   private final List<Configuration> apart = new ArrayList<>();
 
-  /** Adds a group of an arc that has none here. */
   public void add(RaftGroup group) {
     if (byArc.putIfAbsent(group.replica.arc, group) != null) {
       throw new IllegalStateException(group + " has another replica on this node");
@@ -32,7 +31,6 @@ public final class RaftGroups {
     byStart.put(group.replica.range().from(), group);
   }
 
-  /** Removes the group of an arc, if there is one. */
   public void remove(long arc) {
     RaftGroup removed = byArc.remove(arc);
     if (removed != null) {
@@ -40,17 +38,17 @@ public final class RaftGroups {
     }
   }
 
-  /** All groups by the numbers of their arcs, a live view. */
+  /** Returns a live view of all groups by arc number. */
   public Map<Long, RaftGroup> byArc() {
     return Collections.unmodifiableMap(byArc);
   }
 
-  /** All groups in the order of the numbers of their arcs, a live view. */
+  /** Returns a live view of all groups, ordered by arc number. */
   public Collection<RaftGroup> all() {
     return byArc().values();
   }
 
-  /** The group of the arc with this id, if this node has a replica of it that works. */
+  /** Returns the group whose arc contains the id, if its local replica is alive. */
   public Optional<RaftGroup> at(Id id) {
     Map.Entry<Id, RaftGroup> before = byStart.floorEntry(id);
     Map.Entry<Id, RaftGroup> nearest = before != null ? before : byStart.lastEntry();
@@ -59,7 +57,7 @@ public final class RaftGroups {
         .filter(group -> group.replica.isAlive() && group.replica.range().contains(id));
   }
 
-  /** Throws if a group would not be found by the ids on its arc. */
+  /** Throws if the index is wrong, or if two arcs overlap. */
   public void checkInvariants() {
     for (RaftGroup group : byArc.values()) {
       if (byStart.get(group.replica.range().from()) != group) {

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The recovery of an arc that has lost a majority of its members for good: one replica goes on
- * alone, as the first of a new lineage (see {@link RecoveryFence}). Before that, all nodes are
- * asked that may have more of the arc; one survey at a time.
+ * Forces the recovery of an arc that has permanently lost its majority: one replica continues
+ * alone, in a new lineage ({@link RecoveryFence}). First it surveys all nodes that may have more of
+ * the arc. One survey runs at a time.
  */
 public final class Recoveries {
   private static final Logger LOG = LoggerFactory.getLogger(Recoveries.class);
@@ -38,7 +38,6 @@ public final class Recoveries {
   private final RaftGroup.Adoption adoption;
   private Optional<Survey> inFlight = Optional.empty();
 
-  /** A survey, and what has come in. */
   private record Survey(
       long number,
       RaftGroup group,
@@ -69,7 +68,7 @@ public final class Recoveries {
     }
   }
 
-  /** The members, and all neighbours: the group may have moved on without this replica. */
+  /** Surveys the members and all neighbours: the group may have moved on without this replica. */
   private void send(Survey survey, int time) {
     RaftGroup group = survey.group();
     List<Peer> all = RecoverySurvey.recipients(group);
@@ -137,7 +136,7 @@ public final class Recoveries {
     }
   }
 
-  /** Takes all that is in the log as committed: no majority is left that could decide otherwise. */
+  /** Treats the whole log as committed: no majority is left that could decide otherwise. */
   private void forceRecovery(RaftGroup group, Recovery found, Consumer<Result<Recovery>> done) {
     LOG.warn(
         "{} is recovered without a majority, as of entry {} of term {}: what others have decided"
@@ -172,7 +171,7 @@ public final class Recoveries {
             .with("term", found.lastTerm()));
   }
 
-  /** Another replica of the arc takes the place of one, with the same records. */
+  /** Replaces a replica with a new one of the same arc, and keeps the records. */
   private void replace(RaftGroup group, ArcMeta meta, Consumer<Result<Void>> done) {
     long arc = group.replica.arc;
     group.retire();

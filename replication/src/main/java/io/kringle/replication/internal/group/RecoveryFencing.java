@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Keeps a recovered arc apart from its former members. Between the two lineages only messages about
- * the claim are exchanged, and the older lineage yields.
+ * Fences a recovered arc off from its former members. The two lineages exchange only messages about
+ * the fence, and the older lineage yields.
  */
 public final class RecoveryFencing {
   private static final long ANNOUNCE_INTERVAL = Duration.ofSeconds(10).toNanos();
@@ -33,8 +33,8 @@ public final class RecoveryFencing {
   }
 
   /**
-   * Whether a message is of the lineage of the replica that it is for. If not, the older of both
-   * hears of the newer. A sender without a replica is of no lineage.
+   * Whether a message has the lineage of its replica; if not, the older side learns of the newer. A
+   * sender without a replica has no lineage.
    */
   public boolean isSameLineage(RaftGroup group, Peer from, ReplicationMessage message) {
     long theirs = RecoveryFence.lineage(message.generation());
@@ -73,10 +73,7 @@ public final class RecoveryFencing {
                         group.replica.splits.all())));
   }
 
-  /**
-   * Tells the former members of recovered arcs of the claim, again and again, as they may come back
-   * at any time.
-   */
+  /** Repeats the fence to the former members of recovered arcs, which may return at any time. */
   public void check() {
     announcedAt.keySet().retainAll(groups.keySet());
     long now = node.world.now();
@@ -97,7 +94,7 @@ public final class RecoveryFencing {
     }
   }
 
-  /** A peer has joined the ring. If it is a former member, it hears of the claim at once. */
+  /** Sends the fence immediately to a former member that has joined the ring. */
   public void arrived(Peer peer) {
     for (RaftGroup group : groups.values()) {
       group
@@ -110,9 +107,9 @@ public final class RecoveryFencing {
   }
 
   /**
-   * Gives up what a recovery has gone over: the arc of the same number, as one that is no member
-   * any more; and what was split from it behind the back of the one that was recovered. That is
-   * confirmed before, also where a member tells it: a claim leaps over all that the replica knows.
+   * Discards the replicas that a recovery supersedes: the same arc, and arcs that were split off
+   * without the recovered replica's knowledge. The fence is verified first, even if a member sends
+   * it, as it overrides everything that the replica knows.
    */
   public void received(Peer from, RecoveryMessage.Recovered recovered) {
     RecoveryFence fence = recovered.fence();

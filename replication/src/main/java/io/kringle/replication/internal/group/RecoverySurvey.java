@@ -14,14 +14,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What other nodes have said of an arc before its recovery, and whether that allows it. */
+/** Evaluates the replies to a recovery survey, and lists the obstacles to the recovery. */
 public final class RecoverySurvey {
   private final RaftGroup group;
   private final ReplicationContext node;
   private final Configuration now;
   private final List<Answer> answers;
 
-  /** What one node keeps of the arc. */
   public record Answer(Peer from, List<RecoveryMessage.ReplicaInfo> replicas) {
     Optional<RecoveryMessage.ReplicaInfo> of(long arc) {
       return replicas.stream().filter(each -> each.arc() == arc).findFirst();
@@ -50,7 +49,7 @@ public final class RecoverySurvey {
     return !group.replica.isInstalling() && !group.replica.isRepairing();
   }
 
-  /** The nodes to ask: the members, and every neighbour. */
+  /** Returns the members and all neighbours. */
   static List<Peer> recipients(RaftGroup group) {
     Map<Id, Peer> all = new TreeMap<>();
     group.replica.configuration().members().forEach(member -> all.put(member.id(), member));
@@ -71,7 +70,7 @@ public final class RecoverySurvey {
         false);
   }
 
-  /** What is known of a member's replica; this node's own included. */
+  /** Returns the surveyed state of a member's replica, including the local one. */
   private Optional<RecoveryMessage.ReplicaInfo> held(Peer member) {
     return node.isSelf(member)
         ? Optional.of(replicaInfo(group))
@@ -104,7 +103,7 @@ public final class RecoverySurvey {
     return held.complete() ? log : "its records are not complete; " + log;
   }
 
-  // What is in the way.
+  // Obstacles.
 
   private List<String> obstacles(RecoveryMessage.ReplicaInfo own) {
     List<String> obstacles = new ArrayList<>();
@@ -128,7 +127,7 @@ public final class RecoverySurvey {
     return obstacles;
   }
 
-  /** The group has gone on without this replica, or without its knowing all of it. */
+  /** Reports a newer configuration that this replica has missed. */
   private static Optional<String> newer(Answer answer, RecoveryMessage.ReplicaInfo own) {
     return answer.replicas().stream()
         .filter(held -> held.generation() > own.generation())
@@ -140,10 +139,7 @@ public final class RecoverySurvey {
                     + " nothing");
   }
 
-  /**
-   * One with all records among a majority is enough to go on by the usual way, as long as there are
-   * terms to be elected in.
-   */
+  /** A majority with one complete replica can hold a normal election, as long as terms are left. */
   private Optional<String> majority() {
     List<Peer> there = new ArrayList<>();
     boolean anyFilled = false;

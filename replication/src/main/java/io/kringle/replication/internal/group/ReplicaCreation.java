@@ -19,12 +19,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Answers messages for arcs of which this node has no replica, and makes one when a leader offers a
+ * Answers messages for arcs without a local replica, and creates a replica when a leader offers a
  * snapshot.
  *
- * <p>That takes two conditions: the nodes that keep the arc confirm that this node is a member, and
- * no other replica here overlaps the arc. One that does has not applied the split that made room,
- * or this node is no member of its group any more. It is checked, and the leader offers again.
+ * <p>That has two conditions: the arc's members confirm that this node is a member, and no local
+ * replica overlaps the arc. An overlapping replica has either missed a split, or was removed from
+ * its group. It is checked, and the leader repeats its offer.
  */
 public final class ReplicaCreation {
   private final ReplicationContext node;
@@ -49,7 +49,6 @@ public final class ReplicaCreation {
     this.decommission = decommission;
   }
 
-  /** Takes a message for an arc that has no replica here. */
   public void received(Peer from, ReplicationMessage message) {
     Optional<RemovedReplica> removed =
         node.removedReplicas.unknownTo(message.arc(), message.generation());
@@ -84,9 +83,9 @@ public final class ReplicaCreation {
   }
 
   /**
-   * A leader stands for election in an arc that is not known here: it may be of a merge that only
-   * the leader has heard is decided. Its old arcs are idle, and it leads them no more, so that no
-   * other message would tell.
+   * Checks the arcs of a leader that campaigns in an unknown arc. That may stem from a merge whose
+   * commit only the leader knows. Its old arcs are idle and leaderless, so no other message would
+   * reveal the merge.
    */
   private void checkThoseLedBy(Peer candidate) {
     groups.values().stream()
@@ -94,7 +93,7 @@ public final class ReplicaCreation {
         .forEach(staleReplicas::checkSoon);
   }
 
-  /** A member that asks or leads hears that the arc is over. */
+  /** Tells the sender of a request that the arc has ended in a merge. */
   private void replyMerged(Peer from, ReplicationMessage message, RemovedReplica removed) {
     boolean isAnswer =
         message instanceof MemberMessage.Removed
@@ -114,13 +113,11 @@ public final class ReplicaCreation {
   }
 
   /**
-   * Another arc has the place of the one that is asked about. What covers an id has a higher
-   * generation than all that covered it before, so the one that is asked about is over. The asker
-   * has that confirmed.
+   * Tells the sender, which verifies it, that another arc has replaced its own; returns whether it
+   * did. The arc that covers an id has a higher generation than all its predecessors.
    *
-   * @param merge that has ended the one that is asked about, if this node knows it: where it has
-   *     made the arc that is here, it tells more, as the asker may have the decision in its log
-   * @return whether it is told
+   * @param merge the merge that ended the sender's arc, if known. If it created the local arc, it
+   *     is sent instead, as the sender may have its entry
    */
   private boolean replySuccessor(
       Peer from, MemberMessage.StaleCheck check, Optional<PastMerge> merge) {
@@ -145,7 +142,7 @@ public final class ReplicaCreation {
     return false;
   }
 
-  /** A leader of an earlier term than that of this node's removal hears of the later term. */
+  /** Tells a leader from before this node's removal about the later term. */
   private void depose(Peer from, ReplicationMessage message, RemovedReplica removed) {
     if (SenderVerification.isOfLeader(message) && message.term() < removed.term()) {
       replyNoReplica(from, message.arc(), removed.term());
@@ -172,7 +169,7 @@ public final class ReplicaCreation {
         && offer.configuration().includes(node.self());
   }
 
-  /** Makes the replica, unless something has changed while the members were asked. */
+  /** Creates the replica, unless something changed during the lookup. */
   private void begin(Peer from, SnapshotMessage.InstallSnapshot offer) {
     boolean isClosed = node.removedReplicas.unknownTo(offer.arc(), offer.generation()).isPresent();
     if (!groups.containsKey(offer.arc()) && !isClosed && isFree(offer)) {

@@ -27,48 +27,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether a node may send a message about an arc. The members of all configurations that
- * the replica's log knows may. A message of any other node changes nothing: at most, this node
- * looks up the arc's members ({@link ConfigurationLookup}), and acts on what is confirmed.
+ * Verifies that the sender of a message is a member of the arc. Members of any configuration in the
+ * replica's log are accepted. A non-member's message changes nothing; at most it triggers a {@link
+ * ConfigurationLookup}, and this node acts on the confirmed result.
  *
- * <p>Invariants: nothing is erased, led or persisted on the word of a node that is neither in a
- * configuration that the replica knows nor in one that was confirmed. A term rises by {@value
- * #MAX_TERM_JUMP} at most, and a generation by {@value #MAX_GENERATION_JUMP}, beyond what the
- * replica or a confirmation knows, whichever node says it. One lookup for an arc at a time, {@value
- * #MAX_LOOKUPS} in all.
+ * <p>Invariants: nothing is erased, led or persisted because of a node that is in neither a known
+ * nor a confirmed configuration. No message raises the term by more than {@value #MAX_TERM_JUMP},
+ * or the generation by more than {@value #MAX_GENERATION_JUMP}, beyond what is known or confirmed.
+ * Each arc has one lookup at a time, and there are at most {@value #MAX_LOOKUPS} in total.
  */
 public final class SenderVerification {
   private static final Logger LOG = LoggerFactory.getLogger(SenderVerification.class);
 
-  /** So many elections without a replica that lives and can be reached are not to be expected. */
+  /** A live, reachable replica is not expected to miss this many elections. */
   static final long MAX_TERM_JUMP = 1L << 20;
 
-  /** Nor so many changes of its members. */
+  /** Nor this many membership changes. */
   private static final long MAX_GENERATION_JUMP = 1L << 10;
 
   private static final int MAX_LOOKUPS = 256;
 
-  /** For so long nothing more is asked because of a sender whose word was not confirmed. */
+  /** An unconfirmed sender triggers no further lookup for this long. */
   private static final long BACK_OFF = Duration.ofMillis(500).toNanos();
 
-  /** For so long a confirmation holds; the replica has entries by then that say the same. */
+  /** When a confirmation expires, the replica has entries that say the same. */
   private static final long CONFIRMATION_TTL = Duration.ofMinutes(1).toNanos();
 
   private final ReplicationContext node;
   private final StaleReplicaCheck staleReplicas;
 
-  /** The lookups under way, by arc. */
   private final Map<Long, ConfigurationLookup> inFlight = new TreeMap<>();
 
-  /** When it may be asked again. One sender's useless word does not keep another's from use. */
+  /** Per sender, so that one unconfirmed sender does not block another. */
   private final Map<Sender, Long> backOffUntil = new BoundedMap<>(MAX_LOOKUPS);
 
   private final Map<Long, Confirmed> confirmed = new TreeMap<>();
 
-  /** What a node says of an arc. */
   private record Sender(long arc, Id by) {}
 
-  /** What is confirmed of the arc of a replica. */
   private record Confirmed(
       RaftGroup group, List<Peer> members, long term, long generation, long until) {}
 
@@ -77,14 +73,13 @@ public final class SenderVerification {
     this.staleReplicas = staleReplicas;
   }
 
-  /** Forgets what is over. */
   public void expire() {
     long now = node.world.now();
     backOffUntil.values().removeIf(until -> until - now <= 0);
     confirmed.values().removeIf(each -> each.until() - now <= 0 || !each.group().replica.isAlive());
   }
 
-  /** Whether a node is a member by the log of the replica, or by a confirmation. */
+  /** Whether a node is a member according to the replica's log or a confirmation. */
   public boolean isKnown(RaftGroup group, Peer peer) {
     return group.replica.configurations.contains(peer)
         || confirmation(group)
@@ -97,10 +92,7 @@ public final class SenderVerification {
         .filter(each -> each.group().equals(group) && each.until() - node.world.now() > 0);
   }
 
-  /**
-   * Takes a message for a replica, and passes it on if its sender is a member; maybe after a
-   * lookup.
-   */
+  /** Dispatches a message if its sender is a member, possibly after a lookup. */
   public void received(RaftGroup group, Peer from, ReplicationMessage message) {
     if (!group.replica.isAlive()) {
       if (group.replica.isBroken() && message instanceof ElectionMessage.Ping) {
@@ -133,10 +125,7 @@ public final class SenderVerification {
     return false;
   }
 
-  /**
-   * Messages that are only answered; also those of a leader of an earlier term, which hears of the
-   * present one.
-   */
+  /** Whether a message causes only a reply, as does that of a deposed leader. */
   private static boolean isHarmless(RaftGroup group, ReplicationMessage message) {
     return message instanceof ElectionMessage.Ping
         || message instanceof MemberMessage.StaleCheck
@@ -168,7 +157,7 @@ public final class SenderVerification {
         reply.map(Confirmed::generation).orElse(0L));
   }
 
-  /** Whether a message's numbers are near those of the replica, or those that were confirmed. */
+  /** Whether a message's term and generation are near the known or confirmed ones. */
   static boolean isInReach(
       RaftGroup group, ReplicationMessage message, long term, long generation) {
     return message.term() - Math.max(group.replica.term(), term) <= MAX_TERM_JUMP
@@ -176,7 +165,7 @@ public final class SenderVerification {
             <= MAX_GENERATION_JUMP;
   }
 
-  /** A recovery is told, by whatever node: no replica has heard of its lineage. */
+  /** Verifies a recovery from any sender, as no replica knows its lineage. */
   void recovered(RaftGroup group, Peer from, RecoveryMessage.Recovered message) {
     verify(group, from, message, () -> {});
   }
@@ -194,9 +183,7 @@ public final class SenderVerification {
   }
 
   /**
-   * A snapshot of an arc is offered of which there is no replica here.
-   *
-   * @param accept called if the members of the arc confirm that this node is one of them
+   * Verifies a snapshot offer; runs {@code accept} if the members confirm this node's membership.
    */
   void invited(Peer from, SnapshotMessage.InstallSnapshot offer, Runnable accept) {
     lookUp(

@@ -15,29 +15,27 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Has this node find out about replicas that it should have given up: their group has removed this
- * node while it was away, and sends it nothing any more. A replica is suspect if it has no leader,
- * or if the ring would place the arc elsewhere.
+ * Detects replicas that were removed from their group while this node was away, and so receive no
+ * messages. A replica is suspect if it has no leader, or if the ring would place the arc elsewhere.
  */
 public final class StaleReplicaCheck {
   private static final long INTERVAL = Duration.ofSeconds(5).toNanos();
   private static final long SHORT_INTERVAL = Duration.ofMillis(500).toNanos();
 
-  /** Earlier questions do not count any more once there was no need for one for so long. */
+  /** The count of unanswered checks resets after this long without a check. */
   private static final long QUIET = Duration.ofSeconds(30).toNanos();
 
   private final ReplicationContext node;
   private final Map<Long, RaftGroup> groups;
 
-  /** After so many questions without an answer, any node that has the place is asked. */
+  /** After this many unanswered checks, nearby non-members are queried too. */
   private static final int MAX_UNANSWERED = 5;
 
   private final Map<Long, Checks> checks = new TreeMap<>();
 
-  /** Ids of which it is not known what arc has them, by the arc of the replica that had them. */
+  /** For each ended arc, an id whose current arc is unknown. */
   private final Map<Long, Id> gaps = new TreeMap<>();
 
-  /** The questions about a replica. */
   private record Checks(int count, long last) {}
 
   private static final Checks NEVER = new Checks(0, 0);
@@ -47,7 +45,7 @@ public final class StaleReplicaCheck {
     this.groups = groups;
   }
 
-  /** Checks the suspect replicas, each every few seconds. */
+  /** Checks each suspect replica every few seconds. */
   public void checkAll() {
     checks.keySet().retainAll(groups.keySet());
     checks.values().removeIf(each -> node.world.now() - each.last() > QUIET);
@@ -59,17 +57,17 @@ public final class StaleReplicaCheck {
     }
   }
 
-  /** Checks a replica now, unless that was done a moment ago. */
+  /** Checks a replica now, unless it was just checked. */
   void checkSoon(RaftGroup group) {
     check(group, SHORT_INTERVAL);
   }
 
-  /** The arc of a replica is over: has the nodes around an id asked what arc has it now. */
+  /** Schedules queries for the arc that now covers an id of an ended arc. */
   void findArcOf(Id id, RaftGroup late) {
     gaps.put(late.replica.arc, id);
   }
 
-  /** Whether the members of a replica were asked in vain, or its arc is known to be over. */
+  /** Whether a replica's members have not replied, or its arc is known to have ended. */
   boolean isInQuestion(RaftGroup group) {
     return gaps.containsKey(group.replica.arc)
         || checks.getOrDefault(group.replica.arc, NEVER).count() >= MAX_UNANSWERED;
@@ -80,8 +78,8 @@ public final class StaleReplicaCheck {
   }
 
   /**
-   * Asks the members that the replica knows. Where none answers, the nodes nearby are asked as
-   * well, one at a time, which arc has its first id today; or the id that is in question.
+   * Queries the known members. If none replies, it also asks nearby nodes, one at a time, which arc
+   * now covers the first id, or the unaccounted id.
    */
   private void check(RaftGroup group, long every) {
     long now = node.world.now();
@@ -114,8 +112,9 @@ public final class StaleReplicaCheck {
   }
 
   /**
-   * Any: each answer is confirmed by a lookup, and those that come meanwhile are lost. By turns,
-   * several replicas that ask at the same pace would each ask the same few nodes for ever.
+   * Picks one node, as each reply needs a lookup and concurrent replies are dropped. It picks
+   * randomly: in turns, replicas that query at the same pace would each reach the same few nodes
+   * forever.
    */
   private List<Peer> oneNearby() {
     List<Peer> nearby = node.ring.leafSet().peers();

@@ -10,18 +10,18 @@ import java.util.Collection;
 import java.util.Optional;
 
 /**
- * Tells an operator when it is over that arcs led here lack members: after a crash, say, once all
- * that had to be filled is. One line for all arcs, as each has lines of its own.
+ * Reports when all arcs led by this node are fully replicated again, for example after a crash. It
+ * logs one event for all arcs, as each arc has its own events.
  *
  * <p>It only observes: nothing in the protocol depends on it.
  */
 public final class UnderReplication {
-  /** Members come one after the other; between two of them nothing may be missing for a moment. */
+  /** Members are added one by one, so an arc may briefly look complete between two of them. */
   private static final Duration STABLE_TIME = Duration.ofSeconds(3);
 
   private final ReplicationContext node;
 
-  /** Since when something is missing, or was until {@code whole}. */
+  /** The start of the under-replication, which lasted until {@code whole}. */
   private Optional<Long> since = Optional.empty();
 
   private Optional<Long> whole = Optional.empty();

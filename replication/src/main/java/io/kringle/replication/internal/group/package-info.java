@@ -1,6 +1,6 @@
 /**
  * The replica group of one arc on this node, which connects consensus, leader duties and transfers;
- * claims to arcs, and recovery where a quorum is lost for good.
+ * also merges, disk checks, decommissioning and forced recovery.
  */
 @NullMarked
 package io.kringle.replication.internal.group;

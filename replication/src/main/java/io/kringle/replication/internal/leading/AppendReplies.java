@@ -9,25 +9,22 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * What becomes of items that are to be appended together. The caller is told when all have a number
- * or cannot have one; or, as soon as one of them is refused or dropped, that alone. It then asks
- * for all of them again, and those that were appended keep their numbers.
+ * Collects the results of a batch of ledger appends. The caller gets one reply when every item has
+ * a result, or the first rejection or drop alone. It then retries the whole batch, and the items
+ * that were appended keep their numbers.
  */
 final class AppendReplies {
   private final List<ClientMessage.MutationReply> replies;
   private final Consumer<ClientMessage.Reply> done;
   private int open;
 
-  /** Of so many items, at least one. */
   AppendReplies(int items, Consumer<ClientMessage.Reply> done) {
     this.replies = new ArrayList<>(Collections.nCopies(items, new LedgerMessage.NotNext()));
     this.done = done;
     this.open = items;
   }
 
-  /**
-   * Takes what becomes of the item at a place of the question; once the caller is told, no more.
-   */
+  /** Records the result of one item; ignored once the caller has its reply. */
   void take(int position, ClientMessage.Reply reply) {
     if (open == 0) {
       return;

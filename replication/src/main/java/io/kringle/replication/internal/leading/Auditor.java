@@ -19,14 +19,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Anti-entropy at the leader: now and then it has all replicas audited, and a member with other
- * records than most of them repairs its own. Where nothing differs that costs one entry of the log,
- * and one message from each member.
+ * Runs anti-entropy at the leader: it periodically compares the digests of all replicas, and a
+ * member that differs from the majority repairs its records. Without differences, an audit costs
+ * one log entry and one message per member.
  */
 final class Auditor implements Audit.Judge {
   private static final Logger LOG = LoggerFactory.getLogger(Auditor.class);
 
-  /** How long all have to answer at the least, however often they are asked. */
+  /** The minimum time that members get to reply, however frequent the audits. */
   private static final Duration MIN_TIMEOUT = Duration.ofSeconds(30);
 
   private final Replica replica;
@@ -43,18 +43,16 @@ final class Auditor implements Audit.Judge {
     this.node = replica.node;
   }
 
-  /** A term of office has begun. */
   void begin() {
     scheduleNext();
   }
 
-  /** It is over. */
   void end() {
     timer.cancel();
     isOpen = false;
   }
 
-  /** Not all arcs of a node at the same time. */
+  /** Adds jitter, so that a node's arcs are not audited simultaneously. */
   private void scheduleNext() {
     isOpen = false;
     long mean = node.config.auditEvery().toMillis();
@@ -75,7 +73,7 @@ final class Auditor implements Audit.Judge {
     }
   }
 
-  /** How long members have to answer. The next audit asks those again that have not. */
+  /** Returns the time that members get to reply. The next audit covers those that do not. */
   private Duration timeout() {
     Duration half = node.config.auditEvery().dividedBy(2);
     return half.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : half;
@@ -113,7 +111,7 @@ final class Auditor implements Audit.Judge {
     violation.ifPresent(part -> replica.damaged(parts.part(part)));
   }
 
-  /** Whether a part is damaged, or most of the others agree on something else. */
+  /** Whether the local part is corrupt, or more members agree on another digest. */
   private boolean differsLocally(int part, long own) {
     Map<Long, Integer> count = new TreeMap<>();
     reports.values().forEach(digests -> count.merge(digests.get(part), 1, Integer::sum));

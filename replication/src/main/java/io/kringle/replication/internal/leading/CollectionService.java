@@ -28,16 +28,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The leader's side of item collections: reads their items, and proposes what becomes of them. */
+/** Serves item collections at the leader: reads items, dispatches requests, proposes changes. */
 final class CollectionService {
-  /** So many questions wait for their answers at the most; others are turned away. */
+  /** The maximum number of unanswered requests; more are rejected. */
   private static final int MAX_OPEN = 65_536;
 
   private final Replica replica;
   private final Quorum members;
   private final Proposals proposals;
 
-  /** Questions without an answer, by their numbers. */
+  /** The unanswered requests, by number. */
   private final Map<Long, Consumer<ClientMessage.Reply>> open = new LinkedHashMap<>();
 
   private long requests;
@@ -49,8 +49,8 @@ final class CollectionService {
   }
 
   /**
-   * Has the handler answer; what this node cannot read, it does not lead. A question that it has
-   * not answered when the term is over is for the next leader.
+   * Passes a request to its handler. A request that this node cannot decode, or has not answered
+   * when the term ends, is left to another leader.
    */
   void handle(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
     if (open.size() >= MAX_OPEN) {
@@ -85,14 +85,13 @@ final class CollectionService {
             });
   }
 
-  /** The term is over. */
   void end() {
     List<Consumer<ClientMessage.Reply>> unanswered = List.copyOf(open.values());
     open.clear();
     unanswered.forEach(done -> done.accept(new ClientMessage.Dropped()));
   }
 
-  /** Proposes a change, as {@link ItemCollections#change} promises. */
+  /** Proposes a change, as {@link ItemCollections#change} specifies. */
   Optional<Failure> change(
       OpId op, Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
     if (change.bytes() > ItemCollections.MAX_CHANGE_BYTES) {
@@ -134,7 +133,7 @@ final class CollectionService {
     return Optional.of(Failure.of(kind, reason));
   }
 
-  /** An item; empty also if it is damaged: then this node leads the arc no more. */
+  /** Returns an item. If it is corrupt, returns empty, and this node steps down. */
   Optional<Bytes> item(Id collection, String key) {
     WriteBuffer.Found<Stored.CollectionItem> found =
         new WriteBuffer(replica.node.storage, replica.node.codec)
@@ -148,7 +147,7 @@ final class CollectionService {
     return found.value().map(Stored.CollectionItem::value);
   }
 
-  /** Items behind a key; none if one is damaged: then this node leads the arc no more. */
+  /** Returns the items after a key. If one is corrupt, returns none, and this node steps down. */
   List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
     ArcStorage.RecordKey position =
         new ArcStorage.RecordKey(collection, StorageKeys.ofCollectionItem(collection, after));

@@ -12,10 +12,10 @@ import java.util.Map;
 import java.util.TreeSet;
 
 /**
- * What the leader is to delete once its time is over: the nearest {@value #CAPACITY} such records.
- * Those behind are found again by the {@link RecordSweeper}.
+ * Expires records at the leader when their time to live ends. It holds the nearest {@value
+ * #CAPACITY} deadlines; the {@link RecordSweeper} finds later ones again.
  *
- * <p>Invariant: {@code order} has an element for each of {@code dueAt}.
+ * <p>Invariant: {@code order} has one element for each entry of {@code dueAt}.
  */
 final class ExpiryQueue {
   private static final int CAPACITY = 65_536;
@@ -39,7 +39,6 @@ final class ExpiryQueue {
     this.leadership = leadership;
   }
 
-  /** A record is this now. */
   void update(String key, StoredState state) {
     forget(key);
     if (state.expires() != 0 && state.value().isPresent()) {
@@ -64,7 +63,7 @@ final class ExpiryQueue {
     }
   }
 
-  /** Wakes at the nearest time, but not before {@code rest} is over. */
+  /** Schedules the earliest deadline, but waits at least {@code rest}. */
   private void schedule(Duration rest) {
     if (order.isEmpty() || (order.first().at() >= timerAt && timer != NONE)) {
       return;
@@ -75,7 +74,7 @@ final class ExpiryQueue {
     timer = replica.node.world.after(Duration.ofMillis(wait), this::run);
   }
 
-  /** Milliseconds; what is further away than a timer reaches is looked at again in between. */
+  /** Returns the delay in milliseconds, capped at the range of a timer. */
   private long untilDue(long at) {
     long now = replica.clock.now();
     return at <= now ? 1 : Math.min(MAX_WAIT.toMillis(), Math.max(1, at - now));

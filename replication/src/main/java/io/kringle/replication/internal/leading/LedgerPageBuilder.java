@@ -9,13 +9,13 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A page of a ledger as it is filled. Items that are stored although they are beyond the ledger's
- * retention, because others that were appended with them are not, are left out.
+ * Builds a page of a ledger. It omits items that are past retention, but still stored because
+ * others of their batch are not.
  */
 final class LedgerPageBuilder {
   private static final int MAX_BYTES = 256 * 1024;
 
-  /** What an item costs in a message besides its payload, about. */
+  /** The approximate size of an item in a message, without its payload. */
   private static final int OVERHEAD = 16;
 
   private final LedgerHead head;
@@ -26,12 +26,6 @@ final class LedgerPageBuilder {
   private long bytes;
   private boolean isFull;
 
-  /**
-   * An empty page.
-   *
-   * @param after the number after which it begins, if such old items are kept
-   * @param now the time of the arc's clock
-   */
   LedgerPageBuilder(LedgerHead head, long after, long now) {
     this.head = head;
     this.now = now;
@@ -39,7 +33,6 @@ final class LedgerPageBuilder {
     this.next = Math.max(head.first(), after + 1);
   }
 
-  /** The number of the item that comes next. */
   long next() {
     return next;
   }
@@ -48,7 +41,7 @@ final class LedgerPageBuilder {
     return !isFull && next <= head.last();
   }
 
-  /** Adds items from the next one on, all of them or, if they do not fit, none. */
+  /** Adds a batch from the next item on, or nothing if the batch does not fit. */
   void add(LedgerItems some) {
     long size = some.bytes() + (long) OVERHEAD * some.ops().size();
     if (!items.isEmpty() && bytes + size > MAX_BYTES) {

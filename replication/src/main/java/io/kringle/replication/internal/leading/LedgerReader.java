@@ -10,7 +10,7 @@ import io.kringle.replication.messages.StorageKeys;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
-/** The ledgers of one replica, as they are applied. Damaged items are repaired, and not told. */
+/** Reads the applied ledgers of one replica. Corrupt items are repaired, never returned. */
 public final class LedgerReader {
   private final Replica replica;
 
@@ -18,12 +18,12 @@ public final class LedgerReader {
     this.replica = replica;
   }
 
-  /** The last log entry that everything here is as of, at the least. */
+  /** Returns a lower bound of the log index that all reads reflect. */
   long applied() {
     return replica.known();
   }
 
-  /** Empty if it is damaged. */
+  /** Returns the head of a ledger; empty if it is corrupt. */
   Optional<LedgerHead> head(Id ledger) {
     return sound(
         ledger,
@@ -33,8 +33,8 @@ public final class LedgerReader {
   }
 
   /**
-   * An item that is kept, and those that were appended with it; empty if it is damaged. They lie in
-   * the place of the first, which is the item itself unless a reader begins in their midst.
+   * Returns the batch that contains a retained item; empty if it is corrupt. A batch is stored
+   * under its first item, so a read that starts within a batch searches backwards.
    */
   Optional<LedgerItems> items(Id ledger, LedgerHead head, long sequence) {
     WriteBuffer stored = new WriteBuffer(replica.node.storage, replica.node.codec);
@@ -57,7 +57,7 @@ public final class LedgerReader {
     return found;
   }
 
-  /** Some items, none of them beyond what is to be kept; empty if something is damaged. */
+  /** Returns a page of retained items; empty if one is corrupt. */
   public Optional<Ledgers.Page> page(Id ledger, long after) {
     Optional<LedgerHead> found = head(ledger);
     if (found.isEmpty()) {

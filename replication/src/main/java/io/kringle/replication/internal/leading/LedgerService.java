@@ -23,21 +23,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The leader's side of ledgers: takes items in, each once, and has the oldest go when there are too
- * many. What it remembers of ledgers is read back from their items: at most {@value #MAX_OPEN}
- * ledgers.
+ * Serves ledgers at the leader: deduplicates and appends items, and trims the oldest. It caches the
+ * state of at most {@value #MAX_OPEN} ledgers, and rebuilds that state from their items.
  */
 final class LedgerService {
   private static final int MAX_OPEN = 1_024;
 
-  /** Bytes that one more item takes in an entry besides its payload, about. */
+  /** The approximate size of a further item in an entry, without its payload. */
   private static final int ENVELOPE = 32;
 
   private final Replica replica;
   private final Proposals proposals;
   private final LedgerReader reader;
 
-  /** Those in use lately, the latest last. */
+  /** The recently used ledgers, in access order. */
   private final Map<Id, OpenLedger> open = new LinkedHashMap<>(16, 0.75f, true);
 
   /**
@@ -52,9 +51,7 @@ final class LedgerService {
   }
 
   /**
-   * Appends items by one entry, without those that are known already.
-   *
-   * @param done told as of {@link AppendReplies}
+   * Appends the items that are not duplicates in one entry; replies as {@link AppendReplies} does.
    */
   void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) {
     int bytes = add.payloads().stream().mapToInt(Bytes::size).sum();
@@ -101,7 +98,7 @@ final class LedgerService {
     }
   }
 
-  /** Whether an item is none of those that are kept; if it is or may be, {@code done} is told. */
+  /** Whether an item is new. If it is or may be a duplicate, {@code done} gets the reply. */
   private boolean isNew(
       OpId op, Id id, OpenLedger ledger, long born, Consumer<ClientMessage.Reply> done) {
     Optional<Long> earlier = ledger.sequenceOf(op);
@@ -126,7 +123,6 @@ final class LedgerService {
     }
   }
 
-  /** Some items, as they are applied. */
   void read(LedgerMessage.ReadLedger read, Consumer<ClientMessage.Reply> done) {
     Optional<Ledgers.Page> page =
         replica.range().contains(read.ledger())
@@ -137,11 +133,7 @@ final class LedgerService {
             .orElse(ClientMessage.NotLeader.UNKNOWN));
   }
 
-  /**
-   * Items were decided: tells this node's listener of them.
-   *
-   * @return how many subscribers hear of the items of an entry, by its index
-   */
+  /** Notifies the listeners of committed items; returns the subscriber counts by entry index. */
   Map<Long, Integer> added(List<LedgerMachine.Added> added) {
     Map<Id, List<LedgerItems>> byLedger = new LinkedHashMap<>();
     for (LedgerMachine.Added each : added) {
@@ -169,7 +161,7 @@ final class LedgerService {
     return told;
   }
 
-  /** Other bounds were decided for a ledger, or the sweep has met it: the oldest items may go. */
+  /** Trims the oldest items, after a change of retention or during a sweep. */
   void trim(Id ledger) {
     Optional<OpenLedger> found = find(ledger);
     Optional<LedgerHead> head = reader.head(ledger);

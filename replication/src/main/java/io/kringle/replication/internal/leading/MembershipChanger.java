@@ -19,10 +19,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Brings an arc's group to what the ring would have it be: the owner and its nearest neighbours,
- * the owner leading. The ring only proposes: each step is one entry of the log, safe alone, and the
- * next comes once it is committed (Ongaro 2014, chapter 4). Arcs are split here, and merged by the
- * {@code Merger}.
+ * Moves an arc's group towards the placement that the ring prescribes: the owner as leader, and its
+ * nearest neighbours as members. Each step is one log entry that is safe by itself, and the next
+ * follows its commit (Ongaro 2014, chapter 4). This class splits arcs; {@code Merger} merges them.
  */
 public final class MembershipChanger implements Leadership.Placement {
   private static final long MAX_SILENCE = Duration.ofSeconds(1).toNanos();
@@ -84,10 +83,7 @@ public final class MembershipChanger implements Leadership.Placement {
     }
   }
 
-  /**
-   * Takes the arc back from a merge that never comes: only the leader of one term of the other arc
-   * could decide it, and that arc has gone on without.
-   */
+  /** Rolls back an abandoned merge: only the left arc's leader of one term could commit it. */
   private void rollBackMerge(Merging merging) {
     if (node.replicas.isAbandoned(merging, replica.arc, replica.range().from())) {
       leadership.change(new Entry.RollbackMerge(replica.term()));
@@ -130,9 +126,9 @@ public final class MembershipChanger implements Leadership.Placement {
   }
 
   /**
-   * Makes a learner a voter, once it has everything and has answered lately: from then on the
-   * majority may depend on it. A voter that is gone is removed before that, even if it is expected
-   * back. Otherwise the live voters might be no majority if the new one were lost as well.
+   * Promotes a learner that has caught up and replied recently, as the majority may then depend on
+   * it. A missing voter is removed first, even if it is expected back. Otherwise the live voters
+   * might lose their majority if the new voter failed too.
    */
   private boolean promote(Configuration now) {
     for (Peer learner : now.learners()) {
@@ -163,7 +159,7 @@ public final class MembershipChanger implements Leadership.Placement {
             && leadership.progress(voter).filter(each -> each.match() > 0).isEmpty());
   }
 
-  /** Takes in one node that should be a member, under no id that is a member already. */
+  /** Adds one desired node as a learner, unless its id is already a member. */
   private boolean addLearner(Configuration now, List<Peer> desired) {
     for (Peer candidate : desired) {
       if (now.learners().isEmpty()
@@ -189,8 +185,8 @@ public final class MembershipChanger implements Leadership.Placement {
   }
 
   /**
-   * Whether a voter can be removed that the ring would not have here: once all nodes vote that
-   * should; or when it leaves for good, even if no other takes its place.
+   * Whether an undesired voter can be removed: once all desired nodes vote, or when it is leaving,
+   * even without a replacement.
    */
   private boolean isSuperfluous(Peer voter, Configuration now, List<Peer> desired) {
     boolean full =
@@ -199,10 +195,10 @@ public final class MembershipChanger implements Leadership.Placement {
   }
 
   /**
-   * Proposes other members, but only if most of the new voters are there. Otherwise the group might
-   * remove its last live voters, and wait for one that never comes back.
+   * Proposes a membership change only if a majority of the new voters is alive. Otherwise the group
+   * might remove its last live voters, and wait for one that never returns.
    *
-   * @return whether this is the step to take, now or when they have said that they are there
+   * @return whether this is the step to take, now or after the liveness check
    */
   private boolean propose(List<Peer> voters, List<Peer> learners) {
     if (!hasLiveMajority(voters)) {
@@ -214,10 +210,7 @@ public final class MembershipChanger implements Leadership.Placement {
     return true;
   }
 
-  /**
-   * Whether a majority is known to be there. Voters that were not heard lately are asked for a
-   * sign.
-   */
+  /** Whether a majority has replied recently. Probes the silent voters. */
   private boolean hasLiveMajority(List<Peer> voters) {
     int there = 0;
     for (Peer voter : voters) {
@@ -251,8 +244,8 @@ public final class MembershipChanger implements Leadership.Placement {
   }
 
   /**
-   * Hands over to the arc's owner. A leader that should be no member, or has a full disk, hands
-   * over to any member that is ready.
+   * Transfers leadership to the arc's owner. A leader that should not be a member, or is out of
+   * space, transfers it to any ready member.
    */
   private void handOver(Configuration now, List<Peer> desired) {
     Peer owner = desired.get(0);
@@ -269,9 +262,7 @@ public final class MembershipChanger implements Leadership.Placement {
     successor.ifPresent(this::handOver);
   }
 
-  /**
-   * Before this node goes away for a while, hands over to the nearest voter that can lead at once.
-   */
+  /** Transfers leadership to the nearest voter that is ready, before a graceful stop. */
   private void transferBeforeStop(Configuration now) {
     Id from = now.arc().from();
     now.voters().stream()

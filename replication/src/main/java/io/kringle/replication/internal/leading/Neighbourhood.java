@@ -11,16 +11,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The nodes around one of them in clockwise order, as the ring sees them: dead members that are
- * expected back keep their place, nodes that are about to leave have lost theirs.
+ * Computes the desired placement of replicas from the nodes around a point, in clockwise order.
+ * Dead members that are expected back keep their position; leaving nodes are excluded.
  */
 public final class Neighbourhood {
   private final List<Peer> nodes;
 
-  /**
-   * The part of the circle in which no node is missing. If that is all of it, the last node is
-   * followed by the first.
-   */
+  /** The range in which all nodes are known. If it is the whole circle, the list wraps around. */
   private final Arc reach;
 
   private Neighbourhood(List<Peer> nodes, Arc reach) {
@@ -28,12 +25,12 @@ public final class Neighbourhood {
     this.reach = reach;
   }
 
-  /** The nodes around this one. */
+  /** Returns the neighbourhood of this node. */
   public static Neighbourhood of(ReplicationContext node, List<Peer> members) {
     return of(node, ClientMessage.NeighboursReply.of(node.ring.leafSet()), members);
   }
 
-  /** The nodes around another one, as it has told. */
+  /** Returns the neighbourhood that another node has reported. */
   public static Neighbourhood of(
       ReplicationContext node, ClientMessage.NeighboursReply reply, List<Peer> members) {
     Arc reach = reply.reach();
@@ -48,7 +45,7 @@ public final class Neighbourhood {
     return new Neighbourhood(List.copyOf(byPlace.values()), reach);
   }
 
-  /** Whether it holds the {@code count} nodes that are to keep what begins at {@code id}. */
+  /** Whether it includes the {@code count} desired replicas of an arc that starts at {@code id}. */
   boolean shows(Id id, int count) {
     return !isEmpty() && reach.contains(id) && !desiredReplicas(id, count).isEmpty();
   }
@@ -57,10 +54,7 @@ public final class Neighbourhood {
     return nodes.isEmpty();
   }
 
-  /**
-   * The first place within {@code arc}, going clockwise, where ownership passes from one node to
-   * the next.
-   */
+  /** Returns the first id within {@code arc}, clockwise, at which the owner changes. */
   Optional<Id> borderWithin(Arc arc) {
     Optional<Id> first = Optional.empty();
     int last = reach.isCircle() ? nodes.size() : nodes.size() - 1;
@@ -75,12 +69,11 @@ public final class Neighbourhood {
     return first;
   }
 
-  /** Whether all of an arc is in sight, and belongs to one node. */
+  /** Whether the whole arc is within reach, and has a single owner. */
   public boolean hasOneOwner(Arc arc) {
     return !isEmpty() && reach.covers(arc) && borderWithin(arc).isEmpty();
   }
 
-  /** The owner of {@code id}. */
   Peer owner(Id id) {
     Peer best = nodes.get(0);
     for (Peer each : nodes) {
@@ -92,9 +85,9 @@ public final class Neighbourhood {
   }
 
   /**
-   * The owner of {@code id} and the nearest to it, alternately clockwise and counter-clockwise;
-   * fewer than {@code count} only if the ring has no more, and none at all where it does not reach
-   * far enough.
+   * Returns the owner of {@code id} and its nearest nodes, alternating clockwise and
+   * counter-clockwise. Returns fewer than {@code count} only in a smaller ring, and none if they
+   * are out of reach.
    */
   public List<Peer> desiredReplicas(Id id, int count) {
     int middle = nodes.indexOf(owner(id));

@@ -12,12 +12,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Finds the nodes around the beginning of a leader's arc. The leader's own leaves show them, unless
- * so many nodes have joined in between that the arc's owner is none of them. Then the leader asks
- * the owner for its leaves. The owner learns by that which leader to name to callers.
+ * Finds the nodes around the start of a leader's arc. The leader's leaf set has them, unless so
+ * many nodes have joined that it no longer includes the owner. Then the leader requests the owner's
+ * leaf set, and the owner learns which leader to name to callers.
  *
- * <p>Invariant: one question at a time, and none while the last one or its answer is younger than
- * {@link #FRESH}.
+ * <p>Invariant: one request at a time, and none within {@link #FRESH} of the last request or reply.
  */
 final class NeighbourhoodLookup {
   private static final Duration FRESH = Duration.ofSeconds(1);
@@ -36,8 +35,8 @@ final class NeighbourhoodLookup {
   }
 
   /**
-   * The nodes around the beginning of an arc; empty if they are not in sight, in which case the
-   * {@link MembershipChanger} looks again when an answer is there.
+   * Returns the neighbourhood; if it is unknown, the {@link MembershipChanger} reruns after the
+   * reply.
    */
   Optional<Neighbourhood> around(Configuration now) {
     Neighbourhood near = Neighbourhood.of(node, now.members());

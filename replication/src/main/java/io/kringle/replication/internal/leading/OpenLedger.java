@@ -13,32 +13,29 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What the leader remembers of a ledger in use: by which operations its last {@value #DEDUP_WINDOW}
- * items came, and how large its oldest ones are.
+ * Caches a ledger's state at the leader: the operation ids of its last {@value #DEDUP_WINDOW}
+ * items, for deduplication, and the sizes of its oldest items, for trimming.
  */
 final class OpenLedger {
   private static final int DEDUP_WINDOW = 1_024;
 
-  /** Items that go by one entry, at the most, but for those that were appended with the last. */
+  /** The maximum number of items that one entry trims, rounded up to a whole batch. */
   private static final int MAX_TRIM = 1_024;
 
   private final LedgerReader reader;
   private final Id id;
   private final Map<OpId, Known> byOperation = new LinkedHashMap<>();
 
-  /** The items that were looked at last, to see whether they are to stay. */
+  /** The batch that was last checked against the retention. */
   private Optional<Oldest> oldest = Optional.empty();
 
-  /**
-   * The items before this one go, by entries that are applied or proposed. So each item is looked
-   * at once, and not again for each one that is proposed before it is gone.
-   */
+  /** Applied or proposed entries trim the items before this one, so each item is checked once. */
   private long leaving;
 
-  /** The log entry of the last item with an operation that is not remembered. */
+  /** The log index of the last item whose operation id is forgotten. */
   private long forgotten;
 
-  /** Items that are proposed, by their entries, the first of which may be applied. */
+  /** The proposed items, by entry; the first entries may already be applied. */
   private final Deque<InFlight> inFlight = new ArrayDeque<>();
 
   private int itemsInFlight;
@@ -49,12 +46,10 @@ final class OpenLedger {
 
   private long expiresAt;
 
-  /** The items of one entry. */
   private record InFlight(long index, int items, int bytes) {}
 
   private record Known(long sequence, long index) {}
 
-  /** Of items that were appended together and are kept. */
   private record Oldest(long first, long last, long beginOfLast, long time) {}
 
   private OpenLedger(LedgerReader reader, Id id, long forgotten) {
@@ -63,7 +58,7 @@ final class OpenLedger {
     this.forgotten = forgotten;
   }
 
-  /** Reads back what is to be remembered; empty if something is damaged. */
+  /** Rebuilds the state from the stored items; empty if one is corrupt. */
   static Optional<OpenLedger> read(LedgerReader reader, Id id) {
     Optional<LedgerHead> found = reader.head(id);
     if (found.isEmpty()) {
@@ -98,21 +93,19 @@ final class OpenLedger {
     }
   }
 
-  /** The item that an operation has appended, if it is remembered. */
+  /** Returns the item that an operation has appended, if it is remembered. */
   Optional<Long> sequenceOf(OpId op) {
     return Optional.ofNullable(byOperation.get(op)).map(Known::sequence);
   }
 
-  /** Whether an operation that began when the log was at {@code born} may be forgotten. */
+  /** Whether an operation that started at log index {@code born} may have been forgotten. */
   boolean mayForget(long born) {
     return forgotten > born;
   }
 
   /**
-   * Items are on their way, by the log entry at {@code index}.
-   *
-   * @param bytes of their payloads
-   * @param first items before this one go by the same entry
+   * Records the items proposed at {@code index}; the same entry trims the items before {@code
+   * first}.
    */
   void proposed(long index, int items, int bytes, long first) {
     leaving = Math.max(leaving, first);
@@ -126,7 +119,7 @@ final class OpenLedger {
     remember(items);
   }
 
-  /** What became of all items up to this entry can be read, also of those that became nothing. */
+  /** Drops the in-flight entries up to {@code index}, including those that appended nothing. */
   private void applied(long index) {
     while (!inFlight.isEmpty() && inFlight.peekFirst().index() <= index) {
       InFlight applied = inFlight.removeFirst();
@@ -136,8 +129,8 @@ final class OpenLedger {
   }
 
   /**
-   * From which item on to keep them when so many more come; those under way are counted. Items that
-   * were appended together go once the last of them may. Damaged ones are found when they are read.
+   * Returns the first item to retain after these additions, counting items in flight. A batch is
+   * trimmed once its last item may be. Corrupt items are detected when they are read.
    */
   long firstToKeep(long now, int moreItems, int moreBytes) {
     Optional<LedgerHead> found = reader.head(id);

@@ -15,17 +15,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A page of a scan, as the leader of the arc where it begins gives it: so much of the arc as is
- * read at once. What remains, and the next arc, are the next pages' business.
+ * Reads one page of a scan at the leader, within one arc. Later pages cover the rest.
  *
- * <p>A ledger and its items lie behind all records of the same id, see {@link StorageKeys}; so
- * where the first of them is met the scan goes on with the next id, however many there are.
+ * <p>A ledger and its items sort after all records of the same id ({@link StorageKeys}), so at the
+ * first of them the scan skips to the next id.
  */
 final class PageReader {
-  /** Of what is read at a time, wanted or not; and of what is told, unless it is one record. */
+  /** Limits each read from storage, and the reply, unless it has a single record. */
   private static final int CHUNK_BYTES = 128 * 1024;
 
-  /** A page is one step's work: no more than so many pieces. */
+  /** Limits the work of one step. */
   private static final int CHUNKS = 8;
 
   private final Replica replica;
@@ -36,15 +35,10 @@ final class PageReader {
   private int bytes;
   private boolean isFull;
 
-  /** Where it is; empty: at the end of the part. */
+  /** The current position; empty at the end of the range. */
   private Optional<ArcStorage.RecordKey> at;
 
-  /**
-   * A page that has not been read.
-   *
-   * @param expired takes the keys of records that have outlived their time: they are left out, and
-   *     have to be deleted before the page is sent
-   */
+  /** {@code expired} collects the omitted expired keys, which must be deleted before the reply. */
   PageReader(Replica replica, RecordMessage.ScanRequest request, List<String> expired) {
     this.replica = replica;
     this.request = request;
@@ -53,7 +47,7 @@ final class PageReader {
     this.at = Optional.of(new ArcStorage.RecordKey(request.id(), request.key()));
   }
 
-  /** The page; empty if a record is damaged. */
+  /** Returns the page; empty if a record is corrupt. */
   Optional<RecordMessage.ScanReply> page() {
     boolean isValid = true;
     for (int chunk = 0; isValid && mayContinue() && chunk < CHUNKS; chunk++) {
@@ -78,7 +72,7 @@ final class PageReader {
                     found, Optional.of(part.to()).filter(this::isMore), ""));
   }
 
-  /** Takes what is wanted of a piece, until the page is full; false if something is damaged. */
+  /** Adds the matching records until the page is full; returns false if one is corrupt. */
   private boolean take(List<ArcStorage.StoredRecord> read) {
     for (ArcStorage.StoredRecord item : read) {
       if (StorageKeys.isReserved(item.key())) {
@@ -103,7 +97,7 @@ final class PageReader {
     return true;
   }
 
-  /** Lists a record, if it is there and there is room; if there is none, it is the next page's. */
+  /** Adds a record that has a value, unless it must wait for the next page. */
   private void list(String key, StoredState state) {
     if (state.isExpired(replica.clock.now())) {
       expired.add(key);
@@ -116,13 +110,13 @@ final class PageReader {
     }
   }
 
-  /** Before the first record of the next id; empty at the highest. */
+  /** Returns the position before the next id; empty after the highest id. */
   private static Optional<ArcStorage.RecordKey> behind(Id id) {
     return Optional.of(new ArcStorage.RecordKey(id.next(), ""))
         .filter(position -> !position.id().equals(Id.ZERO));
   }
 
-  /** The rest of the arc from {@code id} on, but not past the highest id. */
+  /** Returns the rest of the arc from {@code id} on, without wrapping around. */
   private static Arc part(Arc arc, Id id) {
     boolean wraps = arc.isCircle() || arc.to().compareTo(id) <= 0;
     return new Arc(id, wraps ? Id.ZERO : arc.to());

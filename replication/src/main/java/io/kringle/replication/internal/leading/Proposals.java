@@ -25,9 +25,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Operations that the leader has appended to its log and not applied yet, in the order of the log.
- * At most {@value #MAX_PENDING} of them, and about {@value #MAX_BYTES} bytes; what comes beyond
- * that is told to try again.
+ * Tracks the operations that the leader has appended but not yet applied, in log order. Beyond
+ * {@value #MAX_PENDING} operations or about {@value #MAX_BYTES} bytes, callers must retry.
  */
 final class Proposals {
   private static final int MAX_PENDING = 4_096;
@@ -63,8 +62,8 @@ final class Proposals {
   }
 
   /**
-   * Appends a write, unless it is known already: waiting here, or remembered by its record. Nothing
-   * else needs a look, for before this term's first entry was applied no write is taken in.
+   * Appends a write, unless it is pending here or its record remembers it. No other duplicate is
+   * possible, as no write is admitted before this term's first entry is applied.
    */
   void write(Id id, RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> done) {
     if (takeOver(request.op(), done)) {
@@ -98,12 +97,12 @@ final class Proposals {
     }
   }
 
-  /** An origin turns it away before; logged, it would fit no message to the members. */
+  /** The origin rejects such a write earlier; in the log it would fit no message. */
   boolean isTooLarge(int bytes) {
     return bytes > ReplicationConfig.MAX_RECORD_BYTES;
   }
 
-  /** Whether an operation waits here already; if so, this try of it is told, and no other. */
+  /** If the operation is pending, redirects its reply to this retry, and returns true. */
   boolean takeOver(OpId op, Consumer<ClientMessage.Reply> done) {
     Optional<Proposal> twin = Optional.ofNullable(byOperation.get(op));
     twin.ifPresent(
@@ -114,21 +113,12 @@ final class Proposals {
     return twin.isPresent();
   }
 
-  /**
-   * Appends an entry for an operation that is not known here, if there is room and a majority may
-   * be reached.
-   *
-   * @return whether it did; if not, {@code done} was told why
-   */
+  /** Appends an entry for a new operation; if that is rejected, replies and returns false. */
   boolean propose(OpId op, Entry entry, Consumer<ClientMessage.Reply> done) {
     return propose(entry, Collections.singletonMap(op, done));
   }
 
-  /**
-   * As above, for an entry of several operations.
-   *
-   * @param operations in the order in which the entry has them; none of them known here
-   */
+  /** Appends an entry for several new operations, given in the order of the entry. */
   boolean propose(Entry entry, Map<OpId, Consumer<ClientMessage.Reply>> operations) {
     Optional<ClientMessage.Reply> refusal = refusal(entry);
     if (refusal.isPresent()) {
@@ -142,7 +132,7 @@ final class Proposals {
     return true;
   }
 
-  /** Why an entry cannot be proposed now; empty if it can. */
+  /** Returns the reason why an entry cannot be proposed now, if any. */
   Optional<ClientMessage.Reply> refusal(Entry entry) {
     if (!members.mayReachMajority()) {
       return Optional.of(new ClientMessage.NoMajority());
@@ -169,11 +159,7 @@ final class Proposals {
     bytes += proposal.bytes;
   }
 
-  /**
-   * Tells the callers what became of the entries that were applied.
-   *
-   * @param audiences how many hear of the items that these entries have added
-   */
+  /** Replies to the callers of applied entries; {@code audiences} has the subscriber counts. */
   void applied(List<LogApplier.Outcome> outcomes, Map<Long, Integer> audiences) {
     for (LogApplier.Outcome outcome : outcomes) {
       if (!inOrder.isEmpty() && inOrder.peekFirst().index == outcome.index()) {
@@ -192,7 +178,7 @@ final class Proposals {
         : outcome.reply();
   }
 
-  /** The term is over: the next leader may go on with them, or not. */
+  /** Drops all operations at the end of the term; the next leader may still commit them. */
   void end() {
     while (!inOrder.isEmpty()) {
       inOrder.removeFirst().done.accept(new ClientMessage.Dropped());

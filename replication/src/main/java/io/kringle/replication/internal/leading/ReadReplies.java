@@ -9,12 +9,11 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What the arcs of one leader answer to one question about several keys, until all have. The
- * records of the reply have {@value #MAX_BYTES} bytes together, or there is a single one that is
- * larger.
+ * Combines the replies of one leader's arcs to a multi-key read. The records total at most {@value
+ * #MAX_BYTES} bytes, unless a single one is larger.
  */
 public final class ReadReplies {
-  /** Or a single record that is larger: either fits a frame. */
+  /** A reply of this size, or with a single larger record, fits a frame. */
   public static final int MAX_BYTES = 512 * 1024;
 
   private final Consumer<ClientMessage.Reply> done;
@@ -24,7 +23,6 @@ public final class ReadReplies {
   private int bytes;
   private int open;
 
-  /** Of so many arcs, at least one. */
   public ReadReplies(int arcs, Consumer<ClientMessage.Reply> done) {
     this.open = arcs;
     this.done = done;
@@ -38,7 +36,6 @@ public final class ReadReplies {
     return found.isEmpty();
   }
 
-  /** Takes what one arc has answered. */
   void take(ClientMessage.Reply reply) {
     if (reply instanceof RecordMessage.ReadAllReply part) {
       part.found().forEach(each -> bytes += each.found().bytes());

@@ -19,12 +19,11 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * What has changed on an arc since some entry of its log: every record knows the entry that gave it
- * its version. The keys that changed last are remembered; a question about earlier changes is
- * answered by a walk over the records, piece by piece.
+ * Finds the records that changed after a log index, for watches. Every record stores the index of
+ * its version. Recently changed keys are cached; older changes need a chunked scan.
  *
- * <p>Invariants: each key that changed by an entry after {@code since} is remembered, by the last
- * such entry; at most {@value #MAX_KEYS} are.
+ * <p>Invariants: each key that changed after {@code since} is cached under its latest index; there
+ * are at most {@value #MAX_KEYS}.
  */
 final class RecordChanges {
   private static final int MAX_KEYS = 1_024;
@@ -36,9 +35,7 @@ final class RecordChanges {
   private final Map<String, Long> indexOf = new HashMap<>();
   private long since;
 
-  /**
-   * Begins with what the end of the log touched, so that no watch needs a walk after a takeover.
-   */
+  /** Starts with the keys at the end of the log, so that no watch needs a scan after a failover. */
   RecordChanges(Replica replica) {
     this.replica = replica;
     this.since = Math.max(replica.log.base(), replica.applied() - LOOK_BACK);
@@ -58,7 +55,6 @@ final class RecordChanges {
     }
   }
 
-  /** A record is this now. */
   void update(String key, StoredState state) {
     long index = state.changed();
     Long before = indexOf.get(key);
@@ -77,12 +73,12 @@ final class RecordChanges {
     }
   }
 
-  /** RecordReader from what is applied; empty if a record is damaged. */
+  /** Answers from the applied state; empty if a record is corrupt. */
   Optional<WatchMessage.WatchReply> changesFor(WatchMessage.WatchRequest request) {
     Arc arc = request.within(replica.range());
     long after = request.after();
     boolean mayMiss = !request.exact() && after > 0 && after < replica.watermark().index();
-    // An index from the future is one of a log that an operator has given up.
+    // An index from the future stems from a log that a forced recovery has discarded.
     if (mayMiss || after > replica.applied()) {
       return Optional.of(reply(arc, 0, false, true, List.of()));
     }
@@ -102,7 +98,7 @@ final class RecordChanges {
     return new WatchMessage.WatchReply(arc.to(), arc.to(), upTo, all, reset, changes);
   }
 
-  /** The present state of a key, if it is a change; also if its tombstone may be gone. */
+  /** Reports the state of a key if it has changed, or if its tombstone may have been collected. */
   private Optional<WatchMessage.WatchReply> keyChange(Arc arc, WatchMessage.WatchRequest request) {
     long after = request.after();
     return replica
@@ -145,10 +141,7 @@ final class RecordChanges {
     return Optional.of(reply(arc, replica.known(), true, false, changes));
   }
 
-  /**
-   * One piece of a walk. What changes while it is under way is told after it, and not twice: hence
-   * the target.
-   */
+  /** Scans one chunk. The target index defers concurrent changes, so that none is sent twice. */
   private Optional<WatchMessage.WatchReply> walk(Arc arc, WatchMessage.WatchRequest request) {
     long target = request.target() == 0 ? replica.known() : request.target();
     List<ArcStorage.StoredRecord> chunk =
@@ -173,7 +166,7 @@ final class RecordChanges {
     return Optional.of(new WatchMessage.WatchReply(end, arc.to(), target, all, false, changes));
   }
 
-  /** A watch that was told nothing yet has no use for tombstones. */
+  /** A watch that has received nothing yet needs no tombstones. */
   private static boolean isNews(WatchMessage.WatchRequest request, StoredState state) {
     return request.after() > 0 || state.value().isPresent();
   }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What the leader tells of its applied records, once it is sure that it still leads. */
+/** Reads applied records at the leader, after its leadership is confirmed. */
 final class RecordReader {
   private final Replica replica;
   private final Leadership leadership;
@@ -27,7 +27,6 @@ final class RecordReader {
     this.reads = reads;
   }
 
-  /** One record. */
   void read(String key, Consumer<ClientMessage.Reply> done) {
     Id id = Id.ofKey(key);
     if (!replica.range().contains(id)) {
@@ -45,11 +44,7 @@ final class RecordReader {
     }
   }
 
-  /**
-   * Several records, until there is no room.
-   *
-   * @param keys with the places that they have in the reply
-   */
+  /** Reads records until the reply is full; {@code keys} maps each reply position to its key. */
   void readAll(Map<Integer, String> keys, ReadReplies replies, Consumer<ClientMessage.Reply> done) {
     List<RecordMessage.ReadAllReply.At> found = new ArrayList<>();
     List<String> expired = new ArrayList<>();
@@ -86,7 +81,6 @@ final class RecordReader {
     }
   }
 
-  /** A page. */
   void scan(RecordMessage.ScanRequest scan, Consumer<ClientMessage.Reply> done) {
     List<String> expired = new ArrayList<>();
     Optional<RecordMessage.ScanReply> page =
@@ -102,7 +96,7 @@ final class RecordReader {
     }
   }
 
-  /** That a record is gone is told when it is decided, or another leader might tell otherwise. */
+  /** Commits the expiry before replying, or another leader might still return the record. */
   private void expireFirst(
       List<String> keys, ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
     if (leadership.mayPropose()) {

@@ -24,8 +24,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What the leader of an arc does for callers during its term: it takes writes, answers questions
- * once it is sure that no newer leader has taken over, and tidies the records up.
+ * Serves callers at the leader for one term: admits writes, answers reads once leadership is
+ * confirmed, and runs expiry, sweeps and audits.
  */
 public final class RecordService {
   private final Replica replica;
@@ -78,51 +78,41 @@ public final class RecordService {
     sweep.expedite();
   }
 
-  /** Compares the digests of the members. */
   public Audit.Judge auditor() {
     return auditor;
   }
 
-  /** Whether everything is applied that was ever decided; before that nothing is served. */
+  /** Whether all earlier commits are applied; nothing is served before that. */
   public boolean isSettled() {
     return leadership.isSettled();
   }
 
-  /** For how long it has been settled, as it is. */
   public Duration settledFor() {
     return leadership.settledFor();
   }
 
-  /** How many operations wait for an answer. */
   public int pending() {
     return proposals.size() + reads.size();
   }
 
   // Writes.
 
-  /**
-   * Takes a write in, which is answered when its entry is applied.
-   *
-   * @param id of the key
-   */
+  /** Admits a write to the key with this id, and replies when its entry is applied. */
   public void write(Id id, RecordMessage.WriteRequest operate, Consumer<ClientMessage.Reply> done) {
     admit(id, () -> proposals.write(id, operate, done), done);
   }
 
-  /** Takes items of a ledger in. */
   public void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) {
     admit(add.ledger(), () -> ledgerService.add(add, done), done);
   }
 
-  /** Takes in what is to be kept of a ledger. */
   public void retain(LedgerMessage.Retain retain, Consumer<ClientMessage.Reply> done) {
     admit(retain.ledger(), () -> ledgerService.retain(retain, done), done);
   }
 
   /**
-   * Has the handler of an item collection answer. What it says goes out once it is sure that no
-   * newer leader had taken over when it was said: an item collection that is led elsewhere may have
-   * changed since.
+   * Passes a request to a collection's handler. The reply is sent only after leadership is
+   * confirmed, as a newer leader may have changed the collection.
    */
   public void handle(CollectionMessage.CollectionRequest ask, Consumer<ClientMessage.Reply> done) {
     admit(
@@ -141,7 +131,7 @@ public final class RecordService {
     }
   }
 
-  /** Has items of an item collection changed, as the handler on this node wants it. */
+  /** Proposes a change for the local handler of a collection. */
   public Optional<Failure> change(
       OpId op, Id collection, ItemCollections.Change change, Consumer<Boolean> done) {
     return leadership.mayPropose()
@@ -160,7 +150,7 @@ public final class RecordService {
     }
   }
 
-  /** Entries were applied: tells the callers that wait for them, and the watches. */
+  /** Notifies the waiting callers and the watches of applied entries. */
   public void applied(LogApplier.Effects effects) {
     for (RecordMachine.Touched touched : effects.touched()) {
       expiry.update(touched.key(), touched.state());
@@ -175,7 +165,7 @@ public final class RecordService {
     watches.applied(effects.touched());
   }
 
-  // Questions.
+  // Reads.
 
   public void read(RecordMessage.Read read, Consumer<ClientMessage.Reply> done) {
     confirm(reply -> reader.read(read.key(), reply), done);
@@ -189,17 +179,14 @@ public final class RecordService {
     confirm(reply -> ledgerService.read(read, reply), done);
   }
 
-  /** Of the arc's clock. */
   public long time() {
     return replica.clock.now();
   }
 
-  /** An item of an item collection, as it is applied. */
   public Optional<Bytes> item(Id collection, String key) {
     return collectionService.item(collection, key);
   }
 
-  /** Items of an item collection, as they are applied. */
   public List<ItemCollections.Item> items(Id collection, String after, int maxBytes) {
     return collectionService.items(collection, after, maxBytes);
   }
@@ -212,7 +199,7 @@ public final class RecordService {
     readIndex(reply -> watches.handle(request, reply), done);
   }
 
-  /** Has a question answered that no newer leader can have had a better answer to. */
+  /** Serves a read linearizably: under the lease, or else by {@link #readIndex}. */
   private void confirm(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
     LeaderLease lease = leadership.lease();
     if (!leadership.isCurrent() || !lease.isHeld()) {
@@ -230,7 +217,7 @@ public final class RecordService {
         });
   }
 
-  /** Has a question answered once it is sure that no newer leader had taken over when it came. */
+  /** Serves a read once a majority has confirmed that this node still led when it arrived. */
   private void readIndex(ReadQueue.Read request, Consumer<ClientMessage.Reply> done) {
     if (leadership.members().mayReachMajority()) {
       reads.add(request, Math.max(replica.commit(), leadership.ownStart()), done);
@@ -240,7 +227,7 @@ public final class RecordService {
     }
   }
 
-  /** The term is over: callers that wait are told what is certain. */
+  /** Ends the term, and replies to the waiting callers. */
   public void end() {
     proposals.end();
     collectionService.end();

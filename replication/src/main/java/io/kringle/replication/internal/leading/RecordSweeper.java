@@ -21,12 +21,12 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * The leader's walk over all records of its arc, some at a time: at once when it takes office, and
- * then now and again. It finds what expires, and tombstones that are old enough to go.
+ * Scans all records at the leader, in chunks, after its election and then periodically. It finds
+ * records with a time to live, and tombstones that are old enough to collect.
  *
- * <p>A tombstone is removed by an entry of the log, so that no replica can bring the record back:
- * each member applies that entry sooner or later, and one that receives a snapshot receives what is
- * left. It must not go while an entry for its key is on the way.
+ * <p>A log entry removes a tombstone, so that no replica can resurrect the record: each member
+ * applies that entry, or receives a snapshot without the tombstone. A tombstone must stay while an
+ * entry for its key is pending.
  */
 final class RecordSweeper {
   private static final int CHUNK_BYTES = 64 * 1024;
@@ -103,8 +103,7 @@ final class RecordSweeper {
   private void step() {
     idleSince = OptionalLong.empty();
     if (!leadership.mayPropose()) {
-      // What is found here waits for it: what expires, and item collections that have something to
-      // do.
+      // Retry soon: expiring records and collections with pending work depend on the sweep.
       timer = node.world.after(MIN_PAUSE, this::step);
       return;
     }
@@ -172,7 +171,7 @@ final class RecordSweeper {
     return state.value().isEmpty() && age >= maxAgeMillis;
   }
 
-  /** Whatever entries that are not applied yet will touch. */
+  /** Returns the keys that unapplied entries will change. */
   private Set<String> pendingKeys() {
     Set<String> keys = new HashSet<>();
     for (long index = replica.applied() + 1; index <= replica.log.last(); index++) {

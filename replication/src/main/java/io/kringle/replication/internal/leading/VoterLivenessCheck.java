@@ -8,11 +8,11 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Asks the voters of a change whether they are there, before the change is proposed. A node that
- * was heard a moment ago may have lost its disk since. A change that most of its voters cannot
- * accept is neither committed nor taken back, though the voters of before live.
+ * Checks that the voters of a membership change are alive, before the change is proposed. A node
+ * that replied a moment ago may have lost its disk since. A change that most of its voters cannot
+ * accept is neither committed nor rolled back, although the previous voters are alive.
  *
- * <p>Invariant: at most one call is under way; it ends with an answer or after {@link #TIMEOUT}.
+ * <p>Invariant: at most one check is in flight; it ends with a majority or after {@link #TIMEOUT}.
  */
 public final class VoterLivenessCheck {
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -30,8 +30,8 @@ public final class VoterLivenessCheck {
   }
 
   /**
-   * Whether a majority of {@code voters} has answered since it was first asked about just them; if
-   * not, they are asked, and the {@link MembershipChanger} looks again.
+   * Whether a majority of {@code voters} has replied since the check of this set began. If not,
+   * they are probed, and the {@link MembershipChanger} reruns later.
    */
   boolean isAnswered(List<Peer> voters) {
     if (!called.equals(voters)) {

@@ -17,16 +17,15 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The leader's side of watches. Watchers ask what has changed; where nothing has, the question is
- * held until something does, or for {@link #HOLD}. Between two questions of a watcher nothing about
- * it is here. A question that finds {@value #MAX_PREFIXES} of its kind held, keys or prefixes, is
- * {@code Busy}.
+ * Serves watches at the leader, by long polling. A request without changes is held until a change
+ * occurs, or for {@link #HOLD}. The leader keeps no state between two requests of a watch. Beyond
+ * the limit for keys or prefixes, a request gets {@code Busy}.
  *
- * <p>Invariant: each question that is held is in {@code held}, and in {@code prefixes} or under its
- * key in {@code keys}.
+ * <p>Invariant: each held request is in {@code held}, and in {@code prefixes} or under its key in
+ * {@code keys}.
  */
 public final class WatchHub {
-  /** How long a question is held. */
+  /** The maximum time for which a request is held. */
   public static final Duration HOLD = Duration.ofSeconds(2);
 
   private static final int MAX_KEYS = 4_096;
@@ -36,19 +35,19 @@ public final class WatchHub {
 
   private final Replica replica;
 
-  /** In the order in which they come to their end. */
+  /** Ordered by deadline. */
   private final Set<Held> held = new LinkedHashSet<>();
 
   private final Set<Held> prefixes = new LinkedHashSet<>();
   private final Map<String, Set<Held>> keys = new HashMap<>();
 
-  /** From the first question on. */
+  /** Created by the first request. */
   private Optional<RecordChanges> changes = Optional.empty();
 
   private Arc range;
   private Timer timer = NONE;
 
-  /** A question that waits; each is only equal to itself. */
+  /** A held request, compared by identity. */
   private static final class Held {
     final WatchMessage.WatchRequest request;
     final long until;
@@ -67,8 +66,8 @@ public final class WatchHub {
   }
 
   /**
-   * Takes a question. That this node leads was confirmed since it came: so no earlier answer, of
-   * any leader, knew more.
+   * Handles a request. Leadership was confirmed after it arrived, so no earlier reply of any leader
+   * knew more.
    */
   void handle(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
     if (changes.isEmpty()) {
@@ -114,7 +113,7 @@ public final class WatchHub {
     }
   }
 
-  /** Records were changed; or the range was, which all watches that wait here are told. */
+  /** Releases the requests for the changed records, or all requests if the range changed. */
   void applied(List<RecordMachine.Touched> touched) {
     changes.ifPresent(each -> touched.forEach(record -> each.update(record.key(), record.state())));
     if (held.isEmpty()) {
@@ -148,7 +147,7 @@ public final class WatchHub {
     release(due);
   }
 
-  /** RecordReader, whatever there is to say; only then do the answered come back with more. */
+  /** Removes all requests before replying, as a reply may trigger the next request. */
   private void release(List<Held> some) {
     some.forEach(this::drop);
     some.forEach(each -> each.done.accept(answer(each.request)));
@@ -165,7 +164,7 @@ public final class WatchHub {
         });
   }
 
-  /** Leadership is over: they are asked elsewhere. */
+  /** Redirects all requests after a step-down. */
   void end() {
     timer.cancel();
     List<Held> all = List.copyOf(held);

@@ -1,6 +1,6 @@
 /**
- * What the leader of an arc does besides replicating the log: it serves reads, writes, scans and
- * watches, expires records, and chooses the members of its arc.
+ * The duties of an arc's leader besides log replication: it serves reads, writes, scans and
+ * watches, expires records, and chooses the members.
  */
 @NullMarked
 package io.kringle.replication.internal.leading;

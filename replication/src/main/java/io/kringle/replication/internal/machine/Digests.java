@@ -10,15 +10,14 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * By what the records of an arc are known: it is divided into 33 to 64 equal parts, and for each
- * the hashes of its records are added up. Replicas with the same records have the same digests, and
- * where they differ the part is known that is to be repaired.
+ * Computes the digests of an arc's records for anti-entropy. The arc is divided into 33 to 64 equal
+ * parts, and each digest is the sum of the record hashes in one part. A difference identifies the
+ * part to repair.
  */
 public final class Digests {
-  /** Of a part with a record that is not what was written. */
+  /** The digest of a part with a corrupt record. */
   public static final long DAMAGED = -1;
 
-  /** Of the number of a part. */
   private static final int BITS_OF_PART = 6;
 
   private final Arc arc;
@@ -35,7 +34,7 @@ public final class Digests {
     this.sums = new long[1 + (int) (length >>> shift)];
   }
 
-  /** Adds a record of the arc; in any order. */
+  /** Adds a record of the arc; the order does not matter. */
   public void add(ArcStorage.StoredRecord item) {
     int part = (int) (item.id().minus(arc.from()).high() >>> shift);
     if (!RecordChecksum.isIntact(item.record())) {
@@ -45,9 +44,7 @@ public final class Digests {
     }
   }
 
-  /**
-   * The key, a zero byte, and the record, by SHA-1 (FIPS 180-4), of which the first eight bytes.
-   */
+  /** Returns the first eight bytes of the SHA-1 (FIPS 180-4) of key, a zero byte, and record. */
   private static long hash(ArcStorage.StoredRecord item) {
     byte[] key = item.key().getBytes(StandardCharsets.UTF_8);
     byte[] record = item.record().array();
@@ -64,7 +61,7 @@ public final class Digests {
     return values;
   }
 
-  /** Where a part lies. */
+  /** Returns the range of a part. */
   public Arc part(int number) {
     return new Arc(border(number), number + 1 == sums.length ? arc.to() : border(number + 1));
   }

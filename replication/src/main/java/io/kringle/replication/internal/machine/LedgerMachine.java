@@ -16,31 +16,25 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Applies log entries to ledgers, the same way at every replica.
+ * Applies log entries to ledgers, deterministically.
  *
- * <p>As with records, what is stored may be ahead of the log that is applied over it. A head knows
- * the entry that touched it last, and a replica with a head has every item that the head keeps:
- * they are stored together, and a snapshot reads them later than the head. Items beyond the head
- * are written again as they were.
+ * <p>As with records, the stored state may be ahead of the log that is replayed over it. A head
+ * stores the index of its last change, and a replica with a head has every item that the head
+ * retains: they are stored together, and a snapshot reads the items after the head. Items beyond
+ * the head are rewritten identically.
  */
 public final class LedgerMachine {
   private final WriteBuffer buffer;
   private List<Added> added = new ArrayList<>();
   private Set<Id> kept = new LinkedHashSet<>();
 
-  /** Items that were appended by an entry. */
   public record Added(Id ledger, LedgerItems items) {}
 
   LedgerMachine(WriteBuffer buffer) {
     this.buffer = buffer;
   }
 
-  /**
-   * Applies items.
-   *
-   * @return what became of each, in their order; empty if something is damaged, and nothing was
-   *     done
-   */
+  /** Appends items; returns one reply per item, or empty without effect if data is corrupt. */
   public Optional<List<ClientMessage.MutationReply>> apply(
       long index, Entry.AddItems entry, Arc arc) {
     Id ledger = entry.ledger();
@@ -79,7 +73,7 @@ public final class LedgerMachine {
     return Optional.of(replies);
   }
 
-  /** Applies what is to be kept; as above. */
+  /** Applies a trim or a new retention; returns empty without effect if data is corrupt. */
   public Optional<ClientMessage.Reply> apply(long index, Entry.KeepItems entry, Arc arc) {
     Id ledger = entry.ledger();
     if (!arc.contains(ledger)) {
@@ -103,8 +97,8 @@ public final class LedgerMachine {
   }
 
   /**
-   * Drops the items before {@code first}, and stores the head; false if one is damaged, and nothing
-   * was done. Items that were appended together go together.
+   * Drops the whole batches before {@code first}, and stores the head. Returns false without effect
+   * if a batch is corrupt.
    */
   private boolean trim(long index, Id ledger, LedgerHead head, long first) {
     long end = first > head.last() ? head.last() + 1 : first;
@@ -121,7 +115,8 @@ public final class LedgerMachine {
       if (found.isDamaged()) {
         return false;
       }
-      // Not there while a later entry that drops it is yet to be applied: then its own index does.
+      // The batch is missing if a later, unapplied entry drops it; this entry's index then
+      // suffices.
       forgotten = found.value().map(LedgerItems::index).orElse(index);
       next = found.value().map(LedgerItems::last).orElse(next) + 1;
       gone.add(position);
@@ -131,7 +126,7 @@ public final class LedgerMachine {
     return true;
   }
 
-  /** What has become of ledgers since the last time. */
+  /** Moves the ledger changes since the last call into the arguments. */
   public void drain(List<Added> items, Set<Id> others) {
     items.addAll(added);
     others.addAll(kept);

@@ -18,23 +18,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Applies log entries to records, the same way at every replica.
+ * Applies log entries to records, deterministically.
  *
- * <p>Records may be ahead of the log that is applied over them, after a restart or a snapshot: each
- * carries the index that touched it last, and entries up to that one are passed over. One that was
- * collected meanwhile is made again, maybe other than it was, and goes once more when its
- * collection is applied.
+ * <p>After a restart or snapshot, records may be ahead of the log that is replayed over them. Each
+ * record stores the index of its last change, and skips entries up to that index. A record that was
+ * collected meanwhile is recreated, possibly differently, and removed again by its collection.
  *
- * <p>Applying is total: whatever an entry holds, also one that an older build took in and that none
- * takes in today, it has one result, the same at every replica. What belongs to no record is left
- * undone, and numbers that have come to their ends stay there.
+ * <p>Applying is total: any entry, even an invalid one, has the same result at every replica.
+ * Entries for no valid record are ignored, and numbers saturate.
  */
 public final class RecordMachine {
   private final WriteBuffer buffer;
   private final LedgerMachine ledgers;
   private TombstoneWatermark watermark;
 
-  /** What a key without a record has, above the floor. */
+  /** The state of a key without a record, under the current watermark. */
   private StoredState absent;
 
   public RecordMachine(ArcStorage storage, Codec codec, TombstoneWatermark watermark) {
@@ -44,17 +42,16 @@ public final class RecordMachine {
     this.absent = StoredState.absent(watermark);
   }
 
-  /** The part that applies entries to ledgers. */
   public LedgerMachine ledgers() {
     return ledgers;
   }
 
-  /** What is left of collected tombstones, as of the entries applied. */
+  /** Returns the watermark of the collected tombstones, as applied. */
   public TombstoneWatermark watermark() {
     return watermark;
   }
 
-  /** A snapshot begins with this one. */
+  /** Starts over with the watermark of a snapshot. */
   public void reset(TombstoneWatermark ofSnapshot) {
     moveWatermark(ofSnapshot);
     buffer.clear();
@@ -65,25 +62,25 @@ public final class RecordMachine {
     absent = StoredState.absent(to);
   }
 
-  /** Whether a record may be there: it is of this arc, and the key is none of a ledger's. */
+  /** Whether the key is on this arc, and not reserved. */
   private static boolean isRecordKey(Configuration configuration, Id id, String key) {
     return configuration.arc().contains(id) && !StorageKeys.isReserved(key);
   }
 
-  /** What is stored under a key, as far as it is applied; empty if it is damaged. */
+  /** Returns the applied state of a key; empty if it is corrupt. */
   public Optional<StoredState> read(Id id, String key) {
     return buffer.stored(StoredState.class, id, key).or(absent);
   }
 
   /**
-   * As {@link #read}, for a write that is proposed next: the record is not read again when the
-   * write is applied. Ends with {@link #forgetReadAhead}.
+   * As {@link #read}, but caches the record until its write is applied, or {@link
+   * #forgetReadAhead}.
    */
   public Optional<StoredState> readAhead(Id id, String key) {
     return buffer.readAhead(StoredState.class, id, key).or(absent);
   }
 
-  /** This node does not lead any more, so that records may change by other ways than by the log. */
+  /** Drops the read-ahead after a step-down, as records may then change outside the log. */
   public void forgetReadAhead() {
     buffer.forgetReadAhead();
   }
@@ -93,10 +90,8 @@ public final class RecordMachine {
   }
 
   /**
-   * Applies one write, to be stored by the next {@link #drain}.
-   *
-   * @return what became of it, or of its first try; empty if the record is damaged, and nothing was
-   *     done
+   * Applies a write, which the next {@link #drain} stores. Returns its outcome, or that of its
+   * first attempt; empty without effect if the record is corrupt.
    */
   public Optional<ClientMessage.Reply> apply(
       long index, Entry.Put put, Configuration configuration) {
@@ -122,7 +117,6 @@ public final class RecordMachine {
     return new RecordMessage.WriteReply(outcome, index);
   }
 
-  /** Applies what becomes of some items of an item collection. */
   public ClientMessage.Reply apply(
       long index, Entry.ChangeCollection change, Configuration configuration) {
     Id collection = change.collection();
@@ -139,7 +133,7 @@ public final class RecordMachine {
     return new RecordMessage.WriteReply(new WriteOutcome.Written(index, false), index);
   }
 
-  /** Applies an expiry; whether the record is sound. */
+  /** Applies an expiry; returns false if the record is corrupt. */
   public boolean apply(long index, Entry.Expire expire, Configuration configuration) {
     Id id = Id.ofKey(expire.key());
     if (!isRecordKey(configuration, id, expire.key())) {
@@ -152,7 +146,6 @@ public final class RecordMachine {
     return state.isPresent();
   }
 
-  /** Applies a collection. */
   public void apply(long index, Entry.Collect collect, Configuration configuration) {
     for (Entry.Tombstone tombstone : collect.tombstones()) {
       moveWatermark(watermark.raisedBy(tombstone));
@@ -171,11 +164,7 @@ public final class RecordMachine {
     return !buffer.isEmpty();
   }
 
-  /**
-   * Puts what was changed since the last time into a batch.
-   *
-   * @return what that is
-   */
+  /** Adds the changes since the last call to a batch, and returns the changed records. */
   public List<Touched> drain(ArcStorage.Batch batch) {
     List<Touched> touched = new ArrayList<>();
     buffer.drain(
@@ -188,6 +177,5 @@ public final class RecordMachine {
     return touched;
   }
 
-  /** A key with its record after entries were applied to it. */
   public record Touched(String key, StoredState state) {}
 }

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.function.ToLongFunction;
 
 /**
- * About how many records an arc has, for its status. Callers that look for a leader get the status
- * as well, and counting may take a millisecond in which the node does nothing else. So a count is
- * told again for a while, unless it is low, and so cheap, or the range has changed.
+ * Caches the estimated record count of an arc. Every leader lookup returns it in the status, and
+ * counting may block the node for a millisecond. A count is reused for a while, unless it is low,
+ * and therefore cheap, or the range has changed.
  */
 public final class RecordTally {
   private static final long CHEAP = 100;

@@ -12,9 +12,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiConsumer;
 
-/** What is stored, under what is to be stored by the next batch. */
+/** Buffers the changes for the next batch, and overlays them on reads from storage. */
 public final class WriteBuffer {
-  /** So many records are kept from a proposal to its application, none larger than this. */
+  /** The maximum number and size of records that are cached between proposal and apply. */
   private static final int MAX_AHEAD = 1_024;
 
   private static final int MAX_AHEAD_BYTES = 4 * 1024;
@@ -22,13 +22,12 @@ public final class WriteBuffer {
   private final ArcStorage storage;
   private final Codec codec;
 
-  /** What is to be stored; empty: nothing. */
+  /** The pending changes; an empty value is a delete. */
   private Map<ArcStorage.RecordKey, Optional<Stored>> changed = new LinkedHashMap<>();
 
   /**
-   * Records that the leader has read for writes which are not applied yet; empty: there is none.
-   *
-   * <p>Invariant: each is what is stored.
+   * The records that the leader has read for unapplied writes; an empty value is an absent record.
+   * Invariant: each equals the stored record.
    */
   private final Map<ArcStorage.RecordKey, Optional<Stored>> ahead = new HashMap<>();
 
@@ -37,7 +36,7 @@ public final class WriteBuffer {
     this.codec = codec;
   }
 
-  /** Something of this type, which may be there or not; or it is damaged. */
+  /** The result of a read: present, absent or corrupt. */
   public record Found<T>(Optional<T> value, boolean isDamaged) {
     static <T> Found<T> absent() {
       return new Found<>(Optional.empty(), false);
@@ -47,13 +46,13 @@ public final class WriteBuffer {
       return new Found<>(Optional.empty(), true);
     }
 
-    /** With {@code none} where nothing is; empty if it is damaged. */
+    /** Returns the value, or {@code none} if it is absent; empty if it is corrupt. */
     public Optional<T> or(T none) {
       return isDamaged ? Optional.empty() : Optional.of(value.orElse(none));
     }
   }
 
-  /** What is stored already. */
+  /** Reads from storage, ignoring pending changes. */
   public <T extends Stored> Found<T> stored(Class<T> type, Id id, String key) {
     return open(type, storage.record(id, key));
   }
@@ -69,7 +68,7 @@ public final class WriteBuffer {
         .orElseGet(Found::absent);
   }
 
-  /** As {@link #stored}, and {@link #find} will not have to read it again. */
+  /** As {@link #stored}, but caches the result for {@link #find}. */
   <T extends Stored> Found<T> readAhead(Class<T> type, Id id, String key) {
     Optional<Bytes> sealed = storage.record(id, key);
     Found<T> found = open(type, sealed);
@@ -82,12 +81,11 @@ public final class WriteBuffer {
     return found;
   }
 
-  /** Others may change what is stored from now on. */
   void forgetReadAhead() {
     ahead.clear();
   }
 
-  /** What will be stored. */
+  /** Reads a value, including pending changes. */
   <T extends Stored> Found<T> find(Class<T> type, Id id, String key) {
     ArcStorage.RecordKey at = new ArcStorage.RecordKey(id, key);
     Optional<Stored> known = changed.containsKey(at) ? changed.get(at) : ahead.remove(at);
@@ -117,7 +115,7 @@ public final class WriteBuffer {
     ahead.clear();
   }
 
-  /** Puts everything into a batch, and tells what is to be there. */
+  /** Moves all changes into a batch, and reports each put. */
   void drain(ArcStorage.Batch batch, BiConsumer<ArcStorage.RecordKey, Stored> put) {
     changed.forEach(
         (at, stored) ->

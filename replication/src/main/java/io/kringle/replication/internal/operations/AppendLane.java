@@ -15,26 +15,22 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * Items of this node for one ledger, in order. They leave at the end of the turn in which they
- * came; but while a request is under way, the next ones wait for its end, and gather. Any request
- * may be lost, refused or sent to the wrong node, and a second one would overtake it then.
+ * Batches this node's appends to one ledger, in order. Items are sent at the end of their turn, but
+ * only one request is in flight: any request may be lost, rejected or misdirected, and a second one
+ * would then overtake it.
  *
- * <p>Items that left together are one {@link ClientOperation}, which is tried again as a whole: the
- * leader leaves out what it has appended before.
+ * <p>Each batch is one {@link ClientOperation}, which is retried as a whole; the leader skips the
+ * items that it has already appended.
  */
 final class AppendLane {
-  /**
-   * So many items travel together, and so many bytes of payload beyond the first. The leader
-   * remembers the last 1 024 items.
-   */
+  /** Limits a batch, whose first item may exceed the bytes. The leader deduplicates 1 024 items. */
   private static final int MAX_ITEMS = 512;
 
   private static final int MAX_BYTES = 256 * 1024;
 
   /**
-   * Items that travel together are given up together, when it is time for the first one. The others
-   * lose at most one of so many parts of their timeout. A lane falls behind if a request takes
-   * longer than such a part.
+   * A batch fails at the deadline of its first item, so the others lose at most this fraction of
+   * their timeout. A lane falls behind if a request takes longer than that fraction.
    */
   private static final int PARTS = 4;
 
@@ -46,16 +42,10 @@ final class AppendLane {
   private boolean isInFlight;
   private boolean isTouched;
 
-  /** An item that waits to be sent. */
   private record Waiting(
       OpId op, Bytes payload, long deadline, Consumer<Result<ClientMessage.Reply>> done) {}
 
-  /**
-   * An empty one.
-   *
-   * @param timeout of each of its items
-   * @param emptied runs when nothing waits any more and nothing is under way; it is not used again
-   */
+  /** {@code emptied} runs when the lane becomes idle, after which it is not used again. */
   AppendLane(OperationClient client, Id ledger, Duration timeout, Runnable emptied) {
     this.client = client;
     this.ledger = ledger;
@@ -64,10 +54,8 @@ final class AppendLane {
   }
 
   /**
-   * Adds an item, which does not leave before {@link #endTurn}.
-   *
-   * @param deadline not before that of the item before it
-   * @return whether it is the first one of this turn
+   * Queues an item until {@link #endTurn}; returns whether it is the first of this turn. Deadlines
+   * must not decrease.
    */
   boolean add(OpId op, Bytes payload, long deadline, Consumer<Result<ClientMessage.Reply>> done) {
     waiting.add(new Waiting(op, payload, deadline, done));
@@ -88,7 +76,7 @@ final class AppendLane {
     }
   }
 
-  /** The items that travel together next, at least one. */
+  /** Takes the next batch, of at least one item. */
   private List<Waiting> next() {
     List<Waiting> items = new ArrayList<>();
     long until = waiting.element().deadline() + togetherNanos;

@@ -14,12 +14,12 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Items that this node has to append, in an {@link AppendLane} for each ledger in use. What comes
- * in one turn travels together: so a node that appends much pays once for what an entry costs at
- * every replica, and one that appends little waits for no more than the end of the turn.
+ * Queues this node's ledger appends, in one {@link AppendLane} per ledger. The items of one turn
+ * form one batch, so a busy node pays the cost of a log entry once, and an idle node waits only for
+ * the end of the turn.
  *
- * <p>Invariant: between two steps a lane that has come by new items is in {@link #touched}, and the
- * end of the turn is scheduled exactly while there is one.
+ * <p>Invariant: between steps, each lane with new items is in {@link #touched}, and the end of the
+ * turn is scheduled exactly while there is such a lane.
  */
 final class AppendQueue {
   private static final int CAPACITY = 65_536;
@@ -29,14 +29,14 @@ final class AppendQueue {
   private List<AppendLane> touched = new ArrayList<>();
   private int size;
 
-  /** Items with one patience are given up in the order in which they came. */
+  /** Items with the same timeout expire in arrival order. */
   private record Key(Id ledger, Duration timeout) {}
 
   AppendQueue(OperationClient client) {
     this.client = client;
   }
 
-  /** Appends an item, after those that came before it with the same timeout. */
+  /** Appends an item after the earlier ones with the same timeout. */
   void add(
       Id ledger,
       OpId op,

@@ -18,15 +18,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One call for many keys. Each leader gets its keys in one {@link BatchPart}. Where the leader of
- * an arc is not known, the batch asks for it once. A request that no leader has answered goes on
- * alone, as a {@link ClientOperation} with the same operation id.
+ * Executes a multi-key call. Each leader gets its keys in one {@link BatchPart}, and an unknown
+ * leader is looked up once per arc. A request that no leader has answered continues alone, as a
+ * {@link ClientOperation} with the same operation id.
  *
- * <p>Invariant: until it has a result, each request is in one place: a part, a list for which the
- * leader is being looked up, or an operation of its own.
+ * <p>Invariant: until it has a result, each request is in exactly one place: a part, a list that
+ * waits for a leader lookup, or its own operation.
  */
 final class BatchOperation {
-  /** How often an item is taken to a leader that turns out to be none, before it goes on alone. */
+  /** After this many redirects, an item continues alone. */
   private static final int MAX_ATTEMPTS = 3;
 
   private static final Duration LOCATE_TIMEOUT = Duration.ofSeconds(1);
@@ -39,7 +39,7 @@ final class BatchOperation {
   private int open;
   private long valueBytes;
 
-  /** One key's request, and how often it was in vain. */
+  /** The request for one key, and its failed attempts. */
   static final class Item {
     final int position;
     final Id id;
@@ -52,7 +52,7 @@ final class BatchOperation {
       this.request = request;
     }
 
-    /** Sent now for the first time: it is not older than the arc's log is known to be. */
+    /** Stamps a first attempt with the known index of the arc's log. */
     void bornAt(long applied) {
       if (request instanceof RecordMessage.WriteRequest write) {
         request = write.bornAt(applied);
@@ -82,10 +82,10 @@ final class BatchOperation {
   }
 
   /**
-   * Sends off what belongs to known arcs, and has the others looked for.
+   * Sends the items of known arcs, and looks up the leaders of the others.
    *
-   * @param wanted in the order of the circle
-   * @param all whether the arc that is found may lie at the end and at the beginning
+   * @param wanted in id order
+   * @param all whether one arc may cover both ends of the list
    */
   private void dispatch(List<Item> wanted, boolean all) {
     Map<Peer, List<Item>> known = new LinkedHashMap<>();
@@ -108,8 +108,8 @@ final class BatchOperation {
   }
 
   /**
-   * Asks about the one in the middle. What is left on either side of its arc is then looked for at
-   * the same time, so that many arcs take few round trips, and none is asked about twice.
+   * Looks up the middle item, then both remaining sides concurrently. So many arcs take few round
+   * trips, and no arc is looked up twice.
    */
   private void locate(List<Item> unknown, boolean all) {
     int middle = unknown.size() / 2;
@@ -141,7 +141,7 @@ final class BatchOperation {
     }
     send(located.leader(), here);
     if (all) {
-      // Clockwise from the end of the arc: no other goes around the end of that.
+      // Continue clockwise from the end of this arc, which no other arc crosses.
       after.addAll(before);
       dispatch(after, false);
     } else {
@@ -150,7 +150,7 @@ final class BatchOperation {
     }
   }
 
-  /** These were not where they were looked for, and nothing was done. */
+  /** Dispatches items again that were sent to the wrong node, without effect. */
   void redispatch(List<Item> missed) {
     List<Item> again = new ArrayList<>();
     for (Item item : missed) {
@@ -167,7 +167,6 @@ final class BatchOperation {
     }
   }
 
-  /** This one goes on alone. */
   void retryAlone(Item item, boolean maybeAppended, Optional<Id> unreachable) {
     client.resume(
         item.id,
@@ -178,12 +177,11 @@ final class BatchOperation {
         result -> settle(item, result));
   }
 
-  /** Whether so much was read that the rest is better left. */
+  /** Whether the values read so far have reached the limit of a batch. */
   boolean isFull() {
     return valueBytes >= Records.MAX_BATCH_BYTES;
   }
 
-  /** So much was read for others that there is no room for this one. */
   void rejectTooLarge(Item item) {
     settle(
         item,
@@ -192,7 +190,7 @@ final class BatchOperation {
             "the values of one call have more than " + Records.MAX_BATCH_BYTES + " bytes"));
   }
 
-  /** This is what became of an item. */
+  /** Records the result of an item. */
   void settle(Item item, Result<ClientMessage.Reply> result) {
     if (results.get(item.position).isPresent()) {
       throw new IllegalStateException(item.request.key() + " has two results");

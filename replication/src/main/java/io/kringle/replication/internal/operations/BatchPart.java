@@ -14,12 +14,9 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The part of a {@link BatchOperation} that goes to one leader: as one message if it is no larger
- * than a piece, else as one piece after the other.
- */
+/** Sends one leader its share of a {@link BatchOperation}, one chunk after the other. */
 final class BatchPart {
-  /** So many requests are in a piece. */
+  /** The maximum number of requests in a chunk. */
   static final int CHUNK = 256;
 
   private final BatchOperation batch;
@@ -32,7 +29,7 @@ final class BatchPart {
     this.left = new ArrayDeque<>(items);
   }
 
-  /** Sends a piece, if there is one left. */
+  /** Sends the next chunk, if any. */
   void next() {
     if (batch.isFull()) {
       takeRest().forEach(batch::rejectTooLarge);
@@ -133,7 +130,7 @@ final class BatchPart {
     proceed(missed);
   }
 
-  /** No good answer: these go on alone, and those behind them are not sent here. */
+  /** Retries a failed chunk item by item, and dispatches the unsent items again. */
   private void retryIndividually(
       List<BatchOperation.Item> chunk, boolean maybeAppended, Optional<Id> silent) {
     for (BatchOperation.Item item : chunk) {
@@ -151,7 +148,7 @@ final class BatchPart {
     }
   }
 
-  /** Arcs are not as they were thought to be: whatever is left is to be sorted out anew. */
+  /** Dispatches all remaining items again, because the cached arcs are stale. */
   private void missed(List<BatchOperation.Item> chunk) {
     List<BatchOperation.Item> all = new ArrayList<>(chunk);
     all.addAll(takeRest());

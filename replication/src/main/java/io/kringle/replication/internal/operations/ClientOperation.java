@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One operation until its end: finds the leader, asks it, and tries again until there is an answer
- * or the time is over.
+ * Executes one operation: finds the leader, sends the request, and retries until it gets a reply or
+ * reaches the deadline.
  */
 final class ClientOperation extends Deadline {
   private static final long MIN_BACK_OFF_MILLIS = 10;
@@ -45,7 +45,7 @@ final class ClientOperation extends Deadline {
 
   private ClientMessage request;
 
-  /** Peers asked, and yet to be asked, since the last rest. */
+  /** The peers tried since the last back-off, and those still to try. */
   private final List<Id> asked = new ArrayList<>();
 
   private final Deque<Peer> hints = new ArrayDeque<>();
@@ -54,19 +54,16 @@ final class ClientOperation extends Deadline {
   private Failure refusal = NO_LEADER;
   private int backOffs;
 
-  /** Answers to any but the latest question are ignored. */
+  /** Replies to earlier attempts are ignored. */
   private int attempt;
 
-  /**
-   * The request itself is at a leader now; and whether it may have been appended somewhere before.
-   */
+  /** Whether the request is at a leader now, and whether an earlier attempt may be in a log. */
   private boolean sent;
 
   private boolean maybeAppended;
   private boolean isBeginning;
   private boolean finished;
 
-  /** An operation of a client's that has not begun. */
   ClientOperation(
       OperationClient client,
       Id id,
@@ -81,21 +78,21 @@ final class ClientOperation extends Deadline {
     this.done = done;
   }
 
-  /** Begins. What a leader on this node answers at once, the caller hears in a later step. */
+  /** Starts. Even an immediate reply of a local leader reaches the caller in a later step. */
   void begin() {
     isBeginning = true;
     next();
     isBeginning = false;
   }
 
-  /** Begins after a try that was made elsewhere, and failed. */
+  /** Starts after a failed attempt within a batch. */
   void resume(boolean wasMaybeAppended, Optional<Id> wasUnreachable) {
     maybeAppended = wasMaybeAppended;
     unreachable = wasUnreachable;
     backOff();
   }
 
-  /** Asks the leader; or looks for it, if it is not known. */
+  /** Sends the request to the leader, or looks up the leader first. */
   private void next() {
     if (finished) {
       return;
@@ -139,7 +136,7 @@ final class ClientOperation extends Deadline {
         });
   }
 
-  /** The request goes out; as long as none did that may have had an effect, it is born only now. */
+  /** Restamps the request with the log index, unless an earlier attempt may have had an effect. */
   private void sending(long applied) {
     sent = true;
     if (request instanceof ClientMessage.Mutation mutation && !maybeAppended) {
@@ -189,7 +186,7 @@ final class ClientOperation extends Deadline {
     }
   }
 
-  /** How far the log has come. */
+  /** Caches the log index from a reply. */
   private void learn(ClientMessage.Reply reply) {
     if (reply instanceof RecordMessage.WriteReply decided) {
       client.leaders.advance(id, decided.applied());
@@ -200,9 +197,7 @@ final class ClientOperation extends Deadline {
     }
   }
 
-  /**
-   * Not known any more at the leader: then no try but an answered one must have been sent before.
-   */
+  /** Handles {@code Forgotten}. A retry is safe only if every earlier attempt was answered. */
   private void restart(long applied) {
     client.leaders.advance(id, applied);
     if (maybeAppended) {
@@ -258,7 +253,7 @@ final class ClientOperation extends Deadline {
     }
   }
 
-  /** Follows the hints, each once; then rests. */
+  /** Follows each hint once, then backs off. */
   private void take(ClientMessage.NotLeader elsewhere) {
     elsewhere.others().forEach(hints::addLast);
     elsewhere.leader().ifPresent(hints::addFirst);
@@ -284,7 +279,6 @@ final class ClientOperation extends Deadline {
     backOff = node.world.after(Duration.ofMillis(wait), this::next);
   }
 
-  /** Its time is over. */
   @Override
   protected void expire() {
     boolean mutation = request instanceof ClientMessage.Mutation;

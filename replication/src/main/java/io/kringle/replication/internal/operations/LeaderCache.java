@@ -7,17 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** The last known leaders of arcs: guesses that save a search, at most 1 024 of them. */
+/** Caches the last known leaders of at most 1 024 arcs. An entry may be stale. */
 final class LeaderCache {
   private static final int CAPACITY = 1_024;
 
   private final TreeMap<Id, Known> byStart = new TreeMap<>();
 
-  /**
-   * What is remembered.
-   *
-   * @param applied how far the arc's log has come, at the least
-   */
+  /** A cached leader, with a lower bound of the arc's applied index. */
   record Known(Arc arc, Peer leader, long applied) {}
 
   void remember(Arc arc, Peer leader, long applied) {
@@ -31,7 +27,6 @@ final class LeaderCache {
     return known(id).map(Map.Entry::getValue);
   }
 
-  /** The arc of {@code id} has come further. */
   void advance(Id id, long applied) {
     find(id).ifPresent(known -> remember(known.arc(), known.leader(), applied));
   }
@@ -41,8 +36,8 @@ final class LeaderCache {
   }
 
   /**
-   * The arc that begins last before {@code id}; before the first one that is the last of the
-   * circle.
+   * Finds the last arc that starts at or before {@code id}, wrapping around, if it contains {@code
+   * id}.
    */
   private Optional<Map.Entry<Id, Known>> known(Id id) {
     Map.Entry<Id, Known> before = byStart.floorEntry(id);

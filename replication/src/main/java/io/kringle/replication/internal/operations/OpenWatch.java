@@ -21,12 +21,11 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The origin's side of one watch: asks the leaders of all arcs that it is about, each again as soon
- * as it has answered, and hands on what they say. What a question is about is kept here, by the
- * indexes of the arcs' logs, so that any leader can answer the next one.
+ * Runs one watch at its origin: long-polls the leaders of all watched arcs, and delivers their
+ * changes. The log indexes are kept here, so any leader can answer the next poll.
  *
- * <p>Invariants: the stretches cover what is watched once; each has one question under way, or
- * waits for its next, or is parked; at most {@value #MAX_BATCHES} answers wait for the listener.
+ * <p>Invariants: the ranges cover the watched ids exactly once; each range has one poll in flight,
+ * waits for its next, or is parked; at most {@value #MAX_BATCHES} replies wait for the listener.
  */
 final class OpenWatch implements Watch {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
@@ -40,20 +39,19 @@ final class OpenWatch implements Watch {
   private final Runnable whenClosed;
   private final TreeMap<Id, WatchRange> ranges = new TreeMap<>();
 
-  /** Answered to, and waiting for the listener. */
+  /** The replies that wait for the listener. */
   private final Deque<Batch> batches = new ArrayDeque<>();
 
-  /** Their answers found no room, and are asked for again once there is. */
+  /** The ranges whose replies were dropped for lack of capacity, to be polled again. */
   private final List<WatchRange> parked = new ArrayList<>();
 
-  /** What a watch of one key has told last. */
+  /** The last delivered change, for a watch of one key. */
   private Optional<WatchMessage.Change> last = Optional.empty();
 
   private boolean isCurrent;
   private boolean isDelivering;
   private boolean isClosed;
 
-  /** What one answer comes to. */
   private record Batch(List<WatchEvent> events, WatchRange stretch, Optional<OptionalLong> asOf) {}
 
   OpenWatch(
@@ -73,7 +71,7 @@ final class OpenWatch implements Watch {
     ranges.put(all.from(), new WatchRange(all.from(), all.to(), index));
   }
 
-  /** Asks for the first time, in a step of its own. */
+  /** Sends the first poll, in a later step. */
   void begin() {
     node.world.after(Duration.ZERO, () -> List.copyOf(ranges.values()).forEach(this::poll));
   }
@@ -143,7 +141,7 @@ final class OpenWatch implements Watch {
     if (!isFirst && !isNewer && !isGone) {
       return Optional.empty();
     }
-    // The tombstone of a version that was told is gone already: it had the next one at the least.
+    // The tombstone was already collected; it had at least the next version.
     long version = isGone ? before.get().version() + 1 : change.version();
     last =
         Optional.of(
@@ -157,7 +155,7 @@ final class OpenWatch implements Watch {
         change.key(), version, change.present(), change.value(), change.contentType());
   }
 
-  /** Hands on what waits, one batch at a time. */
+  /** Delivers the waiting batches, one at a time. */
   private void deliver() {
     while (!isDelivering && !isClosed && !batches.isEmpty()) {
       Batch batch = batches.remove();
@@ -175,7 +173,7 @@ final class OpenWatch implements Watch {
     }
   }
 
-  /** What the listener runs; a second time it does nothing. */
+  /** Returns the idempotent callback by which the listener acknowledges a batch. */
   private Runnable acknowledger(Batch batch) {
     boolean[] taken = new boolean[1];
     return () -> {

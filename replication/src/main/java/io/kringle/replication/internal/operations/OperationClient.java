@@ -21,27 +21,27 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The origin's side of operations: those that are under way, and what they know together.
- * Operations go to the leader in one hop; only the search for the leader is routed. So a refusal is
- * proof that a write was not begun, which a message that may have taken two ways could not give.
+ * Executes operations at their origin, with a shared leader cache. An operation goes to the leader
+ * in one hop; only the leader lookup is routed. So a rejection proves that a write was not started,
+ * which a message that may have taken two routes could not prove.
  */
 public final class OperationClient {
   private static final int MAX_OPERATIONS = 65_536;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofSeconds(1);
 
-  /** For what the leader may hold for a while before it answers. */
+  /** For requests that the leader may hold. */
   private static final Duration LONG_POLL_ATTEMPT_TIMEOUT = ATTEMPT_TIMEOUT.plus(WatchHub.HOLD);
 
   final ReplicationContext node;
   final OperationServer server;
   final LeaderCache leaders = new LeaderCache();
 
-  /** An operation that ends leaves at once, so that one that waits long holds up no other. */
+  /** A finished operation is removed immediately, so a slow one delays no other. */
   final Deadlines inFlight;
 
   private final DeferredCalls answers;
 
-  /** How many requests of batches have no answer yet. */
+  /** The number of unanswered requests in batches. */
   private int batched;
 
   public OperationClient(ReplicationContext node, OperationServer server) {
@@ -51,16 +51,13 @@ public final class OperationClient {
     this.answers = new DeferredCalls(node.world);
   }
 
-  /**
-   * Carries out one request; {@code done} is called once, in a later step, by the end of {@code
-   * timeout}.
-   */
+  /** Executes a request; {@code done} is called once, in a later step, within the timeout. */
   void execute(
       Id id, ClientMessage request, Duration timeout, Consumer<Result<ClientMessage.Reply>> done) {
     execute(id, request, node.deadline(timeout), done);
   }
 
-  /** The same, by a {@code deadline} on the world's clock. */
+  /** Executes a request with a deadline on the world's clock. */
   void execute(
       Id id, ClientMessage request, long deadline, Consumer<Result<ClientMessage.Reply>> done) {
     if (inFlight.size() >= MAX_OPERATIONS) {
@@ -70,15 +67,13 @@ public final class OperationClient {
     begin(id, request, deadline, done).begin();
   }
 
-  /** Answers in a step of its own: no caller is called back before its call has returned. */
+  /** Replies in a later step, so that no callback runs before its call has returned. */
   <T> void later(Consumer<Result<T>> done, Result<T> answer) {
     answers.add(() -> done.accept(answer));
   }
 
   /**
-   * Carries out many requests, all of them reads or all writes.
-   *
-   * @param done called once, a moment after {@code timeout} at the latest: what became of each
+   * Executes a batch of only reads or only writes; {@code done} runs once, by about the timeout.
    */
   void executeAll(
       List<? extends RecordMessage.ByKey> requests,
@@ -108,11 +103,10 @@ public final class OperationClient {
   }
 
   /**
-   * Goes on with a request that was tried in vain together with others. It is not turned away, as
-   * the batch has counted it.
+   * Retries a request that failed within a batch. It is never rejected, as the batch counts it.
    *
-   * @param maybeAppended whether it may have taken effect by that
-   * @param unreachable the node that was asked and did not answer
+   * @param maybeAppended whether the failed attempt may have taken effect
+   * @param unreachable the node that did not reply
    */
   void resume(
       Id id,
@@ -131,18 +125,18 @@ public final class OperationClient {
     return operation;
   }
 
-  /** The leader of an id, as far as this node knows. */
+  /** Returns the known leader of an id. */
   Optional<LeaderCache.Known> known(Id id) {
     return server.known(id).or(() -> leaders.find(id));
   }
 
-  /** How far the records of an id have come, at the least. */
+  /** Returns a lower bound of the applied index of an id's arc. */
   long applied(Id id) {
     long remembered = leaders.find(id).map(LeaderCache.Known::applied).orElse(0L);
     return Math.max(server.applied(id), remembered);
   }
 
-  /** Asks a node once, which may be this one. */
+  /** Sends one attempt to a node, possibly this one. */
   void send(Peer peer, ClientMessage request, long deadline, Consumer<Result<Message>> done) {
     if (node.isSelf(peer)) {
       server.serve(request, reply -> done.accept(Result.ok(reply)));
@@ -151,12 +145,11 @@ public final class OperationClient {
     }
   }
 
-  /** For one try of what is to be answered by {@code deadline}. */
   AskOptions attemptOptions(long deadline) {
     return attemptOptions(deadline, ATTEMPT_TIMEOUT);
   }
 
-  /** As {@link #attemptOptions(long)}, of a request that the leader may hold. */
+  /** Allows a longer attempt for a request that the leader may hold. */
   AskOptions attemptOptions(long deadline, ClientMessage request) {
     boolean isHeld =
         request instanceof WatchMessage.WatchRequest
@@ -170,7 +163,7 @@ public final class OperationClient {
     return new AskOptions(once, once);
   }
 
-  /** Takes the answer that belongs to a question; any other would be a bug of the leader's. */
+  /** Extracts the value of a reply. A reply of another type is a bug of the leader. */
   static <R extends ClientMessage.Reply, T> Result<T> as(
       Class<R> type, Function<R, T> value, ClientMessage.Reply reply) {
     return type.isInstance(reply)

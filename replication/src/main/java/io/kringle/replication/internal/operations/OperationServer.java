@@ -29,10 +29,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * The leader's side of operations. A node that does not lead answers which one does, as far as it
- * knows.
- */
+/** Serves operations at the leader. A node that does not lead replies with a leader hint. */
 public final class OperationServer {
   private static final int HINTS = 6;
 
@@ -103,7 +100,6 @@ public final class OperationServer {
     return groups.at(id).filter(group -> group.replica.isLeader()).isPresent();
   }
 
-  /** The term in which the replica here has led like that. */
   Optional<ItemCollections.LeaderTerm> term(Id id) {
     return groups
         .at(id)
@@ -111,22 +107,22 @@ public final class OperationServer {
         .map(group -> new ItemCollections.LeaderTerm(group.replica.arc, group.replica.term()));
   }
 
-  /** What serves an id, while the replica here leads like that. */
+  /** Returns the service for an id, if the local replica leads and has applied all commits. */
   Optional<RecordService> settled(Id id) {
     return groups.at(id).flatMap(RaftGroup::service).filter(RecordService::isSettled);
   }
 
-  /** Some items, from the replica here; none if there is no replica, or it is damaged. */
+  /** Reads a page from the local replica; empty if there is none, or it is corrupt. */
   Optional<Ledgers.Page> ledgerPage(Id ledger, long after) {
     return groups.at(ledger).flatMap(group -> new LedgerReader(group.replica).page(ledger, after));
   }
 
-  /** How far the records of an id are here. */
+  /** Returns the applied index of the local replica of an id. */
   long applied(Id id) {
     return groups.at(id).map(group -> group.replica.known()).orElse(0L);
   }
 
-  /** The leader that a replica here follows, and the arc. */
+  /** Returns the leader that the local replica follows. */
   Optional<LeaderCache.Known> known(Id id) {
     return groups
         .at(id)
@@ -222,7 +218,7 @@ public final class OperationServer {
         && group.replica.leader().map(Peer::id).equals(locate.unreachable());
   }
 
-  /** What a replica here has under a key, maybe not the latest; empty if there is none to trust. */
+  /** Reads a possibly stale record; empty if there is no consistent local replica. */
   Optional<Versioned> readStale(String key) {
     Id id = Id.ofKey(key);
     return groups
@@ -232,7 +228,7 @@ public final class OperationServer {
         .map(StoredState::versioned);
   }
 
-  /** What serves an id while this node leads there; if it does not, the caller gets a hint. */
+  /** Returns the service for an id if this node leads it; otherwise replies with a hint. */
   private Optional<RecordService> leading(Id id, Consumer<ClientMessage.Reply> reply) {
     Optional<RecordService> leading = groups.at(id).flatMap(RaftGroup::service);
     if (leading.isEmpty()) {

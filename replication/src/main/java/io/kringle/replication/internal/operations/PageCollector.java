@@ -13,13 +13,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One page of a scan, gathered of what one leader after another gives: it is full, by the count or
- * by {@value #MAX_BYTES} bytes, unless it is the last. Only where that takes too long, or what is
- * next cannot be had, it ends early, and the next page goes on there; and it fails if by then it
- * has not come on.
+ * Assembles one page of a scan from successive leaders. A page is full at the limit or at {@value
+ * #MAX_BYTES} bytes, unless it is the last. It ends early if that takes too long or the next arc is
+ * unavailable, and fails only if it has made no progress.
  */
 final class PageCollector {
-  /** Of keys and values, with which a page is full; one record more may be there. */
+  /** The size of keys and values at which a page is full; one record may exceed it. */
   static final int MAX_BYTES = 4 << 20;
 
   /** The precision of the cursor of an empty page, in hexadecimal digits of the distance walked. */
@@ -50,7 +49,6 @@ final class PageCollector {
     this.at = scan.from();
   }
 
-  /** Asks for what comes next. */
   void walk() {
     client.execute(
         at.id(),

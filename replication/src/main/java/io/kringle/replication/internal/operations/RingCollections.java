@@ -18,14 +18,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The ring's item collections as one node reaches them, and changes those that it leads. */
+/** Implements {@link ItemCollections} for one node. */
 public final class RingCollections implements ItemCollections {
   private final ReplicationContext node;
   private final OperationClient client;
   private final OperationServer server;
   private final long session;
 
-  /** A handler on this node may answer within a call of its own. */
+  /** Defers callbacks, as a local handler may reply within the call. */
   private final DeferredCalls callbacks;
 
   private long changes;

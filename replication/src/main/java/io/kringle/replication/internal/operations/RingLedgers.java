@@ -20,7 +20,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** The ring's ledgers as one node reaches them. */
+/** Implements {@link Ledgers} for one node. */
 public final class RingLedgers implements Ledgers {
   private final ReplicationContext node;
   private final OperationClient client;
@@ -71,7 +71,7 @@ public final class RingLedgers implements Ledgers {
     }
   }
 
-  /** Whether it is small enough; if not, {@code done} is told. */
+  /** Whether the payload is small enough; if not, {@code done} gets the failure. */
   private boolean isItem(Bytes payload, Consumer<Result<Appended>> done) {
     int max = ReplicationConfig.MAX_RECORD_BYTES;
     boolean fits = payload.size() <= max;

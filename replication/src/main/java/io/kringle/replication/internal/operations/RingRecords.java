@@ -29,7 +29,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The ring's records as one node reaches them: checks what is asked for, and has it done. */
+/** Implements {@link Records} for one node: validates each call, then executes it. */
 public final class RingRecords implements Records {
   private final ReplicationContext node;
   private final OperationClient client;
@@ -38,11 +38,6 @@ public final class RingRecords implements Records {
   private final Collection<RaftGroup> groups;
   private final Session session;
 
-  /**
-   * Records that are reached by this client.
-   *
-   * @param groups those of this node, a live view
-   */
   public RingRecords(
       ReplicationContext node,
       OperationClient client,
@@ -135,7 +130,7 @@ public final class RingRecords implements Records {
         .orElseGet(() -> Result.ok(sound.get()));
   }
 
-  /** Has those carried out that can be; each is answered in its place. */
+  /** Executes the valid requests, and returns all results in input order. */
   private <Q, T> void all(
       List<Q> inputs,
       Function<Q, Result<RecordMessage.ByKey>> request,
@@ -205,9 +200,9 @@ public final class RingRecords implements Records {
     return result -> done.accept(result.then(reply -> OperationClient.as(type, value, reply)));
   }
 
-  // What cannot be.
+  // Validation.
 
-  /** Whether nothing is wrong; otherwise the caller is told. */
+  /** Whether there is no violation; otherwise the caller gets the failure. */
   private <T> boolean passes(Optional<Failure> violation, Consumer<Result<T>> done) {
     violation.ifPresent(failure -> client.later(done, Result.failed(failure)));
     return violation.isEmpty();

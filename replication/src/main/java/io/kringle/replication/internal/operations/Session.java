@@ -7,22 +7,21 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * The writes of this node since its start. Each tells the leader which of those before it have
- * ended, so that records remember only what may be tried again.
+ * Numbers this node's writes since its start. Each write tells the leader which earlier writes have
+ * ended, so that records remember only writes that may be retried.
  *
- * <p>Invariant: {@code underWay} is in ascending order, and has each counter whose caller waits.
+ * <p>Invariant: {@code inFlight} is ascending, and has each counter whose caller still waits.
  */
 final class Session {
   private final long number;
   private final Set<Long> inFlight = new LinkedHashSet<>();
   private long next;
 
-  /** A session without writes, of a number that no other session has. */
   Session(long number) {
     this.number = number;
   }
 
-  /** A write that begins now. Until {@link #end} each try of it is answered alike. */
+  /** Starts a write. Until {@link #end}, all its attempts get the same reply. */
   RecordMessage.WriteRequest begin(Write write) {
     long counter = next++;
     inFlight.add(counter);
@@ -30,9 +29,7 @@ final class Session {
         new OpId(number, counter), write, 0, inFlight.iterator().next());
   }
 
-  /**
-   * The caller gets its answer now; no try is made after this, though an earlier one may arrive.
-   */
+  /** Ends a write. No further attempt is sent, though an earlier one may still arrive. */
   void end(RecordMessage.WriteRequest request) {
     inFlight.remove(request.op().counter());
   }

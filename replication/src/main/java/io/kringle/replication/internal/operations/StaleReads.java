@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Reads that any replica may answer: this node's own, the one of the key's owner, or that of any
- * member that a node without a replica can name.
+ * Executes stale reads, which any replica may answer: the local one, the owner's, or that of a
+ * member named in a hint.
  */
 final class StaleReads {
   private static final int MAX_IN_FLIGHT = 16_384;
@@ -38,7 +38,7 @@ final class StaleReads {
     this.server = client.server;
   }
 
-  /** Reads; {@code done} is called once, by the end of {@code timeout}. */
+  /** Reads a key; {@code done} is called once, within the timeout. */
   void read(String key, Duration timeout, Consumer<Result<Versioned>> done) {
     if (inFlight >= MAX_IN_FLIGHT) {
       client.later(
@@ -49,7 +49,7 @@ final class StaleReads {
     new Read(key, node.deadline(timeout), done).begin();
   }
 
-  /** One read. At any time either one question is out, or a rest is taken. */
+  /** One read, which is always either waiting for one reply or backing off. */
   private final class Read {
     private final RecordMessage.ReadStale request;
     private final Id id;

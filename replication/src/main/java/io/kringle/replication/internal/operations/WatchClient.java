@@ -8,8 +8,8 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 
 /**
- * The watches that are open at this node: at most {@value #MAX_WATCHES}, {@value #MAX_PREFIXES} of
- * prefixes.
+ * Opens the watches of this node, and limits them to {@value #MAX_WATCHES}, of which {@value
+ * #MAX_PREFIXES} may watch prefixes.
  */
 public final class WatchClient {
   public static final int MAX_WATCHES = 1_024;

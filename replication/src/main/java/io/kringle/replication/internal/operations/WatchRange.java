@@ -8,11 +8,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A part of the circle that one leader is asked about, and how far a watch has been told of it.
+ * Tracks the progress of a watch on a range of ids that one leader serves.
  *
- * <p>Invariants: everything on it that changed by entries up to {@code index} was told, and of what
- * lies before {@code done} everything up to {@code target}; without a target, {@code done} is where
- * it begins.
+ * <p>Invariants: all changes up to {@code index} were delivered, and for the ids before {@code
+ * done} all changes up to {@code target}; without a target, {@code done} is the start of the range.
  */
 final class WatchRange {
   private final Id from;
@@ -38,17 +37,13 @@ final class WatchRange {
     return new Arc(from, to);
   }
 
-  /** What to ask next. */
+  /** Returns the next poll. */
   WatchMessage.WatchRequest request(WatchTarget what) {
     return new WatchMessage.WatchRequest(
         done, to, what.text(), !what.isPrefix(), what.withValues(), index, target, confirmed);
   }
 
-  /**
-   * Takes in how far an answer goes.
-   *
-   * @return the rest of it that lies beyond the leader's arc, which is for another to ask about
-   */
+  /** Advances by a reply; returns the rest of the range beyond the leader's arc, if any. */
   Optional<WatchRange> took(WatchMessage.WatchReply reply) {
     Optional<WatchRange> rest =
         reply.arcEnd().equals(to) ? Optional.empty() : Optional.of(cut(reply));
@@ -78,7 +73,7 @@ final class WatchRange {
     return rest;
   }
 
-  /** Whether everything was told at some moment, since it was reset. */
+  /** Whether the watch has caught up at least once since its last reset. */
   boolean isConfirmed() {
     return confirmed;
   }
@@ -87,7 +82,7 @@ final class WatchRange {
     asOf = moment;
   }
 
-  /** As of when everything decided has been told, and taken. */
+  /** Returns the time before which all commits were delivered and acknowledged. */
   OptionalLong asOf() {
     return asOf;
   }

@@ -7,13 +7,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** The replies to several writes, until all are there. */
+/** Collects the replies to a batch of writes. */
 final class WriteReplies {
   private final List<ClientMessage.MutationReply> replies;
   private final Consumer<ClientMessage.Reply> done;
   private int open;
 
-  /** Of so many writes, at least one. */
   WriteReplies(int count, Consumer<ClientMessage.Reply> done) {
     this.replies = new ArrayList<>(Collections.nCopies(count, ClientMessage.NotLeader.UNKNOWN));
     this.done = done;
@@ -21,8 +20,8 @@ final class WriteReplies {
   }
 
   /**
-   * Takes the reply to one of them. Where this node does not lead, the reply names no other: the
-   * caller has to look for several leaders anew.
+   * Records one reply. {@code NotLeader} carries no hint, as the caller must look up several
+   * leaders.
    */
   void take(int position, ClientMessage.Reply reply) {
     replies.set(

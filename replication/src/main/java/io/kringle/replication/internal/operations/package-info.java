@@ -1,7 +1,6 @@
 /**
- * The client side: requests for records and ledgers, sent from their origin to the leader of the
- * key's arc, repeated until they are answered or their time is over; and the server side that takes
- * them in.
+ * The client and server of operations on records, ledgers and collections. A request goes from its
+ * origin to the leader of the key's arc, and is retried until it is answered or times out.
  */
 @NullMarked
 package io.kringle.replication.internal.operations;

@@ -14,9 +14,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Anti-entropy at a replica: reads all of its records as of an audit's entry, some at a time, and
- * tells the leader their digests. As all replicas look at the same point of the log, what differs
- * is a fault: a bit that has rotted, or a bug.
+ * Runs anti-entropy at a replica: reads all records as of an audit entry, in chunks, and sends
+ * their digests to the leader. All replicas read at the same log index, so any difference is a
+ * fault: bit rot, or a bug.
  */
 public final class Audit {
   private static final int CHUNK_BYTES = 64 * 1024;
@@ -27,24 +27,19 @@ public final class Audit {
   private final Judge judge;
   private Optional<Reading> reading = Optional.empty();
 
-  /** Compares the digests of all members, where the leader is. */
+  /** Compares the digests of all members, at the leader. */
   public interface Judge {
-    /** A member has come to these digests. */
     void onDigests(Peer from, long round, List<Long> digests);
   }
 
-  /**
-   * Nothing is read yet.
-   *
-   * @param judge hears of this replica's digests while this node leads
-   */
+  /** {@code judge} receives the local digests while this node leads. */
   public Audit(Replica replica, RecordConsistency consistency, Judge judge) {
     this.replica = replica;
     this.consistency = consistency;
     this.judge = judge;
   }
 
-  /** The entry has just been applied, and everything before it is in storage. */
+  /** Starts an audit. Its entry was just applied, and all earlier ones are in storage. */
   public void begin(Entry.Audit entry) {
     end();
     if (!consistency.holds()) {
@@ -55,7 +50,6 @@ public final class Audit {
     begun.next();
   }
 
-  /** Gives up what is under way. */
   public void end() {
     reading.ifPresent(Reading::close);
     reading = Optional.empty();

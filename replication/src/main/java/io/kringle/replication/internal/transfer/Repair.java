@@ -24,18 +24,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Replaces records that are not what they should be by those of another member.
+ * Replaces corrupt or divergent records with those of another member.
  *
- * <p>Meanwhile this replica applies nothing, does not lead, and does not stand; its log goes on and
- * its vote counts, for they say nothing about records. As it stands still, whatever a member that
- * is as far as this one has in a part of the arc can be taken over as it is: the entries that
- * follow pass over what they find done.
+ * <p>Meanwhile the replica applies nothing, does not lead and does not campaign. It still appends
+ * and votes, which does not depend on records. As it stands still, it can copy the records of any
+ * member that has applied at least as much: later entries skip what they find done.
  *
- * <p>What is damaged may be about to go to the other half of a split that the others have passed;
- * then no member has it as this replica needs it, see {@link DamagedSplitHalf}.
+ * <p>The damage may lie in the other half of a split that the other members have already applied;
+ * see {@link DamagedSplitHalf}.
  *
- * <p>If no other member has the records either, the arc stays without a leader rather than being
- * wrong, and the log says why.
+ * <p>If no other member has the records, the arc stays without a leader rather than serve wrong
+ * data, and the log says why.
  */
 public final class Repair {
   private static final Logger LOG = LoggerFactory.getLogger(Repair.class);
@@ -49,10 +48,10 @@ public final class Repair {
   private final Election election;
   private Optional<Arc> damaged = Optional.empty();
 
-  /** Key of the last record of the part that was repaired. */
+  /** The key of the last repaired record. */
   private Optional<String> repaired = Optional.empty();
 
-  /** What is to be repaired, or given up, after that. */
+  /** The part to repair or discard next. */
   private Optional<Arc> next = Optional.empty();
 
   private Timer timer = () -> {};
@@ -67,14 +66,13 @@ public final class Repair {
     this.election = election;
   }
 
-  /** Takes what members say of each other's records. */
   public void listen(MessageDispatcher inbox) {
     inbox.on(RepairMessage.DigestMismatch.class, (from, differs) -> onMismatch(differs));
     inbox.on(RepairMessage.RepairRequest.class, this::asked);
     inbox.on(RepairMessage.RepairReply.class, (from, reply) -> received(reply));
   }
 
-  /** A part is damaged; if another is being repaired, the next audit finds this one again. */
+  /** Starts repairing a part. If a repair is running, the next audit finds this part again. */
   public void begin(Arc part) {
     if (damaged.isEmpty() && replica.isAlive() && !replica.isInstalling()) {
       LOG.warn(
@@ -98,7 +96,6 @@ public final class Repair {
     }
   }
 
-  /** Nothing is to be repaired any more. */
   public void end() {
     timer.cancel();
     damaged = Optional.empty();
@@ -129,7 +126,6 @@ public final class Repair {
         });
   }
 
-  /** No member has sent the records. */
   private void onTimeout() {
     Optional<DamagedSplitHalf> lost = damaged.flatMap(part -> DamagedSplitHalf.of(replica, part));
     if (lost.isEmpty()) {
@@ -153,7 +149,7 @@ public final class Repair {
     }
   }
 
-  /** Repairs a part that stays, before another that is lost is given up. */
+  /** Repairs a part that stays, before discarding the lost half. */
   private void turnTo(Arc part, Arc lost) {
     damaged = Optional.of(part);
     repaired = Optional.empty();
@@ -161,7 +157,7 @@ public final class Repair {
     sendRequest();
   }
 
-  // The side that has the records.
+  // The sender of records.
 
   private void asked(Peer from, RepairMessage.RepairRequest request) {
     Arc wanted = new Arc(request.from(), request.to());
@@ -205,7 +201,7 @@ public final class Repair {
     return new ArcStorage.RecordKey(last.id(), last.key());
   }
 
-  // The side that is repaired.
+  // The receiver of records.
 
   private void received(RepairMessage.RepairReply reply) {
     Arc part = new Arc(reply.from(), reply.to());
@@ -246,7 +242,7 @@ public final class Repair {
     }
   }
 
-  /** Removes what is here of a piece: up to the place of its last record, or to the part's end. */
+  /** Removes the local records that a chunk replaces: up to its last key, or the part's end. */
   private void removeOwn(Arc part, RepairMessage.RepairReply reply, ArcStorage.Batch batch) {
     Optional<String> last =
         reply.isLast()
@@ -266,7 +262,7 @@ public final class Repair {
     }
   }
 
-  /** In the order of storage: by id, clockwise, then by the bytes of the key. */
+  /** Compares in storage order: by id, clockwise, then by the bytes of the key. */
   private static boolean isBehind(
       Arc part, ArcStorage.StoredRecord record, ArcStorage.RecordKey other) {
     int order = record.id().minus(part.from()).compareTo(other.id().minus(part.from()));

@@ -18,16 +18,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Receives an arc's records. They are read at the sender while it goes on applying, so they are of
- * no single moment; the index in each tells which entries it contains already, and the log after
- * the snapshot's index does the rest. This replica leads only with every committed entry in its
- * log, hence never with half of that.
+ * Installs a snapshot of an arc's records. The sender keeps applying while it reads, so the
+ * snapshot is fuzzy: each record's index shows which entries it reflects, and the log after the
+ * snapshot's index does the rest. A replica leads only with every committed entry in its log, hence
+ * never with a partial state.
  *
- * <p>They come in order, so that the key of the last one says how far this replica is. That is
- * stored with each piece: the next leader, or this replica after a restart, goes on from there.
+ * <p>Records arrive in order, and the last key is persisted with each chunk. The next leader, or
+ * this replica after a restart, resumes from there.
  *
  * <p>Invariants: while installing, base = applied = the snapshot's index, the log is empty, and the
- * replica holds all records of its range up to the cursor and none behind it.
+ * replica holds all records of its range up to the cursor and none after it.
  */
 public final class SnapshotReceiver {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
@@ -53,7 +53,6 @@ public final class SnapshotReceiver {
     this.repair = repair;
   }
 
-  /** Takes the records that a leader sends. */
   public void listen(MessageDispatcher inbox) {
     inbox.on(SnapshotMessage.InstallSnapshot.class, this::offered);
     inbox.on(SnapshotMessage.Chunk.class, this::received);
@@ -99,8 +98,7 @@ public final class SnapshotReceiver {
   }
 
   /**
-   * A log that goes on from the snapshot's end needs none; nor does it have uncommitted entries to
-   * lose.
+   * Whether the log has the snapshot's last entry; it then needs no snapshot, and loses nothing.
    */
   private boolean isKnown(long index, long indexTerm) {
     Log log = replica.log;
@@ -113,10 +111,9 @@ public final class SnapshotReceiver {
   }
 
   /**
-   * Clears the replica; until it is filled it neither stands for election nor takes entries. Before
-   * that it may turn out that it was no member any more; then it is gone, and the sender begins
-   * anew. An offer of more than there is room for beside other replicas was made before a split
-   * that this node has the halves of, and comes late.
+   * Clears the replica, which neither campaigns nor appends until the snapshot is installed.
+   * Applying known splits may first remove the replica; the sender then starts over. An offer that
+   * overlaps other local replicas is a late one from before a split, and is ignored.
    */
   private void begin(Peer from, SnapshotMessage.InstallSnapshot offer) {
     applier.applyKnown(offer.splits());
@@ -150,7 +147,7 @@ public final class SnapshotReceiver {
     replica.write(batch);
   }
 
-  /** Says that everything up to an index is here, or where this replica stands. */
+  /** Replies that everything up to an index is present, or with the current position. */
   private void reply(Peer to, long index, long indexTerm) {
     if (isKnown(index, indexTerm)) {
       reply(to, index, indexTerm, true);

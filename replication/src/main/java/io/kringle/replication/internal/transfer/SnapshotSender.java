@@ -19,12 +19,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Sends an arc's records to one member: piece by piece, as they are when they are read, in the
- * order of their keys. The log after {@code index} follows.
+ * Sends a snapshot of an arc to one member, in chunks of current records in key order. The log
+ * after {@code index} follows.
  *
- * <p>It begins by an offer, and the answer to that, as to each piece, is where the receiver stands.
- * So it goes on with what was begun by another leader, or before a restart of either side, see ADR
- * 9. Each piece, and each repetition, is sent when {@link Transfers} says so.
+ * <p>The receiver answers the offer and each chunk with its position. So a transfer resumes after a
+ * leader change or a restart of either side (ADR 9). {@link Transfers} schedules each chunk and
+ * each retransmission.
  */
 public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender {
   private static final long REPLY_TIMEOUT = Duration.ofSeconds(2).toNanos();
@@ -42,23 +42,23 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   private final MemberProgress progress;
   private Stage stage = Stage.WAITING;
 
-  /** Whatever was applied up to here is contained; as of {@code OFFERED}. */
+  /** The snapshot reflects all entries up to this index; set from {@code OFFERED} on. */
   private long index;
 
   private long indexTerm;
   private Arc arc;
 
-  /** All of it is as of {@code index}, so that it is sent again as it was. */
+  /** The offer as of {@code index}, kept so that a retransmission is identical. */
   private Optional<SnapshotMessage.InstallSnapshot> offer = Optional.empty();
 
-  /** Key of the last record that the receiver has. */
+  /** The key of the receiver's last record. */
   private Optional<String> after = Optional.empty();
 
   private boolean awaiting;
   private long sentAt;
   private boolean over;
 
-  /** What an operator is told; repetitions count. */
+  /** For the events of the transfer; retransmissions count. */
   private boolean announced;
 
   private long begunAt;
@@ -144,7 +144,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     return 0;
   }
 
-  /** Prepares an offer of the records as they are now. */
+  /** Prepares an offer of the current records. */
   private void offer(boolean restart) {
     stage = Stage.OFFERED;
     pin(replica.applied());
@@ -227,10 +227,9 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   }
 
   /**
-   * Whether what the receiver has is a beginning of what this leader would send. What another
-   * leader had applied is committed, so that this one may apply it too. It has to, also if no
-   * record has arrived yet: a receiver that knows of a split takes no offer from before that, and
-   * may be needed for a majority.
+   * Whether the receiver has a prefix of what this leader would send. What another leader applied
+   * is committed, so this leader applies it too. It must, even if no record has arrived yet: a
+   * receiver that knows of a split rejects earlier offers, and may be needed for a majority.
    */
   private boolean isWithinReach(SnapshotMessage.SnapshotStatus reply) {
     Log log = replica.log;
@@ -285,7 +284,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
             .isEmpty();
   }
 
-  /** A record is damaged: it is repaired first, while another member leads. */
+  /** Reports a corrupt record, which is repaired while another member leads. */
   private void giveUp(Id damaged) {
     node.world.after(Duration.ZERO, () -> replica.damaged(damaged));
   }

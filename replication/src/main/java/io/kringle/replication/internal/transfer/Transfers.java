@@ -12,10 +12,9 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Schedules the transfers that this node sends. As many are under way at once as the configuration
- * allows. Their pieces take turns, with pauses, so that all together stay within the bytes a second
- * that it allows. The others wait in line, those to voters before those to learners. A transfer
- * that gets no answer for a while gives its place to the next in line.
+ * Schedules this node's outgoing snapshots, within the configured concurrency and byte rate. Active
+ * transfers send their chunks round-robin. The others wait in a queue, voters before learners. A
+ * transfer without replies loses its slot to the next in the queue.
  */
 public final class Transfers {
   private static final long TIMEOUT = Duration.ofSeconds(2).toNanos();
@@ -25,30 +24,25 @@ public final class Transfers {
   private final World world;
   private final ReplicationConfig.Transfer limits;
 
-  /** The transfers under way. */
+  /** The active transfers. */
   private final Map<Sender, Slot> slots = new LinkedHashMap<>();
 
   private final List<Sender> waiting = new ArrayList<>();
 
-  /** The transfers under way that have a piece to send. */
+  /** The active transfers that have a chunk to send. */
   private final Deque<Sender> ready = new ArrayDeque<>();
 
-  /** When the next piece may go. */
+  /** The earliest time for the next chunk. */
   private long freeAt;
 
   private boolean scheduled;
   private boolean polling;
 
-  /** One transfer. */
   interface Sender {
-    /** Whether its receiver votes: then the group may depend on it. */
+    /** Whether the receiver votes, so that the group may depend on it. */
     boolean isToVoter();
 
-    /**
-     * It is its turn to send one message.
-     *
-     * @return how many bytes were sent
-     */
+    /** Sends one message; returns its size in bytes. */
     int proceed();
   }
 
@@ -58,9 +52,8 @@ public final class Transfers {
     this.freeAt = world.now();
   }
 
-  /** The right to send. */
   private static final class Slot {
-    /** When it was given, or last something was sent that had not been sent before. */
+    /** When the slot was granted, or last used for new data. */
     private long usedAt;
 
     private boolean repeats;
@@ -70,12 +63,12 @@ public final class Transfers {
     }
   }
 
-  /** Has {@code transfer} {@link Sender#proceed proceed} once, in a later step. */
+  /** Schedules one {@link Sender#proceed}, in a later step. */
   void next(Sender transfer) {
     enter(transfer, false);
   }
 
-  /** The same, for what was sent before: that earns it no longer stay. */
+  /** Schedules a retransmission, which does not extend the slot. */
   void again(Sender transfer) {
     enter(transfer, true);
   }
@@ -91,7 +84,6 @@ public final class Transfers {
     }
   }
 
-  /** A transfer is over, or given up. */
   void end(Sender transfer) {
     slots.remove(transfer);
     waiting.remove(transfer);
@@ -131,7 +123,7 @@ public final class Transfers {
     }
   }
 
-  /** Takes the place of one that comes to nothing; it may queue again. */
+  /** Revokes the slot of a stalled transfer, which may queue again. */
   private boolean revokeIdle() {
     for (Map.Entry<Sender, Slot> slot : slots.entrySet()) {
       Sender transfer = slot.getKey();

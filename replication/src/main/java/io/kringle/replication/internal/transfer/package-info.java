@@ -1,6 +1,6 @@
 /**
- * Snapshots of an arc's records, sent to members that the log cannot bring up to date, and the
- * audits that find and repair a replica which differs.
+ * Snapshot transfers to members that cannot catch up from the log, and the audits that find and
+ * repair a divergent replica.
  */
 @NullMarked
 package io.kringle.replication.internal.transfer;
