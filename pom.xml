@@ -57,6 +57,7 @@
     <jackson.version>2.22.4</jackson.version>
     <jspecify.version>1.0.0</jspecify.version>
     <kryo.version>5.6.2</kryo.version>
+    <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <logback.version>1.6.6</logback.version>
     <micrometer.version>1.17.2</micrometer.version>
     <netty.version>4.1.137.Final</netty.version>
@@ -258,6 +259,11 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.hdrhistogram</groupId>
+        <artifactId>HdrHistogram</artifactId>
+        <version>${hdrhistogram.version}</version>
       </dependency>
       <dependency>
         <groupId>io.micrometer</groupId>

@@ -14,7 +14,7 @@
   <artifactId>kringle-sim</artifactId>
 
   <name>Kringle sim</name>
-  <description>What kringle sim runs: many nodes on the simulator, and what is measured of them.</description>
+  <description>The harness of kringle sim: seeded workloads, fault injection and large-ring measurements.</description>
 
   <properties>
     <!-- Its simulations run for minutes, in which the optimizing compiler pays for itself. -->
@@ -41,6 +41,10 @@
     <dependency>
       <groupId>io.kringle</groupId>
       <artifactId>kringle-testing</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.hdrhistogram</groupId>
+      <artifactId>HdrHistogram</artifactId>
     </dependency>
   </dependencies>
 </project>

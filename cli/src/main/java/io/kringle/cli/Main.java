@@ -1,5 +1,6 @@
 package io.kringle.cli;
 
+import io.kringle.cli.sim.SimCommand;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.VersionProvider;
@@ -100,6 +101,9 @@ public final class Main implements Runnable {
   private static CommandLine line(PrintWriter out, PrintWriter err, List<Class<?>> commands) {
     CommandLine kringle = new CommandLine(new Main());
     commands.forEach(kringle::addSubcommand);
+    if (commands.contains(SimCommand.class)) {
+      SimCommand.addWorkloads(kringle.getSubcommands().get("sim"));
+    }
     return kringle
         .setCaseInsensitiveEnumValuesAllowed(true)
         // An argument that begins with @ is the user's, not the name of a file of arguments.

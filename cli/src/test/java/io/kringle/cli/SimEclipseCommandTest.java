@@ -46,7 +46,7 @@ class SimEclipseCommandTest {
             "seed",
             "undefended",
             "defended",
-            "mark_held",
+            "target_met",
             "wall_s");
     assertThat(names(report.path("defended")))
         .isEqualTo(names(report.path("undefended")))
@@ -77,24 +77,25 @@ class SimEclipseCommandTest {
   @Test
   void withoutJsonTheReportIsForPeople() {
     assertThat(run("sim eclipse --nodes 20 --hostile 0.1 --lookups 10")).isEqualTo(Exit.DONE);
-    assertThat(out.toString())
+    assertThat(out.toString().replaceAll(" +", " "))
         .contains(
-            "20 nodes, 10.0 % of them hostile, conduct mixed, ids admitted, seed 1",
+            "nodes 20",
+            "hostile 0.100",
+            "conduct mixed",
+            "ids admitted",
+            "seed 1",
             "every node is trusted",
             "no node is trusted",
-            "10 of 10 reached the honest owner: 100.000 %",
-            "mark       held");
+            "reached 10 ",
+            "target_met true");
   }
 
   @Test
   void aPublicRingHasFiguresOfNewcomers() {
     String ring = "sim eclipse --nodes 20 --hostile 0.1 --public --networks 1 --newcomers 2";
     assertThat(run(ring + " --lookups 20")).isEqualTo(Exit.DONE);
-    assertThat(out.toString())
-        .contains(
-            "in a public ring, 1 times the power, 1 networks",
-            "2 of 2 found their true neighbours",
-            "theirs   2 of 2 reached the honest owner");
+    assertThat(out.toString().replaceAll(" +", " "))
+        .contains("power 1", "networks 1", "newcomers_at_home 2", "newcomers_reached 2");
   }
 
   @ParameterizedTest
@@ -111,7 +112,7 @@ class SimEclipseCommandTest {
         "sim eclipse --power 2 | --public",
         "sim eclipse --ids stolen | --ids",
         "sim eclipse --conduct honest | --conduct",
-        "sim eclipse --latencies /nowhere/matrix | cannot be read: /nowhere/matrix",
+        "sim eclipse --latencies /nowhere/matrix | cannot read /nowhere/matrix",
       })
   void badUsageExitsWithTwo(String arguments, String culprit) {
     assertThat(run(arguments)).isEqualTo(Exit.USAGE);

@@ -125,8 +125,10 @@ class SimOverlayCommandTest {
   void whatWasLostIsNamedWithTheWayToSeeIt() {
     int exit = run("sim overlay --nodes 40 --lookups 400 --duration 20s --loss 0.5");
     assertThat(exit).isEqualTo(Exit.FAILED);
-    assertThat(out.toString())
-        .contains("again with: ./kringle sim overlay --nodes 40", "the same with --trace-lookup");
+    assertThat(out.toString().replaceAll(" +", " "))
+        .contains(
+            "./kringle sim overlay --nodes 40 --lookups 400 --duration 20s --loss 0.5"
+                + " --trace-lookup ");
   }
 
   @Test
@@ -180,7 +182,8 @@ class SimOverlayCommandTest {
   @Test
   void withoutJsonTheReportIsForPeople() {
     assertThat(run("sim overlay --nodes 5 --lookups 10 --duration 1s")).isEqualTo(Exit.DONE);
-    assertThat(out.toString()).contains("5 nodes, seed 1", "10: 0 lost, 0 misdelivered", "trace");
+    assertThat(out.toString().replaceAll(" +", " "))
+        .contains("nodes 5", "lookups 10", "lost 0", "misdelivered 0", "trace");
   }
 
   @ParameterizedTest
@@ -196,11 +199,11 @@ class SimOverlayCommandTest {
             + " 0s",
         "sim overlay --nodes 5 --duration soon | soon",
         "sim overlay --nodes 5 --session 10ms | --session must be at least 1s, was 10ms",
-        "sim overlay --nodes 5 --latencies /nowhere/matrix | cannot be read:" + " /nowhere/matrix",
+        "sim overlay --nodes 5 --latencies /nowhere/matrix | cannot read" + " /nowhere/matrix",
         "sim overlay --nodes 5 --sessions pareto | needs their mean: --session",
         "sim overlay --nodes 5 --session 1m --sessions weibull | --sessions",
         "sim overlay --nodes 5 --session 1m --churn /nowhere/churn | not by both",
-        "sim overlay --nodes 5 --churn /nowhere/churn | cannot be read: /nowhere/churn",
+        "sim overlay --nodes 5 --churn /nowhere/churn | cannot read /nowhere/churn",
         "sim explore | --seeds",
         "sim explore --seeds 1 | --seeds must be two numbers",
         "sim explore --seeds 5..1 | --seeds must be A..B",

@@ -4,19 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
-import io.kringle.cli.sim.RepairText;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
-import io.kringle.sim.repair.RepairFault;
-import io.kringle.sim.repair.RepairFigures;
-import io.kringle.sim.repair.RepairPlan;
-import io.kringle.sim.repair.RepairReport;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -60,8 +53,8 @@ class SimRepairCommandTest {
     expected.addAll(
         List.of(
             "agreed_after_s",
-            "mark_held",
-            "wrong",
+            "target_met",
+            "violation",
             "messages",
             "virtual_s",
             "wall_s",
@@ -71,8 +64,8 @@ class SimRepairCommandTest {
     assertThat(report.path("nodes").asInt()).isEqualTo(20);
     assertThat(report.path("seed").asInt()).isEqualTo(7);
     assertThat(report.path("agreed_after_s").asDouble()).isBetween(0.1, 60.0);
-    assertThat(report.path("mark_held").asBoolean()).isTrue();
-    assertThat(report.path("wrong").isNull()).isTrue();
+    assertThat(report.path("target_met").asBoolean()).isTrue();
+    assertThat(report.path("violation").isNull()).isTrue();
     assertThat(report.path("trace_hash").asText()).matches("[0-9a-f]{16}");
   }
 
@@ -87,40 +80,9 @@ class SimRepairCommandTest {
   @Test
   void withoutJsonTheReportIsForPeople() {
     assertThat(run("sim repair --fault crowd --nodes 10 --crowd 5")).isEqualTo(Exit.DONE);
-    assertThat(out.toString())
-        .contains("crowd, 10 nodes, seed 1", "5, 0 refused", "one ring     after", "held", "trace");
-  }
-
-  @Test
-  void aMissedMarkExitsWithOneAndTellsTheShortestWayToSeeItAgain() throws JsonProcessingException {
-    RepairReport missed =
-        new RepairReport(
-            new RepairPlan(RepairFault.SPLIT, 1_000, 100, 3, Optional.empty()),
-            new RepairFigures.Split(Optional.empty()),
-            Optional.empty(),
-            Optional.of("no one ring within 600 s: a has the leaves b instead of c"),
-            1,
-            2,
-            3);
-    assertThat(RepairText.exit(missed)).isEqualTo(Exit.FAILED);
-    assertThat(RepairText.complaint(missed).orElseThrow().lines())
-        .containsExactly(
-            "seed 3: no one ring within 600 s: a has the leaves b instead of c",
-            "again with: ./kringle sim repair --fault split --seed 3");
-    assertThat(RepairText.text(missed, 1)).contains("one ring     never", "missed");
-    JsonNode json = CommandJson.MAPPER.readTree(RepairText.json(missed, 1));
-    assertThat(json.path("agreed_after_s").isNull()).isTrue();
-    assertThat(json.path("mark_held").asBoolean()).isFalse();
-  }
-
-  @Test
-  void theCommandNamesWhatIsNotUsual() {
-    RepairPlan plan =
-        new RepairPlan(RepairFault.CROWD, 30, 7, 1, Optional.of(Path.of("round-trips")));
-    assertThat(RepairText.again(plan))
-        .isEqualTo(
-            "./kringle sim repair --fault crowd --nodes 30 --crowd 7 --seed 1"
-                + " --latencies round-trips");
+    assertThat(out.toString().replaceAll(" +", " "))
+        .contains(
+            "fault crowd", "nodes 10", "refused 0", "agreed_after_s", "target_met true", "trace");
   }
 
   @ParameterizedTest
@@ -133,8 +95,7 @@ class SimRepairCommandTest {
         "sim repair --fault crash --nodes many | many",
         "sim repair --fault crowd --crowd 0 | --crowd must be between 1 and 5000, was 0",
         "sim repair --fault crash --crowd 5 | --crowd is for --fault crowd",
-        "sim repair --fault crash --latencies /nowhere/matrix | latencies cannot be read:"
-            + " /nowhere/matrix",
+        "sim repair --fault crash --latencies /nowhere/matrix | cannot read" + " /nowhere/matrix",
       })
   void badUsageExitsWithTwo(String arguments, String culprit) {
     assertThat(run(arguments)).isEqualTo(Exit.USAGE);

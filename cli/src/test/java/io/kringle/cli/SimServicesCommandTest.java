@@ -33,14 +33,15 @@ class SimServicesCommandTest {
     assertThat(names)
         .containsExactly(
             "runs",
+            "violations",
             "added",
             "attempts",
             "overlapping",
             "done",
             "dead",
             "lost",
-            "violations",
             "wall_s",
+            "trace_hash",
             "first_failing_seed",
             "failed");
     assertThat(report.path("runs").asInt()).isEqualTo(2);
@@ -52,8 +53,8 @@ class SimServicesCommandTest {
   void theStoryTellsOnlyWhatMayHappen() {
     String command = "sim services --seeds 3..3 --nodes 4 --tasks 50 --faults pause --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
-    assertThat(out.toString())
-        .contains("faults begin", "pauses for", "1 seeds, 0 violations: 0 lost")
+    assertThat(out.toString().replaceAll(" +", " "))
+        .contains("faults begin", "pauses for", "runs 1 ", "violations 0 ", "lost 0 ")
         .doesNotContain("is killed", "cut for");
   }
 

@@ -33,17 +33,18 @@ class SimStoreCommandTest {
     assertThat(names)
         .containsExactly(
             "runs",
+            "violations",
             "operations",
             "ok",
             "conflict",
             "unavailable",
             "unknown",
-            "violations",
             "lost_writes",
             "operations_majority_alive",
             "unavailable_share_majority_alive",
             "messages",
             "wall_s",
+            "trace_hash",
             "first_failing_seed",
             "failed");
     assertThat(report.path("runs").asInt()).isEqualTo(2);
@@ -56,8 +57,8 @@ class SimStoreCommandTest {
     String command =
         "sim store --seeds 2..2 --nodes 4 --clients 2 --keys 1 --faults pause,slow-disk --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
-    assertThat(out.toString())
-        .contains("faults begin", "pauses for", "1 seeds, 0 violations, 0 lost writes")
+    assertThat(out.toString().replaceAll(" +", " "))
+        .contains("faults begin", "pauses for", "runs 1 ", "violations 0 ", "lost_writes 0 ")
         .doesNotContain("is killed", "cut for");
   }
 
@@ -70,7 +71,7 @@ class SimStoreCommandTest {
         "--seeds 1..2 --nodes 0 | --nodes must be between 1 and 50, was 0",
         "--seeds 1..2 --clients 101 | --clients must be between 1 and 100, was 101",
         "--seeds 1..2 --keys 0 | --keys must be between 1 and 1000, was 0",
-        "--seeds 1..2 --seconds 3601 | --seconds must be positive and at most 1h",
+        "--seeds 1..2 --seconds 3601 | --seconds must be between 1 and 3600, was 3601",
         "--seeds 1..2 --faults fire | crash,disk-loss,join,leave,drain,pause,suspension,drift,loss",
       })
   void whatCannotBeIsRefused(String arguments, String reason) {

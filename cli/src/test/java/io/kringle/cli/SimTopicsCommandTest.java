@@ -33,6 +33,7 @@ class SimTopicsCommandTest {
     assertThat(names)
         .containsExactly(
             "runs",
+            "violations",
             "published",
             "delivered",
             "lost",
@@ -49,8 +50,8 @@ class SimTopicsCommandTest {
             "delivery_ms_p99",
             "tree_depth_max",
             "fanout_max",
-            "violations",
             "wall_s",
+            "trace_hash",
             "first_failing_seed",
             "failed");
     assertThat(report.path("runs").asInt()).isEqualTo(2);
@@ -64,8 +65,8 @@ class SimTopicsCommandTest {
         "sim topics --seeds 3..3 --nodes 4 --subscribers 2 --topics 1 --messages 50 --faults pause"
             + " --log";
     assertThat(run(command)).isEqualTo(Exit.DONE);
-    assertThat(out.toString())
-        .contains("faults begin", "pauses for", "1 seeds, 0 violations: 0 lost")
+    assertThat(out.toString().replaceAll(" +", " "))
+        .contains("faults begin", "pauses for", "runs 1 ", "violations 0 ", "lost 0 ")
         .doesNotContain("is killed", "cut for");
   }
 

@@ -54,7 +54,7 @@ class SimTreesCommandTest {
             "trees_per_node_mean",
             "trees_per_node_max",
             "trees_ratio",
-            "marks_held",
+            "targets_met",
             "messages",
             "virtual_s",
             "wall_s",
@@ -64,7 +64,7 @@ class SimTreesCommandTest {
     assertThat(report.path("published").asInt()).isEqualTo(6);
     assertThat(report.path("delivered").asInt()).isEqualTo(120);
     assertThat(report.path("trees_per_node_max").asInt()).isEqualTo(3);
-    assertThat(report.path("marks_held").asBoolean()).isTrue();
+    assertThat(report.path("targets_met").asBoolean()).isTrue();
   }
 
   @Test
@@ -78,8 +78,8 @@ class SimTreesCommandTest {
   @Test
   void withoutJsonTheReportIsForPeople() {
     assertThat(run("sim trees --nodes 10 --subscribers 4 --messages 1")).isEqualTo(Exit.DONE);
-    assertThat(out.toString())
-        .contains("10 nodes, seed 1; 1 topics with 4 subscribers", "0 missing", "held", "trace");
+    assertThat(out.toString().replaceAll(" +", " "))
+        .contains("nodes 10", "subscribers 4", "missing 0", "targets_met true", "trace");
   }
 
   @ParameterizedTest
@@ -95,7 +95,7 @@ class SimTreesCommandTest {
             + " 1000000",
         "sim trees --nodes 10000 --topics 100 --messages 11 | deliveries must be between 1 and"
             + " 10000000",
-        "sim trees --nodes 10 --latencies /nowhere/matrix | cannot be read: /nowhere/matrix",
+        "sim trees --nodes 10 --latencies /nowhere/matrix | cannot read /nowhere/matrix",
       })
   void badUsageExitsWithTwo(String arguments, String culprit) {
     assertThat(run(arguments)).isEqualTo(Exit.USAGE);

@@ -33,20 +33,19 @@ import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 import picocli.CommandLine.TypeConversionException;
 
-/** {@code sim check}: whether recorded histories are linearizable. */
+/** Runs {@code sim check}, which checks recorded histories for linearizability. */
 @Command(
     name = "check",
     description = {
-      "Read histories, as 'sim store --history' writes them, and say whether each key's answers can"
-          + " all have come from one register.",
-      "docs/internals/history-format.md tells the format. Exits 1 if one cannot, or if it was not"
-          + " found out within the steps."
+      "Check that the histories from 'sim store --history' are linearizable, with each key as one"
+          + " register.",
+      "docs/internals/history-format.md describes the format. Exits 1 if a history is not"
+          + " linearizable, or is undecided within the step limit."
     },
     mixinStandardHelpOptions = true)
 final class SimCheckCommand implements Callable<Integer> {
   private static final int DEFAULT_STEPS = 5_000_000;
 
-  /** Of those that no order goes on with. */
   private static final int MAX_SHOWN = 3;
 
   @Spec private CommandSpec spec;
@@ -57,17 +56,15 @@ final class SimCheckCommand implements Callable<Integer> {
   @Option(
       names = "--steps",
       paramLabel = "N",
-      description =
-          "After so many steps the search for an order of one key is given up;"
-              + " ${DEFAULT-VALUE} by default.")
+      description = "The maximum number of search steps per key. Default: ${DEFAULT-VALUE}.")
   private int steps = DEFAULT_STEPS;
 
   @Option(
       names = "--versions",
       paramLabel = "step-by-step|ascending",
       description =
-          "How a register gives versions: by one, and what is deleted may be forgotten; or any"
-              + " that is higher. step-by-step by default.",
+          "How versions grow: by one, restarting after a deletion is forgotten; or by any amount."
+              + " Default: step-by-step.",
       converter = Versions.class)
   private Counting versions = Counting.STEP_BY_STEP;
 
@@ -77,7 +74,6 @@ final class SimCheckCommand implements Callable<Integer> {
   @SuppressWarnings("NullAway.Init") // Justification: picocli injects the fields before call().
   SimCheckCommand() {}
 
-  /** Its words are those of the command line. */
   private static final class Versions implements ITypeConverter<Counting> {
     @Override
     public Counting convert(String value) {
@@ -91,13 +87,9 @@ final class SimCheckCommand implements Callable<Integer> {
     }
   }
 
-  /**
-   * The first run that is not in order, or the last one.
-   *
-   * @param contradiction of versions that were seen, if any
-   */
+  /** The result of the first run with a violation, or else of the last run. */
   private record Found(Optional<Long> seed, Verdict verdict, Optional<String> contradiction) {
-    boolean isWrong() {
+    boolean isViolation() {
       return !(verdict instanceof Holds) || contradiction.isPresent();
     }
   }
@@ -109,14 +101,15 @@ final class SimCheckCommand implements Callable<Integer> {
     Found found = check(runs);
     PrintWriter out = spec.commandLine().getOut();
     out.println(json ? json(runs, found) : text(runs, found));
-    return found.isWrong() ? Exit.FAILED : Exit.DONE;
+    return found.isViolation() ? Exit.FAILED : Exit.DONE;
   }
 
   private Map<Optional<Long>, List<Operation>> read() {
     try (InputStream in = ProgressInputStream.open(file)) {
       return HistoryReader.read(in);
     } catch (MalformedHistoryException malformed) {
-      throw CommandFailure.usage("'" + file + "' is no history: " + malformed.getMessage());
+      throw CommandFailure.usage(
+          "'" + file + "' is not a valid history:  " + malformed.getMessage());
     } catch (IOException unreadable) {
       throw CommandFailure.usage("cannot read the file '" + file + "': " + unreadable);
     }
@@ -131,7 +124,7 @@ final class SimCheckCommand implements Callable<Integer> {
               run.getKey(),
               checker.check(run.getValue()),
               ObservedValues.contradiction(run.getValue()));
-      if (found.isWrong()) {
+      if (found.isViolation()) {
         return found;
       }
     }
@@ -164,13 +157,13 @@ final class SimCheckCommand implements Callable<Integer> {
     left.removeAll(reached);
     List<String> lines = new ArrayList<>();
     lines.add(
-        "not linearizable: %s, where %,d operations have an order for only %,d"
+        "not linearizable: %s, which has %,d operations, of which only %,d can be ordered"
             .formatted(place(broken.key(), seed), broken.operations().size(), reached.size()));
     if (!reached.isEmpty()) {
-      lines.add("the last of them:");
+      lines.add("the last ordered operation:");
       lines.add("  " + line(seed, reached.get(reached.size() - 1)));
     }
-    lines.add("none goes on with any of:");
+    lines.add("none of these can come next:");
     left.stream().limit(MAX_SHOWN).forEach(next -> lines.add("  " + line(seed, next)));
     return String.join(System.lineSeparator(), lines);
   }

@@ -1,26 +1,24 @@
 package io.kringle.cli.sim;
 
+import io.kringle.sim.workload.Workload;
+import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
-/** {@code sim …}: the simulator. */
+/** Groups the simulator commands under {@code sim}. */
 @Command(
     name = "sim",
     description = {
       "Run many nodes in one process and in virtual time.",
-      "A run is its seed: the same arguments give the same run, message for message."
+      "Runs are deterministic: the same seed and options produce the same messages."
     },
     mixinStandardHelpOptions = true,
     synopsisSubcommandLabel = "SIMULATION",
     subcommands = {
       SimOverlayCommand.class,
-      SimExploreCommand.class,
       SimRepairCommand.class,
-      SimStoreCommand.class,
-      SimTopicsCommand.class,
-      SimServicesCommand.class,
       SimTreesCommand.class,
       SimEclipseCommand.class,
       SimCheckCommand.class
@@ -30,6 +28,12 @@ public final class SimCommand implements Runnable {
 
   @SuppressWarnings("NullAway.Init") // Justification: picocli injects the field before run().
   SimCommand() {}
+
+  /** Adds a subcommand to {@code sim} for each workload on the class path. */
+  public static void addWorkloads(CommandLine sim) {
+    Workload.all()
+        .forEach(workload -> sim.addSubcommand(workload.name(), WorkloadCommand.of(workload)));
+  }
 
   @Override
   public void run() {

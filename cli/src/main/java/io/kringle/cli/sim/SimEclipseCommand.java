@@ -1,93 +1,84 @@
 package io.kringle.cli.sim;
 
-import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.Progress;
 import io.kringle.sim.eclipse.AttackStrategy;
+import io.kringle.sim.eclipse.EclipseFigures;
 import io.kringle.sim.eclipse.EclipseOutcome;
 import io.kringle.sim.eclipse.EclipsePlan;
 import io.kringle.sim.eclipse.EclipseReport;
 import io.kringle.sim.eclipse.EclipseSimulation;
 import io.kringle.sim.eclipse.IdSource;
+import io.kringle.sim.eclipse.NewcomerFigures;
 import io.kringle.sim.eclipse.PublicRing;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** {@code sim eclipse}: whether lookups reach their owners past hostile nodes. */
+/** Runs {@code sim eclipse}, which measures lookups in a ring with hostile nodes. */
 @Command(
     name = "eclipse",
     description = {
-      "Form a ring by joins, have some of its nodes turn hostile, and look up random keys that"
-          + " honest nodes own: once where the honest nodes trust every node, and once where they"
-          + " trust none.",
-      "Exits 1 if fewer than 999 of 1000 lookups reach the owner where no node is trusted."
+      "Form a ring, turn some of its nodes hostile, and look up random keys that honest nodes own:"
+          + " once without and once with secure routing.",
+      "Exits 1 if less than 99.9 percent of the lookups reach the owner with secure routing."
     },
     mixinStandardHelpOptions = true)
-final class SimEclipseCommand implements Callable<Integer> {
+final class SimEclipseCommand extends SimulationCommand<EclipsePlan> {
   private static final int DEFAULT_NODES = 2_000;
   private static final double DEFAULT_HOSTILE = 0.25;
   private static final int DEFAULT_LOOKUPS = 10_000;
 
-  @Spec private CommandSpec spec;
-
-  @Mixin private final SimulatedWorld world = new SimulatedWorld();
+  @Mixin private final NetworkOptions network = new NetworkOptions();
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "How many nodes, 20 to 20000; ${DEFAULT-VALUE} by default.")
+      description = "The number of nodes, 20 to 20000. Default: ${DEFAULT-VALUE}.")
   private int nodes = DEFAULT_NODES;
 
   @Option(
       names = "--hostile",
       paramLabel = "SHARE",
-      description = "The share of them that is hostile, up to 0.9; ${DEFAULT-VALUE} by default.")
+      description = "The share of hostile nodes, up to 0.9. Default: ${DEFAULT-VALUE}.")
   private double hostile = DEFAULT_HOSTILE;
 
   @Option(
       names = "--ids",
       paramLabel = "admitted|chosen",
       description =
-          "How hostile nodes get their ids: admitted, drawn at random for them; or chosen, all"
-              + " beside one key, of which every tenth lookup is. ${DEFAULT-VALUE} by default.")
+          "How hostile nodes get their ids: admitted (random) or chosen (all next to one key, which"
+              + " every tenth lookup targets). Default: ${DEFAULT-VALUE}.")
   private IdSource ids = IdSource.ADMITTED;
 
   @Option(
       names = "--conduct",
       paramLabel = "drop|misroute|hide|invent|mixed",
       description =
-          "What they do: drop lookups and say nothing; pass them to each other, and name only each"
-              + " other as neighbours; or all but the owner; or honest nodes at false addresses; or"
-              + " each one of these. ${DEFAULT-VALUE} by default.")
+          "The attack: drop lookups; misroute them among hostile nodes; hide the owner; invent"
+              + " false addresses for honest nodes; or a mix of these. Default: ${DEFAULT-VALUE}.")
   private AttackStrategy conduct = AttackStrategy.MIXED;
 
   @Option(
       names = "--newcomers",
       paramLabel = "N",
       description =
-          "How many honest nodes join while hostile ones are at work, each through a few nodes of"
-              + " which one is honest, up to 1000; a tenth of the lookups is of their keys."
-              + " ${DEFAULT-VALUE} by default.")
+          "The number of honest nodes, up to 1000, that join during the attack. Each has one honest"
+              + " seed among several. A tenth of the lookups targets their keys. Default:"
+              + " ${DEFAULT-VALUE}.")
   private int newcomers;
 
   @ArgGroup(exclusive = false)
-  private @Nullable Publicity publicity;
+  private @Nullable PublicOptions publicOptions;
 
-  /** What there is in public rings alone. */
-  private static final class Publicity {
+  private static final class PublicOptions {
     @Option(
         names = "--public",
         required = true,
         description =
-            "Let any machine join: nodes sign their addresses, take few neighbours from one"
+            "Simulate a public ring: nodes sign their addresses and accept few neighbours from one"
                 + " network, and chosen ids cost work.")
     private boolean isPublic;
 
@@ -95,16 +86,16 @@ final class SimEclipseCommand implements Callable<Integer> {
         names = "--power",
         paramLabel = "P",
         description =
-            "With --public and --ids chosen: at how many ids hostile nodes can look for each one of"
-                + " an honest node, 1 to 1000; 1 by default.")
+            "With --public and --ids chosen: the computing power of a hostile node relative to an"
+                + " honest node, 1 to 1000. Default: 1.")
     private int power = 1;
 
     @Option(
         names = "--networks",
         paramLabel = "N",
         description =
-            "With --public: in how many networks (/24 or /48) the hostile nodes are; each in its"
-                + " own by default.")
+            "With --public: the number of networks (/24 or /48) that hold the hostile nodes."
+                + " Default: one per node.")
     private int networks = PublicRing.MAX_NETWORKS;
 
     private PublicRing ring() {
@@ -115,65 +106,64 @@ final class SimEclipseCommand implements Callable<Integer> {
   @Option(
       names = "--lookups",
       paramLabel = "L",
-      description = "How many lookups; ${DEFAULT-VALUE} by default.")
+      description = "The number of lookups. Default: ${DEFAULT-VALUE}.")
   private int lookups = DEFAULT_LOOKUPS;
 
-  @Option(names = "--json", description = "Print the report as one JSON object.")
-  private boolean json;
-
-  @SuppressWarnings("NullAway.Init") // Justification: picocli injects the field before call().
-  SimEclipseCommand() {}
+  @Override
+  EclipsePlan prepare() {
+    Optional<PublicRing> ring =
+        Optional.ofNullable(publicOptions).filter(each -> each.isPublic).map(PublicOptions::ring);
+    return new EclipsePlan(
+        nodes, hostile, ids, conduct, newcomers, lookups, ring, network.seed, network.latencies());
+  }
 
   @Override
-  public Integer call() {
-    EclipsePlan plan = plan();
-    long start = System.nanoTime();
-    EclipseReport report = new EclipseReport(plan, run(plan, false), run(plan, true));
-    double wallSeconds = (System.nanoTime() - start) / 1e9;
-    spec.commandLine()
-        .getOut()
-        .println(
-            json ? EclipseText.json(report, wallSeconds) : EclipseText.text(report, wallSeconds));
-    return report.meetsTarget() ? Exit.DONE : Exit.FAILED;
+  boolean run(EclipsePlan plan, SimReport report) throws IOException {
+    EclipseReport result = new EclipseReport(plan, simulate(plan, false), simulate(plan, true));
+    report
+        .add("nodes", nodes, "")
+        .add("hostile", hostile, "share of the nodes")
+        .add("ids", ids.toString(), "")
+        .add("conduct", conduct.toString(), "")
+        .add("newcomers", newcomers, "")
+        .add("public", plan.publicRing().isPresent(), "")
+        .add("seed", plan.seed(), "");
+    plan.publicRing()
+        .ifPresent(
+            ring -> report.add("power", ring.power(), "").add("networks", ring.networks(), ""));
+    report
+        .add("undefended", describe(result.undefended()), "every node is trusted")
+        .add("defended", describe(result.defended()), "no node is trusted")
+        .add("target_met", result.meetsTarget(), "99.9 % of the defended lookups reach the owner")
+        .wallTime();
+    return result.meetsTarget();
   }
 
-  private EclipsePlan plan() {
-    try {
-      return new EclipsePlan(
-          nodes,
-          hostile,
-          ids,
-          conduct,
-          newcomers,
-          lookups,
-          Optional.ofNullable(publicity).filter(each -> each.isPublic).map(Publicity::ring),
-          world.seed(),
-          world.latencies());
-    } catch (IllegalArgumentException outOfRange) {
-      throw CommandFailure.usage(String.valueOf(outOfRange.getMessage()));
-    }
-  }
-
-  private static EclipseOutcome run(EclipsePlan plan, boolean isDefended) {
-    EclipseSimulation simulation = simulation(plan, isDefended);
-    Progress joined = Progress.of("joined", plan.nodes());
-    try {
-      simulation.form(joined);
-    } catch (IllegalStateException broken) {
-      throw new CommandFailure(Exit.FAILED, EclipseText.again(plan) + ": " + broken.getMessage());
-    }
-    joined.finish();
-    Progress lookedUp = Progress.of("looked up", plan.lookups());
-    simulation.lookUp(lookedUp);
-    lookedUp.finish();
+  private static EclipseOutcome simulate(EclipsePlan plan, boolean isDefended) throws IOException {
+    EclipseSimulation simulation = new EclipseSimulation(plan, isDefended);
+    phase("joined", plan.nodes(), simulation::form);
+    phase("looked up", plan.lookups(), simulation::lookUp);
     return simulation.outcome();
   }
 
-  private static EclipseSimulation simulation(EclipsePlan plan, boolean isDefended) {
-    try {
-      return new EclipseSimulation(plan, isDefended);
-    } catch (IOException unreadable) {
-      throw CommandFailure.usage("cannot be read: " + unreadable.getMessage());
-    }
+  private static SimReport describe(EclipseOutcome outcome) {
+    EclipseFigures crowded = outcome.crowded();
+    NewcomerFigures joiners = outcome.newcomers();
+    return new SimReport()
+        .add("lookups", outcome.honest().begun(), "of keys that honest nodes own")
+        .add("reached", outcome.honest().reached(), "lookups that reached the owner")
+        .add("crowded_lookups", crowded.begun(), "of keys among the chosen ids")
+        .add("crowded_reached", crowded.reached(), "")
+        .add("crowded_owned_by_hostile", crowded.ownedByHostile(), "share of those keys")
+        .add("newcomers_joined", joiners.joined(), "")
+        .add("newcomers_at_home", joiners.atHome(), "newcomers with their true neighbours")
+        .add("newcomers_lookups", joiners.lookups().begun(), "of keys that newcomers own")
+        .add("newcomers_reached", joiners.lookups().reached(), "")
+        .add("ms_p50", outcome.honest().millis().p50(), "lookup latency")
+        .add("ms_p99", outcome.honest().millis().p99(), "")
+        .add("messages_per_lookup", outcome.messagesPerLookup(), "")
+        .add("messages_per_node_s", outcome.messagesPerNodeSecond(), "without lookups")
+        .traffic(outcome.messages(), outcome.virtualSeconds())
+        .traceHash(outcome.traceHash());
   }
 }

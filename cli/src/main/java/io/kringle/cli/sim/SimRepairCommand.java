@@ -1,123 +1,130 @@
 package io.kringle.cli.sim;
 
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
 import io.kringle.sim.repair.RepairFault;
+import io.kringle.sim.repair.RepairFigures;
 import io.kringle.sim.repair.RepairPlan;
 import io.kringle.sim.repair.RepairReport;
 import io.kringle.sim.repair.RepairSimulation;
 import java.io.IOException;
-import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.Callable;
+import java.util.Locale;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** {@code sim repair}: how long a ring takes to be whole again after one big fault. */
+/**
+ * Runs {@code sim repair}, which measures how long a ring takes to recover from one large fault.
+ */
 @Command(
     name = "repair",
     description = {
-      "Form a ring by joins, give it three minutes, then have one big fault happen to it.",
-      "crash: half of the nodes vanish; exits 1 if a lookup goes wrong that begins over a minute"
+      "Form a ring, let it settle for three minutes, then inject one large fault.",
+      "crash: half of the nodes vanish. Exits 1 if a lookup fails that starts more than a minute"
           + " later.",
-      "split: two halves do not hear each other for ten minutes; exits 1 if they are not one ring a"
-          + " minute after that.",
-      "crowd: many nodes join at the same moment; exits 1 if one is refused.",
-      "Exits 1 as well if there is no one ring ten minutes after the fault."
+      "split: two halves are partitioned for ten minutes. Exits 1 if they are not one ring a minute"
+          + " later.",
+      "crowd: many nodes join at the same moment. Exits 1 if a join is refused.",
+      "Also exits 1 if the nodes do not agree on one ring within ten minutes."
     },
     mixinStandardHelpOptions = true)
-final class SimRepairCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
+final class SimRepairCommand extends SimulationCommand<RepairPlan> {
 
-  @Mixin private final SimulatedWorld world = new SimulatedWorld();
+  @Mixin private final NetworkOptions network = new NetworkOptions();
 
   @Option(
       names = "--fault",
       required = true,
       paramLabel = "crash|split|crowd",
-      description = "What happens to the ring.")
-  private String fault;
+      description = "The fault to inject.")
+  private String fault = "";
 
   @Option(
       names = "--nodes",
       paramLabel = "N",
-      description = "How many nodes form it, 2 to 5000; ${DEFAULT-VALUE} by default.")
+      description = "The number of nodes, 2 to 5000. Default: ${DEFAULT-VALUE}.")
   private int nodes = RepairPlan.DEFAULT_NODES;
 
   @Option(
       names = "--crowd",
       paramLabel = "C",
-      description = "How many nodes a crowd has, 1 to 5000; 100 by default.")
+      description = "The number of nodes that join in a crowd, 1 to 5000. Default: 100.")
   private @Nullable Integer crowd;
 
-  @Option(names = "--json", description = "Print the report as one JSON object.")
-  private boolean json;
-
-  @SuppressWarnings("NullAway.Init") // Justification: picocli injects the fields before call().
-  SimRepairCommand() {}
+  @Override
+  RepairPlan prepare() {
+    RepairFault kind =
+        Arrays.stream(RepairFault.values())
+            .filter(each -> name(each).equals(fault))
+            .findFirst()
+            .orElseThrow(
+                () -> CommandFailure.usage("--fault must be crash, split or crowd, was " + fault));
+    if (crowd != null && kind != RepairFault.CROWD) {
+      throw CommandFailure.usage("--crowd is for --fault crowd");
+    }
+    int size = crowd == null ? RepairPlan.DEFAULT_CROWD : crowd;
+    return new RepairPlan(kind, nodes, size, network.seed, network.latencies());
+  }
 
   @Override
-  public Integer call() {
-    RepairPlan plan = plan();
-    RepairSimulation simulation = simulation(plan);
-    long start = System.nanoTime();
-    RepairReport report = run(simulation, plan);
-    double wallSeconds = (System.nanoTime() - start) / 1e9;
-    PrintWriter out = spec.commandLine().getOut();
-    RepairText.complaint(report).ifPresent(out::println);
-    out.println(json ? RepairText.json(report, wallSeconds) : RepairText.text(report, wallSeconds));
-    return RepairText.exit(report);
+  boolean run(RepairPlan plan, SimReport report) throws IOException {
+    RepairSimulation simulation = new RepairSimulation(plan);
+    phase("joined", nodes, simulation::form);
+    Progress elapsed = Progress.of("virtual seconds");
+    RepairReport result = simulation.repair(elapsed);
+    elapsed.finish();
+    return describe(result, report);
   }
 
-  private static RepairReport run(RepairSimulation simulation, RepairPlan plan) {
-    Progress joined = Progress.of("joined", plan.nodes());
-    try {
-      simulation.form(joined);
-    } catch (IllegalStateException broken) {
-      throw new CommandFailure(Exit.FAILED, RepairText.again(plan) + ": " + broken.getMessage());
+  /** Adds the figures to the report, and returns whether the target was met. */
+  boolean describe(RepairReport result, SimReport report) {
+    RepairPlan plan = result.plan();
+    report
+        .add("fault", name(plan.fault()), "")
+        .add("nodes", plan.nodes(), "")
+        .add("seed", plan.seed(), "");
+    if (result.figures() instanceof RepairFigures.Crash crash) {
+      report
+          .add("lookups", crash.lookups(), "")
+          .add("lost", crash.lost(), "lookups that did not arrive within 30 s")
+          .add("misdelivered", crash.misdelivered(), "lookups that arrived at another node")
+          .add("correct_after_s", seconds(crash.correctAfter()), "start of the last failed lookup")
+          .add("slow_until_s", seconds(crash.slowUntil()), "end of the last lookup over 5 s");
+    } else if (result.figures() instanceof RepairFigures.Split split) {
+      report.add(
+          "two_rings_after_s", seconds(split.twoRingsAfter()), "time until each half was a ring");
+    } else if (result.figures() instanceof RepairFigures.Crowd joins) {
+      report
+          .add("crowd", joins.crowd(), "")
+          .add("refused", joins.refused(), "join attempts that were retried")
+          .add("join_ms_p50", joins.joinMillis().p50(), "time until a new node is active")
+          .add("join_ms_p99", joins.joinMillis().p99(), "")
+          .add("join_ms_max", joins.joinMillis().max(), "");
     }
-    joined.finish();
-    Progress passed = Progress.of("virtual seconds");
-    RepairReport report = simulation.repair(passed);
-    passed.finish();
-    return report;
+    report
+        .add("agreed_after_s", seconds(result.agreedAfter()), "time until all nodes were one ring")
+        .add("target_met", result.violation().isEmpty(), "")
+        .add("violation", result.violation().orElse(null), "")
+        .traffic(result.messages(), result.virtualSeconds())
+        .wallTime()
+        .traceHash(result.traceHash());
+    result.violation().ifPresent(any -> print("To repeat the run: " + commandLine()));
+    return result.violation().isEmpty();
   }
 
-  private RepairPlan plan() {
-    try {
-      RepairFault kind = fault();
-      if (crowd != null && kind != RepairFault.CROWD) {
-        throw CommandFailure.usage("--crowd is for --fault crowd");
-      }
-      return new RepairPlan(
-          kind,
-          nodes,
-          crowd == null ? RepairPlan.DEFAULT_CROWD : crowd,
-          world.seed(),
-          world.latencies());
-    } catch (IllegalArgumentException outOfRange) {
-      throw CommandFailure.usage(String.valueOf(outOfRange.getMessage()));
-    }
+  private static String name(RepairFault kind) {
+    return kind.name().toLowerCase(Locale.ROOT);
   }
 
-  private RepairFault fault() {
-    return Arrays.stream(RepairFault.values())
-        .filter(kind -> RepairText.name(kind).equals(fault))
-        .findFirst()
-        .orElseThrow(
-            () -> CommandFailure.usage("--fault must be crash, split or crowd, was " + fault));
+  private static double seconds(Duration duration) {
+    return duration.toNanos() / 1e9;
   }
 
-  private static RepairSimulation simulation(RepairPlan plan) {
-    try {
-      return new RepairSimulation(plan);
-    } catch (IOException unreadable) {
-      throw CommandFailure.usage("latencies cannot be read: " + unreadable.getMessage());
-    }
+  private static @Nullable Double seconds(Optional<Duration> duration) {
+    return duration.map(SimRepairCommand::seconds).orElse(null);
   }
 }

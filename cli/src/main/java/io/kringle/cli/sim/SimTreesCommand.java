@@ -1,118 +1,93 @@
 package io.kringle.cli.sim;
 
-import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.Progress;
 import io.kringle.sim.trees.TreesPlan;
 import io.kringle.sim.trees.TreesReport;
 import io.kringle.sim.trees.TreesSimulation;
 import java.io.IOException;
-import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** {@code sim trees}: how the trees of topics spread messages over many nodes. */
+/** Runs {@code sim trees}, which measures the multicast trees of topics in a large ring. */
 @Command(
     name = "trees",
     description = {
-      "Form a ring of whole nodes by joins, have some of them subscribe to each topic, publish, and"
-          + " measure how long messages are on their way from the topic's root.",
-      "Exits 1 if a message was missed or came twice, or a mark is missed: on average 1.7 times as"
-          + " long as straight from the root, 16 copies of a message by a node, and no node in more"
-          + " than 5 times as many trees as the average one."
+      "Form a ring, subscribe nodes to topics, publish, and measure the latency from the root of"
+          + " each topic.",
+      "Exits 1 if a message is missed or delivered twice, or if a target is missed: a mean latency"
+          + " of at most 1.7 times that of the direct path, at most 16 copies of a message per"
+          + " node, and no node in more than 5 times as many trees as the average."
     },
     mixinStandardHelpOptions = true)
-final class SimTreesCommand implements Callable<Integer> {
+final class SimTreesCommand extends SimulationCommand<TreesSimulation> {
   private static final int DEFAULT_TOPICS = 1;
   private static final int DEFAULT_MESSAGES = 10;
 
-  @Spec private CommandSpec spec;
-
-  @Mixin private final SimulatedWorld world = new SimulatedWorld();
+  @Mixin private final NetworkOptions network = new NetworkOptions();
 
   @Option(
       names = "--nodes",
       required = true,
       paramLabel = "N",
-      description = "How many nodes, 1 to 20000.")
+      description = "The number of nodes, 1 to 20000.")
   private int nodes;
 
   @Option(
       names = "--topics",
       paramLabel = "T",
-      description = "How many topics, 1 to 10000; ${DEFAULT-VALUE} by default.")
+      description = "The number of topics, 1 to 10000. Default: ${DEFAULT-VALUE}.")
   private int topics = DEFAULT_TOPICS;
 
   @Option(
       names = "--subscribers",
       paramLabel = "M",
-      description = "How many nodes subscribe to each topic; all of them by default.")
-  private int subscribers;
+      description = "The number of nodes that subscribe to each topic. Default: all.")
+  private @Nullable Integer subscribers;
 
   @Option(
       names = "--messages",
       paramLabel = "K",
-      description = "How many are published on each topic, 1 to 1000; ${DEFAULT-VALUE} by default.")
+      description = "The number of messages per topic, 1 to 1000. Default: ${DEFAULT-VALUE}.")
   private int messages = DEFAULT_MESSAGES;
 
-  @Option(names = "--json", description = "Print the report as one JSON object.")
-  private boolean json;
-
-  @SuppressWarnings("NullAway.Init") // Justification: picocli injects the field before call().
-  SimTreesCommand() {}
+  @Override
+  TreesSimulation prepare() throws IOException {
+    int perTopic = subscribers == null ? nodes : subscribers;
+    return new TreesSimulation(
+        new TreesPlan(nodes, topics, perTopic, messages, network.seed, network.latencies()));
+  }
 
   @Override
-  public Integer call() {
-    TreesSimulation simulation = simulation();
+  boolean run(TreesSimulation simulation, SimReport report) {
     TreesPlan plan = simulation.plan();
-    long start = System.nanoTime();
-    try {
-      Progress joined = Progress.of("joined", plan.nodes());
-      simulation.form(joined);
-      joined.finish();
-      Progress subscribed = Progress.of("subscribed", plan.subscriptions());
-      simulation.subscribe(subscribed);
-      subscribed.finish();
-      Progress delivered = Progress.of("delivered", plan.deliveries());
-      simulation.publish(delivered);
-      delivered.finish();
-    } catch (IllegalStateException broken) {
-      throw new CommandFailure(Exit.FAILED, again(plan) + ": " + broken.getMessage());
-    }
-    double wallSeconds = (System.nanoTime() - start) / 1e9;
-    TreesReport report = simulation.report();
-    spec.commandLine()
-        .getOut()
-        .println(json ? TreesText.json(report, wallSeconds) : TreesText.text(report, wallSeconds));
-    return report.meetsTargets() ? Exit.DONE : Exit.FAILED;
-  }
-
-  private TreesSimulation simulation() {
-    try {
-      boolean isSaid = spec.commandLine().getParseResult().hasMatchedOption("--subscribers");
-      int each = isSaid ? subscribers : nodes;
-      return new TreesSimulation(
-          new TreesPlan(nodes, topics, each, messages, world.seed(), world.latencies()));
-    } catch (IllegalArgumentException outOfRange) {
-      throw CommandFailure.usage(String.valueOf(outOfRange.getMessage()));
-    } catch (IOException unreadable) {
-      throw CommandFailure.usage("cannot be read: " + unreadable.getMessage());
-    }
-  }
-
-  /** The command line that does the same once more. */
-  private String again(TreesPlan plan) {
-    return "./kringle sim trees --nodes "
-        + plan.nodes()
-        + " --topics "
-        + plan.topics()
-        + " --subscribers "
-        + plan.subscribers()
-        + " --messages "
-        + plan.messages()
-        + SimulatedWorld.options(plan.seed(), plan.latencies());
+    phase("joined", nodes, simulation::form);
+    phase("subscribed", plan.subscriptions(), simulation::subscribe);
+    phase("delivered", plan.deliveries(), simulation::publish);
+    TreesReport result = simulation.report();
+    report
+        .add("nodes", nodes, "")
+        .add("topics", topics, "")
+        .add("subscribers", plan.subscribers(), "per topic")
+        .add("published", result.published(), "")
+        .add("delivered", result.delivered(), "")
+        .add("missing", result.missing(), "")
+        .add("repeated", result.repeated(), "deliveries that were duplicated or reordered")
+        .add("delivery_ms_mean", result.deliveries().mean(), "latency from the root")
+        .add("delivery_ms_p50", result.deliveries().p50(), "")
+        .add("delivery_ms_p99", result.deliveries().p99(), "")
+        .add("direct_ms_mean", result.direct().mean(), "latency of the direct path")
+        .add("stretch", result.stretch(), "ratio of the two means")
+        .add("copies_max", (int) result.copies().max(), "copies of a message sent by one node")
+        .add("tree_depth_max", (int) result.depths().max(), "")
+        .add("trees_per_node_mean", result.trees().mean(), "")
+        .add("trees_per_node_max", (int) result.trees().max(), "")
+        .add("trees_ratio", result.treesRatio(), "ratio of that maximum to the mean")
+        .add("targets_met", result.meetsTargets(), "")
+        .traffic(result.messages(), result.virtualSeconds())
+        .wallTime()
+        .peakHeap()
+        .traceHash(result.traceHash());
+    return result.meetsTargets();
   }
 }

@@ -39,17 +39,4 @@ public final class CountLimits {
               .formatted(option, DurationText.of(max), DurationText.of(time)));
     }
   }
-
-  /**
-   * Refuses seeds that are negative, not in order, or more than {@code most}.
-   *
-   * @throws IllegalArgumentException with the rule and both ends
-   */
-  public static void checkSeeds(long first, long last, int max) {
-    if (first < 0 || last < first || last - first >= max) {
-      throw new IllegalArgumentException(
-          "--seeds must be A..B, with 0 <= A <= B and at most %d seeds, was %d..%d"
-              .formatted(max, first, last));
-    }
-  }
 }

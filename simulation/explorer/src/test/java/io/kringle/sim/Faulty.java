@@ -1,6 +1,5 @@
 package io.kringle.sim;
 
-import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
@@ -8,20 +7,18 @@ import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.messages.RoutingMessage;
+import io.kringle.testkit.ForwardingWorld;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import java.util.random.RandomGenerator;
 
 /** A world through which a node has a bug. */
-public class Faulty implements World {
+public class Faulty extends ForwardingWorld {
   private static final Id ONE = Id.ZERO.next();
 
-  private final World world;
-
   public Faulty(World world) {
-    this.world = world;
+    super(world);
   }
 
   /** A bug: a message is never sent. */
@@ -89,40 +86,5 @@ public class Faulty implements World {
             return super.send(to, message);
           }
         };
-  }
-
-  @Override
-  public long now() {
-    return world.now();
-  }
-
-  @Override
-  public long clock() {
-    return world.clock();
-  }
-
-  @Override
-  public long wallClock() {
-    return world.wallClock();
-  }
-
-  @Override
-  public RandomGenerator random() {
-    return world.random();
-  }
-
-  @Override
-  public Timer after(Duration delay, Runnable task) {
-    return world.after(delay, task);
-  }
-
-  @Override
-  public boolean send(Peer to, Message message) {
-    return world.send(to, message);
-  }
-
-  @Override
-  public void contact(Endpoint to, Message message) {
-    world.contact(to, message);
   }
 }

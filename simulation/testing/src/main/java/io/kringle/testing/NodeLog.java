@@ -7,15 +7,13 @@ import io.kringle.ring.Inbound;
 import io.kringle.ring.Message;
 import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
-import java.time.Duration;
+import io.kringle.testkit.ForwardingWorld;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.LongSupplier;
-import java.util.random.RandomGenerator;
 
 /**
  * What one simulated node has sent and heard lately, over all its lives, to be read by a person.
@@ -75,54 +73,27 @@ final class NodeLog {
     return new WatchedStack(stack);
   }
 
-  private final class WatchedWorld implements World {
-    private final World world;
-
+  private final class WatchedWorld extends ForwardingWorld {
     WatchedWorld(World world) {
-      this.world = world;
-    }
-
-    @Override
-    public long now() {
-      return world.now();
-    }
-
-    @Override
-    public long clock() {
-      return world.clock();
-    }
-
-    @Override
-    public long wallClock() {
-      return world.wallClock();
-    }
-
-    @Override
-    public RandomGenerator random() {
-      return world.random();
-    }
-
-    @Override
-    public Timer after(Duration delay, Runnable task) {
-      return world.after(delay, task);
+      super(world);
     }
 
     @Override
     public boolean send(Peer to, Message message) {
       add("->", to, message);
-      return world.send(to, message);
+      return super.send(to, message);
     }
 
     @Override
     public void contact(Endpoint to, Message message) {
       add("->", to, message);
-      world.contact(to, message);
+      super.contact(to, message);
     }
 
     @Override
     public void report(Event event) {
       add("!!", event.name(), EventLine.fields(event));
-      world.report(event);
+      super.report(event);
     }
   }
 

@@ -2,22 +2,22 @@ package io.kringle.sim.explore;
 
 import io.kringle.ring.Codec;
 import io.kringle.ring.Id;
-import io.kringle.sim.Failures;
+import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.SimulationLog;
-import io.kringle.sim.WorldFilter;
-import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.faults.RandomFaults;
 import io.kringle.sim.overlay.OverlayNode;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * One seed: a ring forms, faults rage, and when they have stopped it has to become one ring that
@@ -34,6 +34,29 @@ import java.util.OptionalInt;
  * </ol>
  */
 final class ExploreRun {
+  static final WorkloadOption NODES =
+      new WorkloadOption("--nodes", "The initial number of nodes", 3, 50, WorkloadOption.RANDOM);
+  static final WorkloadOption MINUTES =
+      new WorkloadOption("--minutes", "The duration of the faults in virtual minutes", 1, 1_440, 3);
+
+  private static final String AGREEMENT = "agreement";
+  private static final Figure VIRTUAL_MILLIS = Figure.total("virtual_ms", "virtual time");
+
+  static final Figure SLOWEST_AGREEMENT = agreement("max", 100, "maximum of that time");
+  static final List<Figure> FIGURES =
+      List.of(
+          new Figure("seeds", "same as runs", Figure.RUNS.formula()),
+          new Figure("failures", "same as violations", Figure.VIOLATIONS.formula()),
+          agreement("p50", 50, "median time from the end of the faults to one ring"),
+          agreement("p99", 99, "99th percentile of that time"),
+          SLOWEST_AGREEMENT,
+          new Figure(
+              "slowest_seed",
+              "seed with that maximum; -1 if all failed",
+              all -> all.slowestSeed(AGREEMENT)),
+          Figure.MESSAGES,
+          new Figure("virtual_s", "virtual time of all runs", all -> VIRTUAL_MILLIS.of(all) / 1e3));
+
   /** How long the ring has to become one when all is well again. */
   static final Duration MAX_AGREEMENT = Duration.ofMinutes(2);
 
@@ -55,57 +78,38 @@ final class ExploreRun {
   private final OverlayNodeFactory overlay;
   private final SimulatedCluster<OverlayNode> ring;
   private final int nodes;
-  private final Duration faults;
+  private final RunConfig config;
   private Duration agreement = Duration.ZERO;
 
-  /**
-   * A run that has not begun.
-   *
-   * @param nodes to start with; drawn if empty
-   * @param codec of all messages
-   * @param filter what stands between the nodes and the world
-   */
-  ExploreRun(long seed, OptionalInt nodes, Duration faults, Codec codec, WorldFilter filter) {
-    random = new SeededRandom(seed);
-    this.nodes =
-        nodes.orElseGet(() -> random.between(ExplorePlan.MIN_NODES, ExplorePlan.MAX_NODES));
-    this.faults = faults;
-
-    simulation = new Simulation(seed, message -> codec.decode(codec.encode(message)));
-    context = new RunContext(simulation, random, filter, new SimulationLog(simulation));
+  ExploreRun(RunConfig config) {
+    this.config = config;
+    Codec codec = new KryoCodec(OverlayNode.schema());
+    simulation = new Simulation(config.seed(), message -> codec.decode(codec.encode(message)));
+    context = config.newContext(codec, simulation);
+    random = context.random();
+    nodes =
+        config.get(NODES) == WorkloadOption.RANDOM
+            ? random.between(NODES.min(), NODES.max())
+            : config.get(NODES);
     overlay = new OverlayNodeFactory(codec, random, lookups);
-    ring =
-        new SimulatedCluster<>(context, overlay, Math.max(2 * this.nodes, ExplorePlan.MAX_NODES));
+    ring = new SimulatedCluster<>(context, overlay, Math.max(2 * nodes, NODES.max()));
   }
 
-  /** The simulation, to be watched. */
-  Simulation simulation() {
-    return simulation;
+  private static Figure agreement(String name, int percentile, String description) {
+    return new Figure(
+        "agreement_s_" + name, description, all -> all.percentile(AGREEMENT, percentile) / 1e9);
   }
 
-  /**
-   * Runs it to its end.
-   *
-   * <p>Justification of the broad catch: whatever a step of a node throws is a failure of this
-   * seed, to be reported like the others.
-   */
-  ExploreOutcome run() {
-    Optional<String> violation;
-    try {
-      violation = grow().or(this::injectFaults).or(this::agree).or(this::lookUp);
-    } catch (RuntimeException broken) {
-      violation = Optional.of("a step failed: " + Failures.describe(broken));
+  RunResult run() {
+    context.log().add("the ring starts with " + nodes + " nodes");
+    Optional<String> violation =
+        context.check(() -> grow().or(this::injectFaults).or(this::agree).or(this::lookUp));
+    Measurements measured = new Measurements();
+    measured.add(VIRTUAL_MILLIS, Duration.ofNanos(simulation.now()).toMillis());
+    if (violation.isEmpty()) {
+      measured.latency(AGREEMENT, agreement.toNanos());
     }
-    violation.ifPresent(context.log()::add);
-    return new ExploreOutcome(
-        simulation.seed(),
-        nodes,
-        violation,
-        agreement,
-        simulation.messages(),
-        Duration.ofNanos(simulation.now()),
-        simulation.traceHash(),
-        context.log().lines());
+    return RunResult.of(context, violation, measured);
   }
 
   private Optional<String> grow() {
@@ -124,8 +128,10 @@ final class ExploreRun {
 
   private Optional<String> injectFaults() {
     simulation.run(random.between(Duration.ofMillis(1), MAX_REST));
-    new RandomFaults<>(context, ring, EnumSet.allOf(FaultKind.class))
-        .run(faults, node -> overlay.startLookup(node, random.id()));
+    new RandomFaults<>(context, ring, config.faults())
+        .run(
+            Duration.ofMinutes(config.get(MINUTES)),
+            node -> overlay.startLookup(node, random.id()));
     return Optional.empty();
   }
 

@@ -1,6 +1,10 @@
 package io.kringle.sim.faults;
 
+import java.util.EnumSet;
+import java.util.List;
 import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Stream;
 
 /** What may be done to the nodes of an exploration, and to what is between them. */
 public enum FaultKind {
@@ -47,5 +51,23 @@ public enum FaultKind {
   /** As it is written on the command line. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /**
+   * Parses {@code all} or a comma-separated list of kinds.
+   *
+   * @throws IllegalArgumentException if a kind is unknown
+   */
+  public static Set<FaultKind> parse(String list) {
+    List<String> known = Stream.of(values()).map(FaultKind::word).toList();
+    Set<FaultKind> kinds = EnumSet.noneOf(FaultKind.class);
+    for (String word : list.equals("all") ? known : List.of(list.split(","))) {
+      if (!known.contains(word)) {
+        throw new IllegalArgumentException(
+            "unknown fault '%s'; use all, or any of %s".formatted(word, String.join(",", known)));
+      }
+      kinds.add(values()[known.indexOf(word)]);
+    }
+    return kinds;
   }
 }

@@ -83,16 +83,6 @@ final class AdmissionRun {
     random = new SeededRandom(seed);
   }
 
-  /** An outcome, with what is wrong with admission for its seed if nothing else is. */
-  static ServicesOutcome after(ServicesOutcome outcome, ServicesPlan plan) {
-    Optional<String> violation =
-        outcome
-            .violation()
-            .or(new AdmissionRun(outcome.seed(), plan.seeds().faults(), CAPACITY)::violation);
-    return new ServicesOutcome(
-        outcome.seed(), violation, outcome.counts(), outcome.traceHash(), outcome.log());
-  }
-
   /** Runs it to its end, and returns what was not as it must be. */
   Optional<String> violation() {
     try (SimulatedRing<Kringle> ring =

@@ -3,6 +3,8 @@ package io.kringle.sim.services;
 import io.kringle.EnqueuedTask;
 import io.kringle.TaskOptions;
 import io.kringle.TaskState;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
 import io.kringle.tasks.TaskQueues.Outcome;
 import io.kringle.tasks.TaskQueues.Run;
 import io.kringle.tasks.TaskQueues.Status;
@@ -21,10 +23,20 @@ import java.util.function.LongSupplier;
 
 /** What was asked of a queue and what it did, and whether that is as it was promised. */
 final class TaskChecker {
+  static final Figure ADDED = Figure.total("added", "acknowledged tasks");
+  static final Figure ATTEMPTS = Figure.total("attempts", "attempts that started");
+  static final Figure OVERLAPPING =
+      Figure.total("overlapping", "attempts that started while an earlier one was running");
+  static final Figure DONE = Figure.total("done", "tasks that succeeded");
+  static final Figure DEAD = Figure.total("dead", "tasks whose attempts all failed");
+  static final Figure LOST = Figure.total("lost", "acknowledged tasks without a valid outcome");
+  static final List<Figure> FIGURES = List.of(ADDED, ATTEMPTS, OVERLAPPING, DONE, DEAD, LOST);
+
   /** A clock may run so much faster than the true time. */
   private static final double FASTEST_CLOCK = 1.1;
 
   private final LongSupplier now;
+  private final Measurements measured;
   private final Map<String, Added> added = new LinkedHashMap<>();
 
   /** The attempts at each task, by its id. */
@@ -34,16 +46,12 @@ final class TaskChecker {
   private final Set<String> keysDone = new HashSet<>();
 
   private Optional<String> violation = Optional.empty();
-  private long runs;
   private final Set<Long> running = new HashSet<>();
   private int maxConcurrency;
-  private long overlapping;
-  private long done;
-  private long dead;
-  private long lost;
 
-  TaskChecker(LongSupplier now) {
+  TaskChecker(LongSupplier now, Measurements measured) {
     this.now = now;
+    this.measured = measured;
   }
 
   /** A task that was asked for, under a body that no other has. */
@@ -107,6 +115,7 @@ final class TaskChecker {
 
   /** A task is acknowledged under this id, which may be that of another with its unique key. */
   void acknowledged(Added task, EnqueuedTask as) {
+    measured.add(ADDED, 1);
     task.id = Optional.of(as.id());
     task.isOther = !as.isNew();
     task.acknowledgedAt = now.getAsLong();
@@ -126,7 +135,7 @@ final class TaskChecker {
    * @param isAtWork whether its node still lives, and has not been told to stop
    */
   Attempt begin(Run run, BooleanSupplier isAtWork) {
-    runs++;
+    measured.add(ATTEMPTS, 1);
     running.add(run.token());
     maxConcurrency = Math.max(maxConcurrency, running.size());
     Added task = added.get(run.body().toUtf8());
@@ -153,7 +162,7 @@ final class TaskChecker {
       violation(run + " is an attempt that another one was already");
     }
     if (before.stream().anyMatch(each -> each.outcome.isEmpty() && each.isAtWork.getAsBoolean())) {
-      overlapping++;
+      measured.add(OVERLAPPING, 1);
     }
     Attempt attempt = new Attempt(run, isAtWork);
     before.add(attempt);
@@ -217,7 +226,7 @@ final class TaskChecker {
     }
     task.said = status.toString();
     if (status.isEmpty()) {
-      lost++;
+      measured.add(LOST, 1);
       task.hasOutcome = true;
       violation(task.body + " was acknowledged, and the queue knows nothing of it");
     } else if (status.get().state() != TaskState.WAITING
@@ -245,7 +254,7 @@ final class TaskChecker {
     boolean hasBegun =
         attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
     if (hasBegun || task.options.expireAfter().isEmpty()) {
-      lost++;
+      measured.add(LOST, 1);
       violation(task.body + " has expired, though it had begun or had no limit");
     }
   }
@@ -257,7 +266,7 @@ final class TaskChecker {
             .filter(each -> each.run.attempt() == status.attempt())
             .anyMatch(each -> each.outcome.filter(Outcome.Done.class::isInstance).isPresent());
     if (isDone && !hasSucceeded) {
-      lost++;
+      measured.add(LOST, 1);
       violation("%s is done by an attempt that has not succeeded: %s".formatted(task.body, status));
     }
     if (!isDone && status.attempt() != task.options.maxAttempts()) {
@@ -266,12 +275,6 @@ final class TaskChecker {
     if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {
       violation("two tasks with one unique key are done, the second of them " + task.body);
     }
-    done += isDone ? 1 : 0;
-    dead += isDone ? 0 : 1;
-  }
-
-  ServicesCounts counts() {
-    long acknowledged = added.values().stream().filter(task -> task.id.isPresent()).count();
-    return new ServicesCounts(acknowledged, runs, overlapping, done, dead, lost);
+    measured.add(isDone ? DONE : DEAD, 1);
   }
 }

@@ -3,20 +3,24 @@ package io.kringle.sim.services;
 import io.kringle.EnqueuedTask;
 import io.kringle.QueueLimits;
 import io.kringle.TaskOptions;
+import io.kringle.node.Schemas;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreNetwork;
+import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.SimulationLog;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackNodeFactory;
 import io.kringle.sim.stack.StackSettings;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.TaskQueues.Outcome;
 import io.kringle.tasks.TaskQueues.Run;
@@ -45,6 +49,10 @@ import java.util.function.Consumer;
  * </ol>
  */
 final class TasksRun {
+  /** The maximum is below the number of outcomes that a queue keeps, so that all can be checked. */
+  static final WorkloadOption TASKS =
+      new WorkloadOption("--tasks", "The approximate number of tasks per run", 1, 2_000, 200);
+
   private static final String QUEUE = "mail";
   private static final Duration MAX_HEALING = Duration.ofMinutes(3);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -79,12 +87,13 @@ final class TasksRun {
   private static final double IS_PARTITIONED = 0.5;
   private static final int MAX_PARTITIONS = 8;
 
-  private final ServicesPlan plan;
+  private final RunConfig config;
   private final RunContext context;
   private final Simulation simulation;
   private final SeededRandom random;
   private final StackHarness harness;
   private final SimulatedCluster<StackNode> ring;
+  private final Measurements measured = new Measurements();
   private final TaskChecker checker;
   private final ScheduleChecker schedules;
   private final IdempotencyChecker calls;
@@ -98,59 +107,50 @@ final class TasksRun {
   private boolean isLimited;
   private QueueLimits limits = QueueLimits.NONE;
 
-  /**
-   * A run that has not begun.
-   *
-   * @param codec of all messages
-   * @param filter what stands between the nodes and the world
-   */
-  TasksRun(long seed, ServicesPlan plan, Codec codec, WorldFilter filter) {
-    this.plan = plan;
-    random = new SeededRandom(seed);
-    simulation = ExploreNetwork.of(seed, codec);
-    context = new RunContext(simulation, random, filter, new SimulationLog(simulation));
-    checker = new TaskChecker(simulation::now);
+  TasksRun(RunConfig config) {
+    this.config = config;
+    Codec codec = new KryoCodec(Schemas.all());
+    context = config.newContext(codec);
+    simulation = context.simulation();
+    random = context.random();
+    checker = new TaskChecker(simulation::now, measured);
     WorldFilter watched =
-        filter.overCollections(
-            (world, collections) ->
-                new ClaimChecker(
-                    new MixedVersionChecker(collections, random.chance(IS_NEWER), codec, checker),
-                    world,
-                    codec,
-                    checker));
+        config
+            .filter()
+            .overCollections(
+                (world, collections) ->
+                    new ClaimChecker(
+                        new MixedVersionChecker(
+                            collections, random.chance(IS_NEWER), codec, checker),
+                        world,
+                        codec,
+                        checker));
     StackNodeFactory stack =
         new StackNodeFactory(codec, StackSettings.draw(random).stack(), watched, node -> {});
-    harness = new StackHarness(context, stack, plan.seeds().nodes(), POLL_INTERVAL);
+    harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
     ring = harness.ring();
     schedules = new ScheduleChecker(simulation, checker, QUEUE);
     calls = new IdempotencyChecker(random, checker);
   }
 
-  /** Runs it to its end. */
-  ServicesOutcome run() {
-    Optional<String> violation = harness.check(this::execute);
-    return new ServicesOutcome(
-        simulation.seed(),
-        violation,
-        checker.counts(),
-        simulation.traceHash(),
-        context.log().lines());
+  RunResult run() {
+    return RunResult.of(context, harness.check(this::execute), measured);
   }
 
   private Optional<String> execute() {
     Optional<String> unhealed =
         harness
-            .grow(plan.seeds().nodes())
+            .grow(config.nodes())
             .or(this::createQueue)
             .or(this::workUnderFaults)
             .or(() -> harness.within(MAX_HEALING, this::unfinished))
             .or(() -> random.chance(IS_FLOODED) ? flood() : Optional.empty())
             .or(() -> random.chance(HAS_BACKLOG) ? backlog() : Optional.empty());
-    if (plan.seeds().faults().isEmpty() && checker.counts().overlapping() > 0) {
+    if (config.faults().isEmpty() && measured.count(TaskChecker.OVERLAPPING) > 0) {
       checker.violation("two attempts of a task were under way without any fault");
     }
     int max = limits.running().map(each -> each * partitions).orElse(Integer.MAX_VALUE);
-    if (plan.seeds().faults().isEmpty() && checker.maxConcurrency() > max) {
+    if (config.faults().isEmpty() && checker.maxConcurrency() > max) {
       checker.violation(checker.maxConcurrency() + " tasks ran at once, and the limit is " + max);
     }
     return checker.violation().or(() -> unhealed);
@@ -187,11 +187,11 @@ final class TasksRun {
       limits = QueueLimits.NONE.withMaxRunning(random.between(LOWEST_LIMIT, HIGHEST_LIMIT));
     }
     startWorkers();
-    if (!plan.seeds().faults().isEmpty() && random.chance(CLOCKS_ARE_SET)) {
+    if (!config.faults().isEmpty() && random.chance(CLOCKS_ARE_SET)) {
       setClocks();
     }
-    add(plan.seeds().duration().dividedBy(plan.tasks()));
-    harness.injectFaults(plan.seeds().faults(), plan.seeds().duration());
+    add(config.duration().dividedBy(config.get(TASKS)));
+    harness.injectFaults(config.faults(), config.duration());
     isQuiet = true;
     return harness.within(MAX_HEALING, harness::unhealed);
   }

@@ -1,6 +1,5 @@
 package io.kringle.sim.stack;
 
-import io.kringle.sim.Failures;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
@@ -60,21 +59,12 @@ public final class StackHarness {
   }
 
   /**
-   * What is wrong with a run; the story tells it, and how the replicas are then.
-   *
-   * <p>Justification of the broad catch: whatever a step of a node throws is a failure of this
-   * seed, to be reported like the others.
+   * Runs the phases of a workload, and returns their violation. If there is one, logs the replicas.
    */
-  public Optional<String> check(Supplier<Optional<String>> run) {
-    Optional<String> violation;
-    try {
-      violation = run.get();
-    } catch (RuntimeException broken) {
-      violation = Optional.of("a step failed: " + Failures.describe(broken));
-    }
+  public Optional<String> check(Supplier<Optional<String>> phases) {
+    Optional<String> violation = context.check(phases);
     if (violation.isPresent()) {
       replicas.describe().forEach(context.log()::add);
-      context.log().add(violation.get());
     }
     return violation;
   }

@@ -2,6 +2,8 @@ package io.kringle.sim.store;
 
 import io.kringle.sim.SimulatedProcess;
 import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Call;
 import io.kringle.testkit.history.Operation.Outcome;
@@ -22,14 +24,45 @@ final class StoreHistory {
   /** How soon an answer is due where a majority of every arc is within reach all the time. */
   static final Duration SOON = Duration.ofSeconds(2);
 
+  static final Figure OPERATIONS = Figure.total("operations", "client operations");
+  static final Figure OK = Figure.total("ok", "reads and writes that succeeded");
+  static final Figure CONFLICT = Figure.total("conflict", "writes whose condition did not hold");
+  static final Figure UNAVAILABLE =
+      Figure.total("unavailable", "operations that failed without effect");
+  static final Figure UNKNOWN = Figure.total("unknown", "operations with an unknown outcome");
+  static final Figure LOST_WRITES =
+      Figure.total("lost_writes", "keys that lost an acknowledged write");
+  static final Figure WITHIN_REACH =
+      Figure.total(
+          "operations_majority_alive", "operations while a majority of every arc was reachable");
+  static final Figure LATE =
+      Figure.total("late", "operations of those that were not served within 2 s");
+  static final Figure LATE_SHARE =
+      new Figure(
+          "unavailable_share_majority_alive",
+          "share of these that were not served within 2 s",
+          all -> LATE.of(all) / Math.max(1, WITHIN_REACH.of(all)));
+  static final List<Figure> FIGURES =
+      List.of(
+          OPERATIONS,
+          OK,
+          CONFLICT,
+          UNAVAILABLE,
+          UNKNOWN,
+          LOST_WRITES,
+          WITHIN_REACH,
+          LATE_SHARE,
+          Figure.MESSAGES);
+
   private final LongSupplier now;
+  private final Measurements measured;
   private final List<Operation> operations = new ArrayList<>();
   private final Set<Request> open = new LinkedHashSet<>();
   private Optional<String> violation = Optional.empty();
-  private StoreCounts counts = StoreCounts.NONE;
 
-  StoreHistory(LongSupplier now) {
+  StoreHistory(LongSupplier now, Measurements measured) {
     this.now = now;
+    this.measured = measured;
   }
 
   /** What a question came to, for its client. */
@@ -99,11 +132,20 @@ final class StoreHistory {
       open.remove(this);
       long ended = now.getAsLong();
       what.forEach(each -> operations.add(each.operation(client, asked, ended)));
-      counts = counts.plus(answer);
+      measured.add(OPERATIONS, 1);
+      measured.add(
+          switch (answer) {
+            case OK -> OK;
+            case CONFLICT -> CONFLICT;
+            case UNAVAILABLE -> UNAVAILABLE;
+            case UNKNOWN -> UNKNOWN;
+          },
+          1);
       if (wasWithinReach && !isOrphaned()) {
         boolean inTime = ended - asked <= SOON.toNanos();
         boolean served = answer == Answer.OK || answer == Answer.CONFLICT;
-        counts = counts.plusWithinReach(inTime && served);
+        measured.add(WITHIN_REACH, 1);
+        measured.add(LATE, inTime && served ? 0 : 1);
       }
     }
 
@@ -158,9 +200,5 @@ final class StoreHistory {
 
   List<Operation> operations() {
     return List.copyOf(operations);
-  }
-
-  StoreCounts counts() {
-    return counts;
   }
 }

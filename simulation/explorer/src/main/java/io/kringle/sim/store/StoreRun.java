@@ -1,17 +1,20 @@
 package io.kringle.sim.store;
 
+import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
-import io.kringle.sim.ExploreNetwork;
+import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;
-import io.kringle.sim.SimulationLog;
-import io.kringle.sim.WorldFilter;
 import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackNodeFactory;
 import io.kringle.sim.stack.StackSettings;
 import io.kringle.sim.store.StoreHistory.Request;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.Simulation;
 import io.kringle.testkit.history.Operation;
 import io.kringle.testkit.history.Operation.Read;
@@ -39,6 +42,11 @@ import java.util.stream.Stream;
  * </ol>
  */
 final class StoreRun {
+  static final WorkloadOption CLIENTS =
+      new WorkloadOption("--clients", "The number of concurrent clients", 1, 100, 5);
+  static final WorkloadOption KEYS =
+      new WorkloadOption("--keys", "The number of keys that the clients share", 1, 1_000, 3);
+
   /** How long the ring, and then the replicas, have to be as they should be. */
   static final Duration MAX_HEALING = Duration.ofMinutes(2);
 
@@ -55,7 +63,7 @@ final class StoreRun {
   /** Longer than any time to live, by whatever clock. */
   private static final Duration LAST_EXPIRY = StoreClient.MAX_TTL.multipliedBy(2);
 
-  private final StorePlan plan;
+  private final RunConfig config;
   private final StackSettings settings;
   private final RunContext context;
   private final Simulation simulation;
@@ -65,53 +73,35 @@ final class StoreRun {
   private final StoreHistory history;
   private final List<String> keys;
   private final Optional<StoreWatcher> watcher;
-  private int lostWrites;
+  private final Measurements measured = new Measurements();
 
-  /**
-   * A run that has not begun.
-   *
-   * @param codec of all messages
-   * @param filter what stands between the nodes and the world
-   */
-  StoreRun(long seed, StorePlan plan, Codec codec, WorldFilter filter) {
-    this.plan = plan;
-    random = new SeededRandom(seed);
-    simulation = ExploreNetwork.of(seed, codec);
-    context = new RunContext(simulation, random, filter, new SimulationLog(simulation));
+  StoreRun(RunConfig config) {
+    this.config = config;
+    Codec codec = new KryoCodec(Schemas.all());
+    context = config.newContext(codec);
+    simulation = context.simulation();
+    random = context.random();
     settings = StackSettings.draw(random);
-    StackNodeFactory stack = new StackNodeFactory(codec, settings.stack(), filter, node -> {});
-    harness = new StackHarness(context, stack, plan.seeds().nodes(), POLL_INTERVAL);
+    StackNodeFactory stack =
+        new StackNodeFactory(codec, settings.stack(), config.filter(), node -> {});
+    harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
     ring = harness.ring();
-    history = new StoreHistory(simulation::now);
-    keys = IntStream.range(0, plan.keys()).mapToObj(number -> "key " + number).toList();
-    boolean isWatched = seed % WATCHED_INTERVAL == 0;
+    history = new StoreHistory(simulation::now, measured);
+    keys = IntStream.range(0, config.get(KEYS)).mapToObj(number -> "key " + number).toList();
+    boolean isWatched = config.seed() % WATCHED_INTERVAL == 0;
     watcher = isWatched ? Optional.of(new StoreWatcher(context, ring)) : Optional.empty();
   }
 
-  /** Runs it to its end. */
-  StoreOutcome run() {
-    Optional<String> violation = harness.check(this::execute);
-    return new StoreOutcome(
-        simulation.seed(),
-        violation,
-        lostWrites,
-        history.counts(),
-        simulation.messages(),
-        Duration.ofNanos(simulation.now()),
-        simulation.traceHash(),
-        context.log().lines());
-  }
-
-  /** What was asked and answered, once it has run. */
-  List<Operation> operations() {
-    return history.operations();
+  RunResult run() {
+    return RunResult.of(context, harness.check(this::execute), measured)
+        .withHistory(history.operations());
   }
 
   private Optional<String> execute() {
     context.log().add(settings.toString());
     Optional<String> unhealed =
         harness
-            .grow(plan.seeds().nodes())
+            .grow(config.nodes())
             .or(this::serveUnderFaults)
             .or(this::readAll)
             .or(() -> harness.within(MAX_HEALING, this::checkWatcher));
@@ -120,13 +110,13 @@ final class StoreRun {
 
   private Optional<String> serveUnderFaults() {
     List<StoreClient> clients = new ArrayList<>();
-    for (int i = 0; i < plan.clients(); i++) {
+    for (int i = 0; i < config.get(CLIENTS); i++) {
       clients.add(new StoreClient(i, context, ring, keys, settings.longestRest(), history));
     }
     clients.forEach(StoreClient::begin);
     watcher.ifPresent(StoreWatcher::begin);
     poll();
-    harness.injectFaults(plan.seeds().faults(), plan.seeds().duration());
+    harness.injectFaults(config.faults(), config.duration());
 
     Optional<String> torn = harness.within(MAX_HEALING, ring::disagreement);
     simulation.run(CALM);
@@ -155,20 +145,20 @@ final class StoreRun {
     if (unread.isEmpty() && keys.stream().anyMatch(key -> isLimited(lastRead(key)))) {
       // Where arcs were merged, time went on from the earlier clock of both. That stood still while
       // all members of its arc were down, which is no longer than faults lasted.
-      simulation.run(plan.seeds().duration());
+      simulation.run(config.duration());
       unread = readOnce();
     }
     return unread.or(() -> keys.stream().flatMap(key -> checkFinalRead(key).stream()).findFirst());
   }
 
   private Optional<String> readOnce() {
-    StoreCalls reader = new StoreCalls(plan.clients(), history);
+    StoreCalls reader = new StoreCalls(config.get(CLIENTS), history);
     for (String key : keys) {
       if (!isAnswered(() -> reader.get(random.pick(ring.awake()), key))) {
         return Optional.of(key + " cannot be read");
       }
     }
-    StoreScanner walk = new StoreScanner(plan.clients(), history, keys);
+    StoreScanner walk = new StoreScanner(config.get(CLIENTS), history, keys);
     do {
       if (!isAnswered(() -> walk.step(random.pick(ring.awake()), keys.size()))) {
         return Optional.of("no node can walk over all records");
@@ -179,19 +169,19 @@ final class StoreRun {
 
   /** Asks until there is an answer, some times. */
   private boolean isAnswered(Supplier<Request> ask) {
-    long before = history.counts().ok();
-    for (int i = 0; i < READ_TRIES && history.counts().ok() == before; i++) {
+    long before = measured.count(StoreHistory.OK);
+    for (int i = 0; i < READ_TRIES && measured.count(StoreHistory.OK) == before; i++) {
       Request request = ask.get();
       simulation.runUntil(() -> !request.isOpen(), LAST_ANSWERS);
     }
-    return history.counts().ok() > before;
+    return measured.count(StoreHistory.OK) > before;
   }
 
   /** What is wrong with what was read of a key in the end. */
   private Optional<String> checkFinalRead(String key) {
     Read last = lastRead(key);
     if (StoreChecker.isLost(operationsOf(key), last)) {
-      lostWrites++;
+      measured.add(StoreHistory.LOST_WRITES, 1);
       return Optional.of(
           "an acknowledged write of %s is lost: in the end there is %s".formatted(key, last));
     }
@@ -213,7 +203,7 @@ final class StoreRun {
   /** What the client that came in the end has read last. */
   private Read lastRead(String key) {
     return operationsOf(key).stream()
-        .filter(operation -> operation.client() == plan.clients())
+        .filter(operation -> operation.client() == config.get(CLIENTS))
         .flatMap(
             operation ->
                 operation.outcome() instanceof Read read ? Stream.of(read) : Stream.empty())

@@ -1,5 +1,7 @@
 package io.kringle.sim.topics;
 
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -19,7 +21,61 @@ import java.util.function.LongSupplier;
  * published with the same key.
  */
 final class TopicsChecker {
+  private static final String DELIVERY = "delivery";
+
+  static final Figure PUBLISHED = Figure.total("published", "acknowledged publishes");
+  static final Figure DELIVERED = Figure.total("delivered", "deliveries to subscribers");
+  static final Figure LOST =
+      Figure.total("lost", "messages that a subscriber or group never received");
+  static final Figure DUPLICATED =
+      Figure.total("duplicated", "messages delivered twice, or stored under two numbers");
+  static final Figure REORDERED = Figure.total("reordered", "messages delivered after a later one");
+  static final Figure BEYOND_RETENTION =
+      Figure.total("beyond_retention", "messages kept beyond the retention limit");
+  static final Figure ANYCASTS = Figure.total("anycasts", "anycasts sent");
+  static final Figure HANDLED_TWICE =
+      Figure.total("handled_twice", "non-idempotent anycasts with too many acceptors");
+  static final Figure NO_ACCEPTOR =
+      Figure.total("no_acceptor", "anycasts that no subscriber accepted");
+  static final Figure HANDLED = Figure.total("group_handled", "acknowledgements by group members");
+  static final Figure HANDLED_AGAIN =
+      Figure.total("group_handled_again", "repeated acknowledgements by group members");
+  static final Figure DEAD_LETTERS =
+      Figure.total("group_dead_letters", "messages that groups dead-lettered");
+  static final Figure DELIVERY_P50 =
+      new Figure(
+          "delivery_ms_p50",
+          "median time from publish to delivery",
+          all -> all.percentile(DELIVERY, 50) / 1e6);
+  static final Figure DELIVERY_P99 =
+      new Figure(
+          "delivery_ms_p99",
+          "99th percentile of that time",
+          all -> all.percentile(DELIVERY, 99) / 1e6);
+  static final Figure MAX_DEPTH = Figure.maximum("tree_depth_max", "maximum depth of a tree");
+  static final Figure MAX_FAN_OUT =
+      Figure.maximum("fanout_max", "maximum number of children of a node");
+  static final List<Figure> FIGURES =
+      List.of(
+          PUBLISHED,
+          DELIVERED,
+          LOST,
+          DUPLICATED,
+          REORDERED,
+          BEYOND_RETENTION,
+          ANYCASTS,
+          HANDLED_TWICE,
+          NO_ACCEPTOR,
+          HANDLED,
+          HANDLED_AGAIN,
+          DEAD_LETTERS,
+          DELIVERY_P50,
+          DELIVERY_P99,
+          MAX_DEPTH,
+          MAX_FAN_OUT);
+
   private final LongSupplier now;
+  private final Measurements measured;
   private final Map<String, TreeMap<Long, String>> topics = new HashMap<>();
   private final Map<String, Long> numbers = new HashMap<>();
   private final List<Publication> publications = new ArrayList<>();
@@ -31,21 +87,12 @@ final class TopicsChecker {
 
   private final List<Offered> offers = new ArrayList<>();
   private final Map<String, Offered> offersByText = new HashMap<>();
-  private final Delays delays = new Delays();
-  private Optional<String> violation = Optional.empty();
-  private long published;
-  private long delivered;
-  private long lost;
-  private long duplicated;
-  private long reordered;
-  private long beyond;
-  private long handled;
-  private long handledAgain;
-  private long deadLetters;
-  private long noAcceptor;
 
-  TopicsChecker(LongSupplier now) {
+  private Optional<String> violation = Optional.empty();
+
+  TopicsChecker(LongSupplier now, Measurements measured) {
     this.now = now;
+    this.measured = measured;
   }
 
   /** A message that a publisher wants to publish. */
@@ -82,7 +129,7 @@ final class TopicsChecker {
   }
 
   void acknowledged(Publication publication, long number) {
-    published += isAcknowledged.add(publication.text()) ? 1 : 0;
+    measured.add(PUBLISHED, isAcknowledged.add(publication.text()) ? 1 : 0);
     seen(publication.topic(), number, publication.text());
   }
 
@@ -95,12 +142,12 @@ final class TopicsChecker {
   private void seen(String topic, long number, String text) {
     String before = topics.computeIfAbsent(topic, any -> new TreeMap<>()).put(number, text);
     if (before != null && !before.equals(text)) {
-      duplicated++;
+      measured.add(DUPLICATED, 1);
       violation("%s has '%s' and '%s' under number %d".formatted(topic, before, text, number));
     }
     Long other = numbers.put(text, number);
     if (other != null && other != number) {
-      duplicated++;
+      measured.add(DUPLICATED, 1);
       violation("%s has '%s' under the numbers %d and %d".formatted(topic, text, other, number));
     }
     if (!byText.containsKey(text)) {
@@ -111,34 +158,34 @@ final class TopicsChecker {
   // ---- delivery
 
   void delivered(String topic, long number, String text, long confirmedAt) {
-    delivered++;
+    measured.add(DELIVERED, 1);
     seen(topic, number, text);
     Publication publication = byText.get(text);
     if (publication != null && publication.at() >= confirmedAt) {
-      delays.add(now() - publication.at());
+      measured.latency(DELIVERY, now() - publication.at());
     }
   }
 
   void lost(long count, String subscriber) {
     if (count > 0) {
-      lost += count;
+      measured.add(LOST, count);
       violation(count + " messages are lost to " + subscriber);
     }
   }
 
   void duplicated(long number, String subscriber) {
-    duplicated++;
+    measured.add(DUPLICATED, 1);
     violation("number " + number + " came again to " + subscriber);
   }
 
   void reordered(long number, String subscriber) {
-    reordered++;
+    measured.add(REORDERED, 1);
     violation("number " + number + " came late to " + subscriber);
   }
 
   void beyond(long count, String topic) {
     if (count > 0) {
-      beyond += count;
+      measured.add(BEYOND_RETENTION, count);
       violation("%s has kept %d messages too many".formatted(topic, count));
     }
   }
@@ -169,13 +216,13 @@ final class TopicsChecker {
    * @param again whether one has done so before
    */
   void acknowledgedByMember(boolean again) {
-    handled++;
-    handledAgain += again ? 1 : 0;
+    measured.add(HANDLED, 1);
+    measured.add(HANDLED_AGAIN, again ? 1 : 0);
   }
 
   /** A group's dead letters have a message; returns its number on its topic. */
   long deadLettered(String text, String group) {
-    deadLetters++;
+    measured.add(DEAD_LETTERS, 1);
     Long number = numbers.get(text);
     if (number == null || !isPoison(text)) {
       violation("%s has given up '%s', which can be handled".formatted(group, text));
@@ -217,6 +264,7 @@ final class TopicsChecker {
   Offered offer(int acceptors, boolean idempotent) {
     Offered offered = new Offered("offer %d".formatted(offers.size()), acceptors, idempotent);
     offers.add(offered);
+    measured.add(ANYCASTS, 1);
     offersByText.put(offered.text, offered);
     return offered;
   }
@@ -228,6 +276,8 @@ final class TopicsChecker {
       violation("'" + text + "' was never offered");
     } else {
       offered.handled++;
+      measured.add(
+          HANDLED_TWICE, !offered.idempotent && offered.handled == offered.acceptors + 1 ? 1 : 0);
     }
   }
 
@@ -242,13 +292,7 @@ final class TopicsChecker {
     }
     offered.answered = true;
     offered.isUnhandled = isUnhandled;
-    noAcceptor += wasRefused ? 1 : 0;
-  }
-
-  private long handledTwice() {
-    return offers.stream()
-        .filter(each -> !each.idempotent && each.handled > each.acceptors)
-        .count();
+    measured.add(NO_ACCEPTOR, wasRefused ? 1 : 0);
   }
 
   // ---- the verdict
@@ -276,25 +320,5 @@ final class TopicsChecker {
       }
     }
     return violation;
-  }
-
-  Delays delays() {
-    return delays;
-  }
-
-  TopicsCounts counts() {
-    return new TopicsCounts(
-        published,
-        delivered,
-        lost,
-        duplicated,
-        reordered,
-        beyond,
-        offers.size(),
-        handledTwice(),
-        noAcceptor,
-        handled,
-        handledAgain,
-        deadLetters);
   }
 }

@@ -1,21 +1,24 @@
 package io.kringle.sim.topics;
 
 import io.kringle.Retention;
+import io.kringle.node.Schemas;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.TopicsStats;
 import io.kringle.ring.Codec;
 import io.kringle.ring.Result;
-import io.kringle.sim.ExploreNetwork;
+import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedCluster;
 import io.kringle.sim.SimulatedProcess;
-import io.kringle.sim.SimulationLog;
-import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.stack.StackHarness;
 import io.kringle.sim.stack.StackNode;
 import io.kringle.sim.stack.StackNodeFactory;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.WorkloadOption;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
 import java.util.HashSet;
@@ -39,6 +42,18 @@ import java.util.stream.IntStream;
  * </ol>
  */
 final class TopicsRun {
+  static final WorkloadOption SUBSCRIBERS =
+      new WorkloadOption("--subscribers", "The number of subscribers", 1, 1_000, 8);
+  static final WorkloadOption TOPICS =
+      new WorkloadOption("--topics", "The number of topics", 1, 100, 2);
+
+  /**
+   * The maximum is below the default retention, so that all messages can be read again at the end.
+   */
+  static final WorkloadOption MESSAGES =
+      new WorkloadOption(
+          "--messages", "The approximate number of publishes and anycasts per run", 1, 5_000, 200);
+
   /** How long the ring, and then each subscriber, has to be as it should be. */
   static final Duration MAX_HEALING = Duration.ofMinutes(2);
 
@@ -46,7 +61,7 @@ final class TopicsRun {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
   private static final int LAST_TRIES = 10;
 
-  private final TopicsPlan plan;
+  private final RunConfig config;
   private final TopicsSettings settings;
   private final RunContext context;
   private final Simulation simulation;
@@ -58,28 +73,22 @@ final class TopicsRun {
   private final TopicConsumers audience;
   private final TopicsPublisher publisher;
   private final TopicsBroadcasts broadcasts;
-  private int deepest;
-  private int maxChildren;
+  private final Measurements measured = new Measurements();
 
-  /**
-   * A run that has not begun.
-   *
-   * @param codec of all messages
-   * @param filter what stands between the nodes and the world
-   */
-  TopicsRun(long seed, TopicsPlan plan, Codec codec, WorldFilter filter) {
-    this.plan = plan;
-    random = new SeededRandom(seed);
-    simulation = ExploreNetwork.of(seed, codec);
-    context = new RunContext(simulation, random, filter, new SimulationLog(simulation));
+  TopicsRun(RunConfig config) {
+    this.config = config;
+    Codec codec = new KryoCodec(Schemas.all());
+    context = config.newContext(codec);
+    simulation = context.simulation();
+    random = context.random();
     settings = TopicsSettings.draw(random);
-    checker = new TopicsChecker(simulation::now);
+    checker = new TopicsChecker(simulation::now, measured);
     broadcasts = new TopicsBroadcasts(context, checker);
     StackNodeFactory stack =
-        new StackNodeFactory(codec, settings.stack(), filter, broadcasts::listenAt);
-    harness = new StackHarness(context, stack, plan.seeds().nodes(), POLL_INTERVAL);
+        new StackNodeFactory(codec, settings.stack(), config.filter(), broadcasts::listenAt);
+    harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
     ring = harness.ring();
-    topics = IntStream.range(0, plan.topics()).mapToObj(number -> "topic " + number).toList();
+    topics = IntStream.range(0, config.get(TOPICS)).mapToObj(number -> "topic " + number).toList();
     audience =
         new TopicConsumers(
             context,
@@ -87,29 +96,19 @@ final class TopicsRun {
             checker,
             topics,
             settings.limited(),
-            plan.seeds().faults().contains(FaultKind.POISON));
+            config.faults().contains(FaultKind.POISON));
     publisher = new TopicsPublisher(context, ring, topics, checker);
   }
 
-  /** Runs it to its end. */
-  TopicsOutcome run() {
-    Optional<String> violation = harness.check(this::execute);
-    return new TopicsOutcome(
-        simulation.seed(),
-        violation,
-        checker.counts(),
-        checker.delays(),
-        deepest,
-        maxChildren,
-        simulation.traceHash(),
-        context.log().lines());
+  RunResult run() {
+    return RunResult.of(context, harness.check(this::execute), measured);
   }
 
   private Optional<String> execute() {
     context.log().add(settings.toString());
     Optional<String> unhealed =
         harness
-            .grow(plan.seeds().nodes())
+            .grow(config.nodes())
             .or(this::limit)
             .or(this::publishUnderFaults)
             .or(this::readAll)
@@ -153,11 +152,11 @@ final class TopicsRun {
   // ---- under faults
 
   private Optional<String> publishUnderFaults() {
-    audience.begin(plan.subscribers());
+    audience.begin(config.get(SUBSCRIBERS));
     broadcasts.begin(ring);
-    publisher.begin(plan.seeds().duration().dividedBy(plan.messages()));
+    publisher.begin(config.duration().dividedBy(config.get(MESSAGES)));
     poll();
-    harness.injectFaults(plan.seeds().faults(), plan.seeds().duration());
+    harness.injectFaults(config.faults(), config.duration());
     publisher.stop();
     broadcasts.stop();
     audience.settle();
@@ -174,9 +173,10 @@ final class TopicsRun {
   private void poll() {
     for (SimulatedProcess<StackNode> process : ring.up()) {
       TopicsStats stats = process.node().orElseThrow().topicsStats();
-      deepest = Math.max(deepest, stats.depth());
-      maxChildren = Math.max(maxChildren, stats.maxChildren());
+      measured.max(TopicsChecker.MAX_DEPTH, stats.depth());
+      measured.max(TopicsChecker.MAX_FAN_OUT, stats.maxChildren());
     }
+    long maxChildren = measured.count(TopicsChecker.MAX_FAN_OUT);
     if (maxChildren > settings.stack().features().get(TopicsConfig.class).tree().fanOut()) {
       checker.violation("a node has " + maxChildren + " children");
     }
@@ -188,15 +188,15 @@ final class TopicsRun {
   /** One more message on each topic, so that the last ones are followed by one. */
   private Optional<String> publishFinalMessages() {
     for (String topic : topics) {
-      long before = checker.counts().published();
-      for (int i = 0; i < LAST_TRIES && checker.counts().published() == before; i++) {
+      long before = measured.count(TopicsChecker.PUBLISHED);
+      for (int i = 0; i < LAST_TRIES && measured.count(TopicsChecker.PUBLISHED) == before; i++) {
         if (!isSoon(() -> !ring.awake().isEmpty())) {
           return Optional.of("no node is awake");
         }
         publisher.publish(random.pick(ring.awake()), topic);
         isSoon(() -> !publisher.isAwaiting());
       }
-      if (checker.counts().published() == before) {
+      if (measured.count(TopicsChecker.PUBLISHED) == before) {
         return Optional.of("nothing can be published on " + topic);
       }
     }

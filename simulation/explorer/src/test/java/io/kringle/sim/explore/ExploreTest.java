@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.ring.membership.RingConfig;
 import io.kringle.ring.membership.RingMessage;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.Faulty;
 import io.kringle.sim.WorldFilter;
-import io.kringle.sim.overlay.OverlayNode;
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.SeedRuns;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.Optional;
-import java.util.OptionalInt;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,17 +21,18 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Faults of every kind, and whether what is checked afterwards would notice a bug. */
 class ExploreTest {
-  private static final Duration FAULTS = Duration.ofMinutes(3);
+  private static RunConfig config(long seed) {
+    return RunConfig.of(seed, EnumSet.allOf(FaultKind.class));
+  }
 
   @Tag("long")
   @Test
   void aRingThatAllFaultsHaveHappenedToIsOneRingAgain() {
-    ExploreReport report =
-        new Explore(new ExplorePlan(1, 30, OptionalInt.empty(), FAULTS, 2)).run(done -> {});
-    assertThat(report.failures()).isEmpty();
-    assertThat(report.outcomes()).hasSize(30);
-    assertThat(report.agreementSeconds().max()).isBetween(0.0, 120.0);
-    assertThat(report.messages()).isGreaterThan(10_000);
+    SeedRuns report = SeedRuns.run(new ExploreWorkload()::run, config(1), 30, 2, result -> {});
+    assertThat(report.violations()).isEmpty();
+    assertThat(report.measurements().count(Figure.RUNS)).isEqualTo(30);
+    assertThat(ExploreRun.SLOWEST_AGREEMENT.of(report.measurements())).isBetween(0.0, 120.0);
+    assertThat(report.measurements().count(Figure.MESSAGES)).isGreaterThan(10_000);
   }
 
   /** What each of them has found was mended; without what mended it, it fails. */
@@ -48,12 +52,12 @@ class ExploreTest {
 
   @Test
   void aSeedIsOneRunHoweverManyRunBesideIt() {
-    ExplorePlan one = new ExplorePlan(3, 6, OptionalInt.of(8), FAULTS, 1);
-    ExplorePlan two = new ExplorePlan(3, 6, OptionalInt.of(8), FAULTS, 2);
-    long hash = new Explore(one).run(done -> {}).traceHash();
-    assertThat(new Explore(two).run(done -> {}).traceHash()).isEqualTo(hash);
-    ExplorePlan others = new ExplorePlan(4, 7, OptionalInt.of(8), FAULTS, 2);
-    assertThat(new Explore(others).run(done -> {}).traceHash()).isNotEqualTo(hash);
+    assertThat(traceHash(3, 1)).isEqualTo(traceHash(3, 2)).isNotEqualTo(traceHash(4, 2));
+  }
+
+  private static long traceHash(long first, int threads) {
+    RunConfig config = config(first).with(ExploreRun.NODES, 8);
+    return SeedRuns.run(new ExploreWorkload()::run, config, 4, threads, result -> {}).traceHash();
   }
 
   @Test
@@ -103,8 +107,7 @@ class ExploreTest {
     throw new AssertionError("not found by seeds 1 to " + seeds);
   }
 
-  private static ExploreOutcome run(long seed, WorldFilter filter) {
-    KryoCodec codec = new KryoCodec(OverlayNode.schema());
-    return new ExploreRun(seed, OptionalInt.of(12), FAULTS, codec, filter).run();
+  private static RunResult run(long seed, WorldFilter filter) {
+    return new ExploreRun(config(seed).with(ExploreRun.NODES, 12).with(filter)).run();
   }
 }

@@ -8,16 +8,14 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
-import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.ring.wire.KryoCodec;
+import io.kringle.testkit.ForwardingWorld;
 import io.kringle.testkit.Simulation;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.random.RandomGenerator;
 
 /** The nodes of a scenario, the network between them, and the trace of what they do. */
 final class ScenarioRing {
@@ -203,50 +201,24 @@ final class ScenarioRing {
   }
 
   /** The world of a node, in which what it sends is seen. */
-  private final class TracedWorld implements World {
+  private final class TracedWorld extends ForwardingWorld {
     private final String name;
-    private final World world;
 
     TracedWorld(String name, World world) {
+      super(world);
       this.name = name;
-      this.world = world;
-    }
-
-    @Override
-    public long now() {
-      return world.now();
-    }
-
-    @Override
-    public long clock() {
-      return world.clock();
-    }
-
-    @Override
-    public long wallClock() {
-      return world.wallClock();
-    }
-
-    @Override
-    public RandomGenerator random() {
-      return world.random();
-    }
-
-    @Override
-    public Timer after(Duration delay, Runnable task) {
-      return world.after(delay, task);
     }
 
     @Override
     public boolean send(Peer to, Message message) {
       sent(name, to.endpoint(), message);
-      return world.send(to, message);
+      return super.send(to, message);
     }
 
     @Override
     public void contact(Endpoint to, Message message) {
       sent(name, to, message);
-      world.contact(to, message);
+      super.contact(to, message);
     }
   }
 }

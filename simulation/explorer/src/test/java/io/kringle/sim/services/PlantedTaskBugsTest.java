@@ -6,6 +6,9 @@ import io.kringle.node.Schemas;
 import io.kringle.ring.Codec;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.WorldFilter;
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.workload.RunConfig;
+import java.util.EnumSet;
 import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -41,15 +44,21 @@ class PlantedTaskBugsTest {
   void isFound(PlantedTaskBug bug, long first) {
     Codec codec = new KryoCodec(Schemas.all());
     long seed = first;
-    Optional<String> found = TasksRunTest.wrong(seed, codec, bug.filter(codec));
+    Optional<String> found = violation(seed, bug.filter(codec));
     while (found.isEmpty() && seed < MAX_SEEDS) {
       seed++;
-      found = TasksRunTest.wrong(seed, codec, bug.filter(codec));
+      found = violation(seed, bug.filter(codec));
     }
     System.out.println(bug + " is found by seed " + seed + ": " + found.orElse("no"));
     assertThat(found).as("seed %d with it", seed).isPresent();
-    assertThat(TasksRunTest.wrong(seed, codec, WorldFilter.NONE))
+    assertThat(violation(seed, WorldFilter.NONE))
         .as("seed %d without it, which finds %s with it", seed, found)
         .isEmpty();
+  }
+
+  private static Optional<String> violation(long seed, WorldFilter filter) {
+    return new TasksRun(RunConfig.of(seed, EnumSet.allOf(FaultKind.class)).with(filter))
+        .run()
+        .violation();
   }
 }

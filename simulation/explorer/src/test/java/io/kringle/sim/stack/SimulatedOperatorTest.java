@@ -7,7 +7,6 @@ import io.kringle.node.config.StackConfig;
 import io.kringle.ring.Codec;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.DirectoryCopy;
-import io.kringle.sim.ExploreNetwork;
 import io.kringle.sim.RunContext;
 import io.kringle.sim.SeededRandom;
 import io.kringle.sim.SimulatedProcess;
@@ -21,7 +20,7 @@ import org.junit.jupiter.api.Test;
 /** The simulator recovers an arc only where health asks for it. */
 final class SimulatedOperatorTest {
   private final Codec codec = new KryoCodec(Schemas.all());
-  private final Simulation simulation = ExploreNetwork.of(1, codec);
+  private final Simulation simulation = RunContext.newSimulation(1, codec);
   private final RunContext stage =
       new RunContext(
           simulation, new SeededRandom(1), WorldFilter.NONE, new SimulationLog(simulation));

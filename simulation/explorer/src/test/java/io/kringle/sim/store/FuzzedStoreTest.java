@@ -1,26 +1,27 @@
 package io.kringle.sim.store;
 
-import io.kringle.node.Schemas;
-import io.kringle.ring.Codec;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.DistortedMessages;
 import io.kringle.sim.FuzzedRun;
 import io.kringle.sim.HostileReplies;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.seeds.SeedPlan;
-import java.time.Duration;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.WorkloadOption;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that serve the store, and are told what no sound node says. */
 class FuzzedStoreTest {
-  private static final Duration LASTS = Duration.ofSeconds(60);
-
-  private final Codec codec = new KryoCodec(Schemas.all());
-
-  private FuzzedRun run(int nodes, Set<FaultKind> faults) {
-    StorePlan plan = new StorePlan(new SeedPlan(0, 0, nodes, faults, LASTS, 1), 8, 4);
-    return (seed, filter) -> new StoreRun(seed, plan, codec, filter).run().violation();
+  private static FuzzedRun run(int nodes, Set<FaultKind> faults) {
+    return (seed, filter) ->
+        new StoreRun(
+                RunConfig.of(seed, faults)
+                    .with(filter)
+                    .with(WorkloadOption.NODES, nodes)
+                    .with(WorkloadOption.SECONDS, 60)
+                    .with(StoreRun.CLIENTS, 8)
+                    .with(StoreRun.KEYS, 4))
+            .run()
+            .violation();
   }
 
   @Test

@@ -9,8 +9,8 @@ import io.kringle.sim.ForgetfulMerge;
 import io.kringle.sim.ForgetfulMerge.Forgotten;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.seeds.SeedPlan;
-import java.time.Duration;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.WorkloadOption;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -91,23 +91,26 @@ class PlantedBugsTest {
     };
   }
 
-  private static StorePlan plan(long seed, String bug) {
+  private static RunConfig config(long seed, String bug) {
     return switch (bug) {
-      case FORGOTTEN_LEASE -> ofLeases(seed, Duration.ofSeconds(80), 12, 1);
-      case WRONG_CLOCK -> ofLeases(seed, Duration.ofSeconds(40), 4, 3);
-      case OLD_DISK -> StoreRunTest.plan(seed, seed, OF_DISKS);
-      default -> StoreRunTest.plan(seed, seed, FAULTS);
+      case FORGOTTEN_LEASE -> ofLeases(seed, 80, 12, 1);
+      case WRONG_CLOCK -> ofLeases(seed, 40, 4, 3);
+      case OLD_DISK -> RunConfig.of(seed, OF_DISKS);
+      default -> RunConfig.of(seed, FAULTS);
     };
   }
 
-  private static StorePlan ofLeases(long seed, Duration length, int clients, int keys) {
-    return new StorePlan(new SeedPlan(seed, seed, 3, OF_LEASES, length, 1), clients, keys);
+  private static RunConfig ofLeases(long seed, int seconds, int clients, int keys) {
+    return RunConfig.of(seed, OF_LEASES)
+        .with(WorkloadOption.NODES, 3)
+        .with(WorkloadOption.SECONDS, seconds)
+        .with(StoreRun.CLIENTS, clients)
+        .with(StoreRun.KEYS, keys);
   }
 
-  private static Optional<String> wrong(StorePlan plan, String bug) {
+  private static Optional<String> wrong(RunConfig config, String bug) {
     Codec codec = new KryoCodec(Schemas.all());
-    Optional<String> wrong =
-        new StoreRun(plan.seeds().first(), plan, codec, filter(bug, codec)).run().violation();
+    Optional<String> wrong = new StoreRun(config.with(filter(bug, codec))).run().violation();
     // Voters that keep their word for minutes elect no leader in time, which is as it should be.
     boolean hasLongLeases = bug.equals(FORGOTTEN_LEASE) || bug.equals(LONG_LEASES);
     return wrong
@@ -135,13 +138,13 @@ class PlantedBugsTest {
   })
   void isFound(String bug, long first) {
     long seed = first;
-    Optional<String> found = wrong(plan(seed, bug), bug);
+    Optional<String> found = wrong(config(seed, bug), bug);
     while (found.isEmpty() && seed < MAX_SEEDS) {
       seed++;
-      found = wrong(plan(seed, bug), bug);
+      found = wrong(config(seed, bug), bug);
     }
     System.out.println(bug + " is found by seed " + seed);
     assertThat(found).as("seed %d with it", seed).isPresent();
-    assertThat(wrong(plan(seed, bug), without(bug))).as("seed %d without it", seed).isEmpty();
+    assertThat(wrong(config(seed, bug), without(bug))).as("seed %d without it", seed).isEmpty();
   }
 }

@@ -2,16 +2,16 @@ package io.kringle.sim.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.node.Schemas;
 import io.kringle.replication.messages.ElectionMessage.VoteReply;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.Faulty;
 import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.seeds.SeedPlan;
-import java.time.Duration;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.SeedRuns;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -24,27 +24,28 @@ import org.junit.jupiter.params.provider.CsvSource;
 class StoreRunTest {
   private static final Set<FaultKind> ALL = EnumSet.allOf(FaultKind.class);
 
-  static StorePlan plan(long first, long last, Set<FaultKind> faults) {
-    return new StorePlan(new SeedPlan(first, last, 6, faults, Duration.ofSeconds(40), 2), 5, 3);
-  }
-
-  private static StoreOutcome run(long seed, WorldFilter filter) {
-    return new StoreRun(seed, plan(seed, seed, ALL), new KryoCodec(Schemas.all()), filter).run();
+  private static RunResult run(long seed, WorldFilter filter) {
+    return new StoreRun(RunConfig.of(seed, ALL).with(filter)).run();
   }
 
   @Test
   void theStoreKeepsItsWord() {
-    StoreReport report = new ExploreStore(plan(1, 20, ALL)).run(done -> {});
-    assertThat(report.failures()).isEmpty();
-    assertThat(report.lostWrites()).isZero();
-    StoreCounts counts = report.counts();
-    assertThat(counts.ok()).isGreaterThan(5_000);
-    assertThat(counts.conflict()).isPositive();
-    assertThat(counts.unknown()).isPositive();
-    assertThat(counts.operations())
-        .isEqualTo(counts.ok() + counts.conflict() + counts.unavailable() + counts.unknown());
-    assertThat(counts.withinReach()).isGreaterThan(5_000);
-    assertThat(counts.lateShare()).isLessThan(0.01);
+    SeedRuns report =
+        SeedRuns.run(new StoreWorkload()::run, RunConfig.of(1, ALL), 20, 2, result -> {});
+    assertThat(report.violations()).isEmpty();
+    assertThat(report.measurements().count(StoreHistory.LOST_WRITES)).isZero();
+    Measurements counts = report.measurements();
+    assertThat(counts.count(StoreHistory.OK)).isGreaterThan(5_000);
+    assertThat(counts.count(StoreHistory.CONFLICT)).isPositive();
+    assertThat(counts.count(StoreHistory.UNKNOWN)).isPositive();
+    assertThat(counts.count(StoreHistory.OPERATIONS))
+        .isEqualTo(
+            counts.count(StoreHistory.OK)
+                + counts.count(StoreHistory.CONFLICT)
+                + counts.count(StoreHistory.UNAVAILABLE)
+                + counts.count(StoreHistory.UNKNOWN));
+    assertThat(counts.count(StoreHistory.WITHIN_REACH)).isGreaterThan(5_000);
+    assertThat(StoreHistory.LATE_SHARE.of(counts)).isLessThan(0.01);
   }
 
   /**
@@ -104,24 +105,29 @@ class StoreRunTest {
     "537, the clock of a merged arc was as late as all members of one had been down"
   })
   void aSeedThatHasFoundABugInMergesDoesSoNoMore(long seed, String bug) {
-    StorePlan plan = plan(seed, seed, PlantedBugsTest.FAULTS);
-    StoreRun run = new StoreRun(seed, plan, new KryoCodec(Schemas.all()), WorldFilter.NONE);
+    StoreRun run = new StoreRun(RunConfig.of(seed, PlantedBugsTest.FAULTS));
     assertThat(run.run().violation()).as(bug).isEmpty();
   }
 
   @Test
   void aSeedIsOneRun() {
-    assertThat(run(5, WorldFilter.NONE)).isEqualTo(run(5, WorldFilter.NONE));
+    assertThat(run(5, WorldFilter.NONE))
+        .usingRecursiveComparison()
+        .isEqualTo(run(5, WorldFilter.NONE));
     assertThat(run(5, WorldFilter.NONE).traceHash())
         .isNotEqualTo(run(6, WorldFilter.NONE).traceHash());
   }
 
   @Test
   void withoutFaultsEveryQuestionIsAnsweredInTime() {
-    StoreCounts counts = new ExploreStore(plan(1, 2, Set.of())).run(done -> {}).counts();
-    assertThat(counts.ok() + counts.conflict()).isEqualTo(counts.operations());
-    assertThat(counts.withinReach()).isEqualTo(counts.operations());
-    assertThat(counts.late()).isZero();
+    Measurements counts =
+        SeedRuns.run(new StoreWorkload()::run, RunConfig.of(1, Set.of()), 2, 2, result -> {})
+            .measurements();
+    assertThat(counts.count(StoreHistory.OK) + counts.count(StoreHistory.CONFLICT))
+        .isEqualTo(counts.count(StoreHistory.OPERATIONS));
+    assertThat(counts.count(StoreHistory.WITHIN_REACH))
+        .isEqualTo(counts.count(StoreHistory.OPERATIONS));
+    assertThat(counts.count(StoreHistory.LATE)).isZero();
   }
 
   @Test

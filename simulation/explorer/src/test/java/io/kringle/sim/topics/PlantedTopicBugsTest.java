@@ -8,6 +8,8 @@ import io.kringle.ring.wire.KryoCodec;
 import io.kringle.sim.ForgetfulMerge;
 import io.kringle.sim.ForgetfulMerge.Forgotten;
 import io.kringle.sim.WorldFilter;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -43,23 +45,24 @@ class PlantedTopicBugsTest {
       };
     }
 
-    private long harmDone(TopicsOutcome outcome) {
+    private long harmDone(RunResult outcome) {
       return switch (this) {
-        case GAP_CHECK_FORGOTTEN, SEQUENCE_RESTARTED -> outcome.counts().duplicated();
-        case CONFIRMED_TOO_EARLY, ITEMS_FORGOTTEN_IN_A_MERGE -> outcome.counts().lost();
-        case ACCEPTOR_NOT_REMEMBERED -> outcome.counts().handledTwice();
+        case GAP_CHECK_FORGOTTEN, SEQUENCE_RESTARTED ->
+            outcome.measurements().count(TopicsChecker.DUPLICATED);
+        case CONFIRMED_TOO_EARLY, ITEMS_FORGOTTEN_IN_A_MERGE ->
+            outcome.measurements().count(TopicsChecker.LOST);
+        case ACCEPTOR_NOT_REMEMBERED -> outcome.measurements().count(TopicsChecker.HANDLED_TWICE);
       };
     }
   }
 
-  private static TopicsOutcome run(long seed, Codec codec, WorldFilter filter) {
-    TopicsPlan plan = TopicsRunTest.plan(seed, seed, TopicsRunTest.WITHOUT_POISON);
-    return new TopicsRun(seed, plan, codec, filter).run();
+  private static RunResult run(long seed, WorldFilter filter) {
+    return new TopicsRun(RunConfig.of(seed, TopicsRunTest.WITHOUT_POISON).with(filter)).run();
   }
 
   private static long harmDone(long seed, Planted bug) {
     Codec codec = new KryoCodec(Schemas.all());
-    return bug.harmDone(run(seed, codec, bug.filter(codec)));
+    return bug.harmDone(run(seed, bug.filter(codec)));
   }
 
   @ParameterizedTest
@@ -72,7 +75,7 @@ class PlantedTopicBugsTest {
       harm = harmDone(seed, bug);
     }
     assertThat(harm).as("seed %d with it", seed).isPositive();
-    TopicsOutcome without = run(seed, new KryoCodec(Schemas.all()), WorldFilter.NONE);
+    RunResult without = run(seed, WorldFilter.NONE);
     assertThat(without.violation()).as("seed %d without it", seed).isEmpty();
   }
 }

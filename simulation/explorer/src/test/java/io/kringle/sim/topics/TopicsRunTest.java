@@ -2,12 +2,12 @@ package io.kringle.sim.topics;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.kringle.node.Schemas;
-import io.kringle.ring.wire.KryoCodec;
-import io.kringle.sim.WorldFilter;
 import io.kringle.sim.faults.FaultKind;
-import io.kringle.sim.seeds.SeedPlan;
-import java.time.Duration;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.SeedRuns;
+import io.kringle.sim.workload.WorkloadOption;
 import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
@@ -22,37 +22,34 @@ class TopicsRunTest {
   /** Seeds that were found before there was poison are the same runs without it. */
   static final Set<FaultKind> WITHOUT_POISON = EnumSet.complementOf(EnumSet.of(FaultKind.POISON));
 
-  static TopicsPlan plan(long first, long last, Set<FaultKind> faults) {
-    return plan(first, last, faults, Duration.ofSeconds(40));
+  private static RunResult run(long seed) {
+    return run(RunConfig.of(seed, WITHOUT_POISON));
   }
 
-  private static TopicsPlan plan(long first, long last, Set<FaultKind> faults, Duration lasts) {
-    return new TopicsPlan(new SeedPlan(first, last, 6, faults, lasts, 2), 8, 2, 200);
-  }
-
-  private static TopicsOutcome run(long seed) {
-    return run(seed, plan(seed, seed, WITHOUT_POISON));
-  }
-
-  private static TopicsOutcome run(long seed, TopicsPlan plan) {
-    return new TopicsRun(seed, plan, new KryoCodec(Schemas.all()), WorldFilter.NONE).run();
+  private static RunResult run(RunConfig config) {
+    return new TopicsRun(config).run();
   }
 
   @Test
   void aLastingSubscriberGetsEachMessageOnceAndInOrder() {
-    TopicsReport report = new ExploreTopics(plan(1, 20, ALL)).run(done -> {});
-    assertThat(report.failures()).isEmpty();
-    TopicsCounts counts = report.counts();
-    assertThat(counts.published()).isGreaterThan(1_000);
-    assertThat(counts.delivered()).isGreaterThan(4 * counts.published());
-    assertThat(counts.anycasts()).isGreaterThan(300);
-    assertThat(counts.noAcceptor()).isPositive();
-    assertThat(counts.handled()).isGreaterThan(counts.published() / 4);
-    assertThat(counts.handledAgain()).isPositive();
-    assertThat(counts.deadLetters()).isGreaterThan(40);
-    assertThat(report.deepest()).isGreaterThan(2);
-    assertThat(report.maxChildren()).isGreaterThan(2);
-    assertThat(report.deliveryMillis(50)).isPositive().isLessThan(report.deliveryMillis(99));
+    SeedRuns report =
+        SeedRuns.run(new TopicsWorkload()::run, RunConfig.of(1, ALL), 20, 2, result -> {});
+    assertThat(report.violations()).isEmpty();
+    Measurements counts = report.measurements();
+    assertThat(counts.count(TopicsChecker.PUBLISHED)).isGreaterThan(1_000);
+    assertThat(counts.count(TopicsChecker.DELIVERED))
+        .isGreaterThan(4 * counts.count(TopicsChecker.PUBLISHED));
+    assertThat(counts.count(TopicsChecker.ANYCASTS)).isGreaterThan(300);
+    assertThat(counts.count(TopicsChecker.NO_ACCEPTOR)).isPositive();
+    assertThat(counts.count(TopicsChecker.HANDLED))
+        .isGreaterThan(counts.count(TopicsChecker.PUBLISHED) / 4);
+    assertThat(counts.count(TopicsChecker.HANDLED_AGAIN)).isPositive();
+    assertThat(counts.count(TopicsChecker.DEAD_LETTERS)).isGreaterThan(40);
+    assertThat(counts.count(TopicsChecker.MAX_DEPTH)).isGreaterThan(2);
+    assertThat(counts.count(TopicsChecker.MAX_FAN_OUT)).isGreaterThan(2);
+    assertThat(TopicsChecker.DELIVERY_P50.of(report.measurements()))
+        .isPositive()
+        .isLessThan(TopicsChecker.DELIVERY_P99.of(report.measurements()));
   }
 
   /** What each of them has found was mended; without what mended it, it fails. */
@@ -84,29 +81,32 @@ class TopicsRunTest {
     "12008051, a node that was paused for half a minute heard a flood again",
   })
   void aSeedThatHasFoundABugUnderAllFaultsDoesSoNoMore(long seed, String bug) {
-    assertThat(run(seed, plan(seed, seed, ALL)).violation()).as(bug).isEmpty();
+    assertThat(run(RunConfig.of(seed, ALL)).violation()).as(bug).isEmpty();
   }
 
   /** Its broadcast was to reach a node that the others were just about to miss. */
   @Test
   void anAbsentSubscriberIsWaitedForWhenTheFaultsEnd() {
     Set<FaultKind> faults = EnumSet.of(FaultKind.PAUSE, FaultKind.SUSPENSION);
-    assertThat(run(428, plan(428, 428, faults, Duration.ofSeconds(5))).violation()).isEmpty();
+    assertThat(run(RunConfig.of(428, faults).with(WorkloadOption.SECONDS, 5)).violation())
+        .isEmpty();
   }
 
   @Test
   void aSeedIsOneRun() {
-    TopicsOutcome one = run(5);
-    TopicsOutcome same = run(5);
+    RunResult one = run(5);
+    RunResult same = run(5);
     assertThat(same.traceHash()).isEqualTo(one.traceHash()).isNotEqualTo(run(6).traceHash());
-    assertThat(same.counts()).isEqualTo(one.counts());
+    assertThat(new TopicsWorkload().figures())
+        .allMatch(figure -> figure.of(same.measurements()) == figure.of(one.measurements()));
   }
 
   @Test
   void withoutFaultsMessagesComeSoon() {
-    TopicsReport report = new ExploreTopics(plan(1, 2, Set.of())).run(done -> {});
-    assertThat(report.failures()).isEmpty();
-    assertThat(report.deliveryMillis(99)).isLessThan(1_500);
-    assertThat(report.counts().handled()).isPositive();
+    SeedRuns report =
+        SeedRuns.run(new TopicsWorkload()::run, RunConfig.of(1, Set.of()), 2, 2, result -> {});
+    assertThat(report.violations()).isEmpty();
+    assertThat(TopicsChecker.DELIVERY_P99.of(report.measurements())).isLessThan(1_500);
+    assertThat(report.measurements().count(TopicsChecker.HANDLED)).isPositive();
   }
 }

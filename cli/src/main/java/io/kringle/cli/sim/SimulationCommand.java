@@ -1,0 +1,88 @@
+package io.kringle.cli.sim;
+
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Progress;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/**
+ * The base of the commands that run a simulation and print a {@link SimReport}.
+ *
+ * @param <S> the validated input of the simulation
+ */
+abstract class SimulationCommand<S> implements Callable<Integer> {
+  /** Options that do not change a run, or that apply to several seeds. */
+  private static final Set<String> NOT_REPEATED =
+      Set.of("--json", "--log", "--seeds", "--threads", "--history");
+
+  @Spec CommandSpec spec;
+
+  @Option(names = "--json", description = "Print the report as one JSON object.")
+  boolean json;
+
+  @SuppressWarnings("NullAway.Init") // Justification: picocli injects the field before call().
+  SimulationCommand() {}
+
+  /** Validates the options. An {@link IllegalArgumentException} becomes a usage error. */
+  abstract S prepare() throws IOException;
+
+  /** Runs the simulation, fills in the report, and returns whether all checks passed. */
+  abstract boolean run(S prepared, SimReport report) throws IOException;
+
+  @Override
+  public final Integer call() {
+    try {
+      S prepared = validated();
+      SimReport report = new SimReport();
+      boolean passed = run(prepared, report);
+      (json ? List.of(report.json().toString()) : report.lines()).forEach(this::print);
+      return passed ? Exit.DONE : Exit.FAILED;
+    } catch (IOException unreadable) {
+      throw CommandFailure.usage("cannot read " + unreadable.getMessage());
+    } catch (IllegalStateException broken) {
+      throw new CommandFailure(Exit.FAILED, commandLine() + ": " + broken.getMessage());
+    }
+  }
+
+  private S validated() throws IOException {
+    try {
+      return prepare();
+    } catch (IllegalArgumentException invalid) {
+      throw CommandFailure.usage(String.valueOf(invalid.getMessage()));
+    }
+  }
+
+  final void print(String line) {
+    spec.commandLine().getOut().println(line);
+  }
+
+  /** Returns the command line that repeats the run, with extra arguments. */
+  final String commandLine(String... extra) {
+    List<String> words = new ArrayList<>(List.of("./kringle sim", spec.name()));
+    words.addAll(List.of(extra));
+    for (OptionSpec option : spec.commandLine().getParseResult().matchedOptions()) {
+      if (!NOT_REPEATED.contains(option.longestName())) {
+        words.add(option.longestName());
+        words.addAll(option.arity().max() == 0 ? List.of() : option.originalStringValues());
+      }
+    }
+    return String.join(" ", words);
+  }
+
+  /** Runs one phase of a simulation with a progress bar. */
+  static void phase(String label, long total, Consumer<LongConsumer> phase) {
+    Progress progress = Progress.of(label, total);
+    phase.accept(progress);
+    progress.finish();
+  }
+}

@@ -1,0 +1,246 @@
+package io.kringle.cli.sim;
+
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.Progress;
+import io.kringle.ring.Codec;
+import io.kringle.sim.CountLimits;
+import io.kringle.sim.WorldFilter;
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.overlay.MessageTrace;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.SeedRuns;
+import io.kringle.sim.workload.Workload;
+import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.testkit.history.HistoryLine;
+import io.kringle.testkit.history.Operation;
+import java.io.IOException;
+import java.io.Writer;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
+import picocli.CommandLine.Option;
+
+/** Runs a {@link Workload} for a range of seeds, and reports its figures and violations. */
+@Command(mixinStandardHelpOptions = true)
+final class WorkloadCommand extends SimulationCommand<RunConfig> {
+  private static final Pattern RANGE = Pattern.compile("([0-9]{1,18})\\.\\.([0-9]{1,18})");
+  private static final String HISTORY = "--history";
+  private static final int MAX_SEEDS = 1_000_000;
+  private static final int MAX_THREADS = 256;
+
+  /** Limits the history file to a few hundred megabytes. */
+  private static final int MAX_HISTORIES = 1_000;
+
+  private final Workload workload;
+  private int count;
+
+  @Option(
+      names = "--seeds",
+      required = true,
+      paramLabel = "A..B",
+      description = "The seeds to run, both ends included. Each seed is an independent run.")
+  private String seeds = "";
+
+  @Option(
+      names = "--faults",
+      paramLabel = "all|LIST",
+      description =
+          "The faults to inject: all, or a comma-separated list of crash, disk-loss, join, leave,"
+              + " drain, pause, suspension, drift, loss, duplication, reordering, partition,"
+              + " slow-disk, full-disk, bit-rot, poison, disk-rollback and log-rot. Default:"
+              + " ${DEFAULT-VALUE}.")
+  private String faults = "all";
+
+  @Option(
+      names = "--threads",
+      paramLabel = "T",
+      description = "The number of seeds that run concurrently. Default: the number of cores.")
+  private int threads = Runtime.getRuntime().availableProcessors();
+
+  @Option(names = "--log", description = "Print the faults and other events. Needs a single seed.")
+  private boolean log;
+
+  @Option(
+      names = "--trace-node",
+      paramLabel = "HOST",
+      description =
+          "Print up to 10000 messages from or to this host, such as node-17, to standard error."
+              + " Needs a single seed.")
+  private @Nullable String tracedNode;
+
+  private WorkloadCommand(Workload workload) {
+    this.workload = workload;
+  }
+
+  /** Returns the subcommand for a workload, with the options that the workload declares. */
+  static CommandSpec of(Workload workload) {
+    CommandSpec spec = CommandSpec.forAnnotatedObject(new WorkloadCommand(workload));
+    spec.name(workload.name())
+        .usageMessage()
+        .description(workload.description(), "Exits 1 if a check fails for any seed.");
+    for (WorkloadOption option : workload.options()) {
+      int preset = option.defaultValue();
+      String help =
+          "%s, %d to %d. Default: %s."
+              .formatted(
+                  option.description(),
+                  option.min(),
+                  option.max(),
+                  preset == WorkloadOption.RANDOM ? "drawn from the seed" : preset);
+      spec.addOption(
+          OptionSpec.builder(option.name())
+              .paramLabel("N")
+              .type(Integer.class)
+              .description(help)
+              .build());
+    }
+    if (workload.recordsHistory()) {
+      String help =
+          "Write the client operations of up to 1000 seeds to this file, for 'sim check'.";
+      spec.addOption(
+          OptionSpec.builder(HISTORY)
+              .paramLabel("FILE")
+              .type(String.class)
+              .description(help)
+              .build());
+    }
+    return spec;
+  }
+
+  @Override
+  RunConfig prepare() {
+    Matcher range = RANGE.matcher(seeds);
+    if (!range.matches()) {
+      throw CommandFailure.usage("--seeds must be two numbers such as 1..100, was " + seeds);
+    }
+    long first = Long.parseLong(range.group(1));
+    long last = Long.parseLong(range.group(2));
+    if (last < first || last - first >= MAX_SEEDS) {
+      throw CommandFailure.usage(
+          "--seeds must be A..B, with A <= B and at most %d seeds, was %s"
+              .formatted(MAX_SEEDS, seeds));
+    }
+    count = (int) (last - first + 1);
+    if (count > 1 && (log || tracedNode != null)) {
+      throw CommandFailure.usage(
+          (log ? "--log" : "--trace-node") + " is for a single seed, such as --seeds 17..17");
+    }
+    if (count > MAX_HISTORIES && value(HISTORY, String.class).isPresent()) {
+      throw CommandFailure.usage("--history is for at most " + MAX_HISTORIES + " seeds");
+    }
+    CountLimits.check("--threads", threads, MAX_THREADS);
+    Map<WorkloadOption, Integer> options = new LinkedHashMap<>();
+    for (WorkloadOption option : workload.options()) {
+      value(option.name(), Integer.class).ifPresent(value -> options.put(option, value));
+    }
+    return new RunConfig(
+        first,
+        FaultKind.parse(faults),
+        options,
+        WorldFilter.NONE,
+        Optional.ofNullable(tracedNode).map(host -> codec -> trace(codec, host)));
+  }
+
+  private <T> Optional<T> value(String option, Class<T> type) {
+    return Optional.ofNullable(spec.findOption(option)).map(found -> type.cast(found.getValue()));
+  }
+
+  private MessageTrace trace(Codec codec, String host) {
+    return new MessageTrace(
+        codec, OptionalInt.empty(), Optional.of(host), spec.commandLine().getErr()::println);
+  }
+
+  @Override
+  boolean run(RunConfig config, SimReport report) {
+    SeedRuns runs = runSeeds(config);
+    Stream.concat(Stream.of(Figure.RUNS, Figure.VIOLATIONS), workload.figures().stream())
+        .forEach(
+            figure ->
+                report.add(
+                    figure.key(),
+                    figure.formula().apply(runs.measurements()),
+                    figure.description()));
+    report.wallTime().traceHash(runs.traceHash());
+    List<Failed> failed = new ArrayList<>();
+    runs.violations()
+        .forEach(
+            (seed, violation) ->
+                failed.add(
+                    new Failed(seed, violation, commandLine("--seeds", seed + ".." + seed))));
+    if (json) {
+      report.add("first_failing_seed", failed.isEmpty() ? null : failed.get(0).seed(), "");
+      report.add("failed", failed, "");
+    } else {
+      failed.forEach(
+          each ->
+              print(
+                  "seed %d: %s%n  %s --log"
+                      .formatted(each.seed(), each.violation(), each.command())));
+    }
+    return failed.isEmpty();
+  }
+
+  /** An element of the JSON array {@code failed}. */
+  record Failed(long seed, String violation, String command) {}
+
+  private SeedRuns runSeeds(RunConfig config) {
+    Optional<String> file = value(HISTORY, String.class);
+    Progress progress = Progress.of("seeds", count);
+    AtomicLong done = new AtomicLong();
+    try (Writer history =
+        file.isPresent() ? Files.newBufferedWriter(Path.of(file.get())) : Writer.nullWriter()) {
+      SeedRuns runs =
+          SeedRuns.run(
+              workload::run,
+              config,
+              count,
+              threads,
+              result -> {
+                result
+                    .violation()
+                    .ifPresent(any -> progress.remark("seed " + result.seed() + " failed"));
+                progress.accept(done.incrementAndGet());
+                if (log) {
+                  result.log().forEach(this::print);
+                }
+                file.ifPresent(name -> write(result, history, name));
+              });
+      progress.finish();
+      return runs;
+    } catch (IOException | InvalidPathException unwritable) {
+      throw CommandFailure.usage(cannotWrite(file.orElse(""), unwritable));
+    }
+  }
+
+  private static void write(RunResult result, Writer history, String file) {
+    try {
+      for (Operation operation : result.history()) {
+        history.write(new HistoryLine(Optional.of(result.seed()), operation).toJson() + "\n");
+      }
+      history.flush();
+    } catch (IOException full) {
+      throw new CommandFailure(Exit.FAILED, cannotWrite(file, full));
+    }
+  }
+
+  private static String cannotWrite(String file, Exception cause) {
+    return "cannot write the history to '" + file + "': " + cause;
+  }
+}

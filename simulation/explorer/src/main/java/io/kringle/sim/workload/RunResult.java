@@ -1,0 +1,50 @@
+package io.kringle.sim.workload;
+
+import io.kringle.sim.RunContext;
+import io.kringle.testkit.Simulation;
+import io.kringle.testkit.history.Operation;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The result of one run of a {@link Workload}.
+ *
+ * @param seed the seed of the run
+ * @param violation the first violation; empty if the run passed
+ * @param measurements the values for the workload's figures
+ * @param traceHash a digest of all deliveries in their order
+ * @param log the faults and other events, one per line
+ * @param history the client operations, if the workload records them
+ */
+public record RunResult(
+    long seed,
+    Optional<String> violation,
+    Measurements measurements,
+    long traceHash,
+    List<String> log,
+    List<Operation> history) {
+  /** Returns the result of a finished run that has no history. */
+  public static RunResult of(
+      RunContext context, Optional<String> violation, Measurements measurements) {
+    Simulation simulation = context.simulation();
+    measurements.add(Figure.MESSAGES, simulation.messages());
+    return new RunResult(
+        simulation.seed(),
+        violation,
+        measurements,
+        simulation.traceHash(),
+        context.log().lines(),
+        List.of());
+  }
+
+  /** Returns a copy with a history. */
+  public RunResult withHistory(List<Operation> operations) {
+    return new RunResult(seed, violation, measurements, traceHash, log, operations);
+  }
+
+  /** Returns a copy that has the violation of a further check, if this result has none. */
+  public RunResult and(Supplier<Optional<String>> check) {
+    return new RunResult(seed, violation.or(check), measurements, traceHash, log, history);
+  }
+}

@@ -1,0 +1,62 @@
+package io.kringle.testkit;
+
+import io.kringle.ring.Endpoint;
+import io.kringle.ring.Event;
+import io.kringle.ring.Message;
+import io.kringle.ring.Peer;
+import io.kringle.ring.Timer;
+import io.kringle.ring.World;
+import java.time.Duration;
+import java.util.random.RandomGenerator;
+
+/**
+ * A {@link World} that forwards every call to a delegate. Subclasses override what they intercept.
+ */
+public class ForwardingWorld implements World {
+  private final World world;
+
+  /** Creates a world that forwards to the given one. */
+  protected ForwardingWorld(World world) {
+    this.world = world;
+  }
+
+  @Override
+  public long now() {
+    return world.now();
+  }
+
+  @Override
+  public long clock() {
+    return world.clock();
+  }
+
+  @Override
+  public long wallClock() {
+    return world.wallClock();
+  }
+
+  @Override
+  public RandomGenerator random() {
+    return world.random();
+  }
+
+  @Override
+  public Timer after(Duration delay, Runnable task) {
+    return world.after(delay, task);
+  }
+
+  @Override
+  public boolean send(Peer to, Message message) {
+    return world.send(to, message);
+  }
+
+  @Override
+  public void contact(Endpoint to, Message message) {
+    world.contact(to, message);
+  }
+
+  @Override
+  public void report(Event event) {
+    world.report(event);
+  }
+}
