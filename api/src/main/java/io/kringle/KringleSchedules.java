@@ -30,7 +30,8 @@ public interface KringleSchedules<T> {
    * Creates or replaces a schedule. If its {@link Schedule#times} are unchanged, the schedule keeps
    * its position.
    *
-   * @param options the options of each task; must not have a delay, a start time or a unique key
+   * @param options the options of each task; must not have a delay, a start time, a unique key or a
+   *     lane
    * @return the status of the schedule; fails with {@code INVALID} if the times are malformed or
    *     never occur
    */

@@ -12,9 +12,8 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The questions of one call about many keys. Some are answered at once, as they are invalid or
- * their answer is cached; only the others are sent on. The answers come in the order of the
- * questions.
+ * Merges the results of a batch operation. Invalid or cached requests have an immediate result, and
+ * only the others are sent. Results are returned in request order.
  */
 final class BatchResults<Q, R> {
   private final List<Q> requests;
@@ -26,11 +25,10 @@ final class BatchResults<Q, R> {
   }
 
   /**
-   * Sends on the questions that have no answer yet, if there are any.
+   * Sends the requests that have no result yet, if any.
    *
-   * @param ask takes those questions, and a callback for their answers in the same order
-   * @param done the outcome of each question, or a failure of the whole; never called within this
-   *     call
+   * @param ask sends the requests, and returns their results in the same order
+   * @param done receives all results, or a failure of the batch; never called within this call
    */
   void ask(
       World world,

@@ -11,14 +11,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * The entries of a near cache, bounded in number, bytes and age. They go in and come out as copies.
- * Which of them go when there are too many depends on chance that is not the node's.
+ * The entries of a near cache, bounded by count, bytes and age. Entries are copied on the way in
+ * and out. Eviction uses randomness that does not come from the node's {@code World}.
  */
 final class CachedEntries {
   private final Cache<String, KeyValues.Entry> cache;
 
   CachedEntries(World world, NearCacheOptions options) {
-    // An entry weighs its bytes, but enough for no more of them than are allowed.
+    // A minimum weight per entry enforces the limit on the count.
     long min = options.maxBytes() / options.maxEntries();
     this.cache =
         Caffeine.newBuilder()
@@ -52,7 +52,7 @@ final class CachedEntries {
     cache.put(entry.key(), copy(entry));
   }
 
-  /** Something of this version is known: what is older goes. */
+  /** Removes the cached entry if it is older than the given version. */
   void dropOlder(String key, long version) {
     KeyValues.Entry held = cache.getIfPresent(key);
     if (held != null && held.version() < version) {
@@ -60,7 +60,6 @@ final class CachedEntries {
     }
   }
 
-  /** Whether there is something at least as new. */
   boolean hasAtLeast(String key, long version) {
     KeyValues.Entry held = cache.getIfPresent(key);
     return held != null && held.version() >= version;

@@ -12,35 +12,34 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Values of one type, kept in the store as JSON. What the type does not know survives an {@link
- * #update}: see {@link JsonCodec}. Threads and callbacks are those of {@link KeyValues}.
+ * A typed view of the store, which keeps values as JSON. An {@link #update} preserves unknown
+ * fields; see {@link JsonCodec}. Threading and callbacks are as for {@link KeyValues}.
  *
- * @param <T> a record, or a class that Jackson can read and write
+ * @param <T> a record, or a class that Jackson can serialize and deserialize
  */
 public final class Entities<T> {
   private final KeyValues store;
   private final JsonCodec<T> codec;
 
-  /** Values of the codec's type in {@code store}. */
   public Entities(KeyValues store, JsonCodec<T> codec) {
     this.store = store;
     this.codec = codec;
   }
 
-  /** Reads; {@code INVALID} if what is stored does not fit the type. */
+  /** Reads a value; fails with {@code INVALID} if it cannot be deserialized. */
   public void get(String key, Consumer<Result<Entity<T>>> done) {
     store.get(key, read -> done.accept(read.then(this::decode)));
   }
 
   /**
-   * Reads, changes and writes, again on each conflict, and keeps what the type does not know.
+   * Reads, changes and writes a value, retrying after each conflict.
    *
-   * @param change makes the new value from the current one, which is empty if there is none; empty
-   *     abandons the update. It may run several times
-   * @param where has {@code change}, and the reading and writing of JSON around it, run in the step
-   *     or elsewhere; in the step it must not block
-   * @param done the entity as it is now, also when {@code change} abandoned; or a failure as of
-   *     {@link KeyValues#update}, {@code REFUSED} also if what is stored does not fit the type
+   * @param change computes the new value from the current one, or returns empty to write nothing;
+   *     may run several times
+   * @param where runs {@code change} and the JSON conversion, either in the step, where they must
+   *     not block, or elsewhere
+   * @param done receives the current entity, or a failure as for {@link KeyValues#update}; also
+   *     {@code REFUSED} if the stored value cannot be deserialized
    */
   public void update(
       String key,
@@ -74,11 +73,10 @@ public final class Entities<T> {
   }
 
   /**
-   * A value with its place.
+   * A typed value with its key and version.
    *
-   * @param key the key
-   * @param version 0 if it was never written
-   * @param value empty if it was never written, or is deleted
+   * @param version 0 if the key was never written
+   * @param value empty if the key was deleted or never written
    */
   public record Entity<T>(String key, long version, Optional<T> value) {}
 }

@@ -17,55 +17,50 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The key-value store. A key is 1 to 1 024 bytes of UTF-8; a value up to {@link
- * StoreConfig#maxValueBytes}. Called within a step of the node; callbacks come in a step of the
- * node, exactly once.
+ * The key-value operations of the protocol layer. A key is 1 to 1 024 bytes of UTF-8, and a value
+ * at most {@link StoreConfig#maxValueBytes}. Methods are called within a step of the node, and each
+ * callback runs exactly once, within a step.
  */
 public interface KeyValues {
 
-  /** Reads, linearizably. */
+  /** Reads a key linearizably. */
   void get(String key, Consumer<Result<Entry>> done);
 
-  /**
-   * Reads from any replica, also without a majority: the value and version may be older than the
-   * latest.
-   */
+  /** Reads a key from any replica, without a majority. The result may be stale. */
   void getStale(String key, Consumer<Result<Entry>> done);
 
   /**
-   * Reads many keys, each as {@link #get} does; the reads are not one snapshot. Each leader is
-   * asked once, as long as its answer fits a message.
+   * Reads many keys, each like {@link #get}; the result is not a snapshot. Sends one request per
+   * leader, as long as the response fits into a message.
    *
    * @param keys at most {@value io.kringle.replication.Records#MAX_BATCH}
-   * @param done what became of each, in their order; {@code TOO_LARGE} for those that come when
-   *     others have {@link io.kringle.replication.Records#MAX_BATCH_BYTES} of values already. Or
-   *     for the whole: {@code INVALID} if there are too many, {@code OVERLOADED}
+   * @param done receives the results in order, with {@code TOO_LARGE} for the keys beyond {@link
+   *     io.kringle.replication.Records#MAX_BATCH_BYTES} of values. The whole call fails with {@code
+   *     INVALID} if there are too many keys, or with {@code OVERLOADED}
    */
   void getAll(List<String> keys, Consumer<Result<List<Result<Entry>>>> done);
 
   /**
-   * Puts and deletes many keys, each under its condition and for itself: some may take effect and
-   * others not. Several writes of one key take effect in any order. Each leader is asked once, as
-   * long as the request fits a message.
+   * Writes and deletes many keys, each independently and under its own condition. Writes to the
+   * same key take effect in any order. Sends one request per leader, as long as it fits a message.
    *
-   * @param writes at most {@value io.kringle.replication.Records#MAX_BATCH}, with {@link
-   *     io.kringle.replication.Records#MAX_BATCH_BYTES} together
-   * @param done what became of each, in their order. Or for the whole, nothing done: {@code
-   *     INVALID} if there are too many, {@code TOO_LARGE}, {@code OVERLOADED}
+   * @param writes at most {@value io.kringle.replication.Records#MAX_BATCH}, with a total of {@link
+   *     io.kringle.replication.Records#MAX_BATCH_BYTES}
+   * @param done receives the results in order. The whole call fails, without effect, with {@code
+   *     INVALID} if there are too many writes, {@code TOO_LARGE} or {@code OVERLOADED}
    */
   void writeAll(List<Write> writes, Consumer<Result<List<Result<WriteOutcome>>>> done);
 
-  /** Writes under a condition; the value stays until it is replaced or deleted. */
+  /** Writes a value without expiry if the condition holds. */
   default void put(
       String key, Bytes value, WriteCondition condition, Consumer<Result<WriteOutcome>> done) {
     put(key, value, condition, Optional.empty(), done);
   }
 
   /**
-   * Writes under a condition.
+   * Writes a value if the condition holds.
    *
-   * @param timeToLive after which the value is deleted, by a version of its own: a millisecond to
-   *     100 years; empty: never
+   * @param timeToLive from 1 ms to 100 years, or empty; the expiry creates a new version
    */
   default void put(
       String key,
@@ -76,19 +71,19 @@ public interface KeyValues {
     put(new Write(key, condition, Optional.of(value), timeToLive), done);
   }
 
-  /** Carries out a write that has a value. */
+  /** Applies a write that has a value. */
   void put(Write write, Consumer<Result<WriteOutcome>> done);
 
-  /** Deletes under a condition; the tombstone's version is the outcome. */
+  /** Deletes a value if the condition holds. The outcome has the version of the tombstone. */
   void delete(String key, WriteCondition condition, Consumer<Result<WriteOutcome>> done);
 
   /**
-   * Reads, lets {@code resolver} make a new value, and writes it if there was no other write
-   * meanwhile; on each conflict it tries again after a back-off. The new value stays, also where
-   * the old one had a time to live.
+   * Reads a value, applies {@code resolver}, and writes the result if no other write intervened.
+   * Retries with back-off after a conflict. The new value has no time to live.
    *
-   * @param done the entry as it is now, also when the resolver abandoned; {@code RETRIES_EXHAUSTED}
-   *     after {@link UpdateOptions#attempts} conflicts; {@code REFUSED} if the resolver threw
+   * @param done receives the current entry, even if the resolver wrote nothing; {@code
+   *     RETRIES_EXHAUSTED} after {@link UpdateOptions#attempts} conflicts; {@code REFUSED} if the
+   *     resolver threw
    */
   default void update(
       String key, Resolver resolver, UpdateOptions options, Consumer<Result<Updated>> done) {
@@ -96,48 +91,40 @@ public interface KeyValues {
   }
 
   /**
-   * As above, with a resolver that takes its time: meanwhile others may write, which is a conflict.
-   * One that takes longer than an update may as a whole ends it as {@code UNAVAILABLE}, nothing
-   * written; what it makes afterwards is ignored.
+   * Updates a value with an asynchronous resolver. If the resolver exceeds the timeout of the whole
+   * update, the update fails with {@code UNAVAILABLE} and the late result is ignored.
    */
   void update(
       String key, AsyncResolver resolver, UpdateOptions options, Consumer<Result<Updated>> done);
 
   /**
-   * Reads some of the keys that have a value, in the order of their ids. A walk over all of them
-   * goes on with the cursor of each page until one has none. A page is full, see {@link
-   * Records#scan}, unless it is the last. A key that had a value all the time is met once, whatever
-   * happens to the ring meanwhile.
+   * Reads one page of the keys that have a value, ordered by id. Every page but the last is full;
+   * see {@link Records#scan}. A key that has a value throughout the scan is returned once, however
+   * the ring changes.
    *
-   * @param after the cursor of the page before; empty: from the beginning. Any other text fails
-   *     with {@code INVALID}
-   * @param prefix of the keys that are wanted; empty: all
-   * @param limit how many at the most, 1 to {@value io.kringle.replication.Scan#MAX_LIMIT}
+   * @param after the cursor of the previous page, or empty; other text fails with {@code INVALID}
+   * @param prefix the key prefix; empty for all keys
+   * @param limit the page size, 1 to {@value io.kringle.replication.Scan#MAX_LIMIT}
    */
   void scan(Optional<String> after, String prefix, int limit, Consumer<Result<Page>> done);
 
   /**
-   * Watches a key, or all keys that begin alike: tells what is there, and then what changes. See
-   * {@link Records#watch} for what it promises, and for its bounds.
-   *
-   * @return what ends it; or {@code OVERLOADED}, {@code INVALID}
+   * Watches a key or a prefix: reports the current state and then the changes. See {@link
+   * Records#watch} for guarantees and limits. Fails with {@code OVERLOADED} or {@code INVALID}.
    */
   Result<Watch> watch(WatchTarget what, WatchListener listener);
 
-  /** The replicas that keep a key. */
+  /** Finds the replicas that store a key. */
   void locate(String key, Consumer<Result<ArcStatus>> done);
 
-  /** Makes a new value from the current one. It may run several times, and must not block. */
+  /** Computes a new value from the current one. May run several times, and must not block. */
   @FunctionalInterface
   interface Resolver {
-    /** The new value; empty abandons the update, and nothing is written. */
+    /** Returns the new value, or empty to write nothing. */
     Optional<Bytes> resolve(Entry current);
 
-    /**
-     * As {@link #resolve}. This is the application's code: whatever it throws is its answer, {@code
-     * REFUSED}, and no broken invariant.
-     */
-    // Justification for the broad catch: see above.
+    /** Calls {@link #resolve}, and turns any exception into {@code REFUSED}. */
+    // Justification: an exception in application code is a result, not a broken invariant.
     @SuppressWarnings("IllegalCatch")
     default Result<Optional<Bytes>> result(Entry current) {
       try {
@@ -148,57 +135,46 @@ public interface KeyValues {
     }
   }
 
-  /** Makes a new value from the current one, in the same step or in a later one. */
+  /** Computes a new value from the current one, in the same step or a later one. */
   @FunctionalInterface
   interface AsyncResolver {
     /**
-     * Makes it.
-     *
-     * @param done to be told once, in a step of the node: the new value; empty abandons the update;
-     *     a failure ends it, and is told with the key before its message
+     * Calls {@code done} once, within a step: with the new value, with empty to write nothing, or
+     * with a failure, whose message is then prefixed with the key.
      */
     void resolve(Entry current, Consumer<Result<Optional<Bytes>>> done);
 
-    /** One that is asked in the step. What it throws is {@code REFUSED}. */
+    /** Adapts a synchronous resolver, which runs in the step. */
     static AsyncResolver inTheStep(Resolver resolver) {
       return (current, done) -> done.accept(resolver.result(current));
     }
   }
 
   /**
-   * A key with what is stored under it.
+   * A key with its stored value.
    *
-   * @param key the key
-   * @param version 0 if it was never written
-   * @param value empty if it was never written, or is deleted
-   * @param contentType as given by the writer; empty: none was given
+   * @param version 0 if the key was never written
+   * @param value empty if the key was deleted or never written
    */
   record Entry(String key, long version, Optional<Bytes> value, Optional<String> contentType) {
-    /** An entry without a content type. */
     public Entry(String key, long version, Optional<Bytes> value) {
       this(key, version, value, Optional.empty());
     }
   }
 
-  /**
-   * What a scan found.
-   *
-   * @param entries each with a value
-   * @param next the cursor to go on with; empty: there is no more
-   */
+  /** One page of a scan; {@code next} is the cursor, and is empty on the last page. */
   record Page(List<Entry> entries, Optional<String> next) {
-    /** Copies the list. */
     public Page {
       entries = List.copyOf(entries);
     }
   }
 
   /**
-   * What became of an update.
+   * The result of an update.
    *
-   * @param entry what is stored now, as far as this node knows
-   * @param written false if the resolver abandoned
-   * @param attempts how often the resolver ran
+   * @param entry the latest entry known to this node
+   * @param written false if the resolver chose to write nothing
+   * @param attempts the number of times that the resolver ran
    */
   record Updated(Entry entry, boolean written, int attempts) {}
 }

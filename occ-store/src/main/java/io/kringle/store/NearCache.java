@@ -24,20 +24,18 @@ import java.util.function.Function;
 import java.util.function.IntFunction;
 
 /**
- * A cache in front of a store: {@link #get} is answered from this node's memory where that is fresh
- * enough. All other calls go to the store; what is read and written through the cache is kept in
- * it.
+ * A local cache in front of the store. It serves {@link #get} from memory if the entry is fresh
+ * enough, passes all other calls through, and caches what they read and write.
  *
- * <p>What a reader may see: an entry that was the key's at some moment within the last {@link
- * NearCacheOptions#maxStaleness}, and usually one that is as old as a message takes. Never an older
- * version than one that was read, or written with success, through this cache before. A change that
- * another client has seen already may be missed for that long, and an expired value may be seen
- * until the store has deleted it. So it is not linearizable: use the store itself for that.
+ * <p>Reads are not linearizable. An entry was current at some point within the last {@link
+ * NearCacheOptions#maxStaleness}, and typically within one network delay. It is never older than a
+ * version read or successfully written through this cache. An expired value may be visible until
+ * the store has deleted it.
  *
- * <p>How it is kept fresh: one watch reports changes, and older entries are dropped. While the
- * watch of a key is not confirmed for longer than {@code maxStaleness} the key is read from the
- * store. A read or write is held only if the watch was there before it began, and has reported
- * nothing newer since. A write that failed, or has an unknown outcome, changes no entry.
+ * <p>One watch reports changes, which invalidate older entries. While the watch of a key has been
+ * unconfirmed for more than {@code maxStaleness}, reads go to the store. A result is cached only if
+ * the watch existed before the operation started and has reported nothing newer. A failed write, or
+ * one with an unknown outcome, changes no entry.
  */
 public final class NearCache implements KeyValues {
   private static final long WATCH_RETRY_NANOS = Duration.ofSeconds(1).toNanos();
@@ -47,21 +45,20 @@ public final class NearCache implements KeyValues {
   private final NearCacheOptions options;
   private final CachedEntries entries;
 
-  /** Keys that are being read or written: as many as the store takes at a time. */
+  /** The keys with operations in flight; bounded by the store's own limit. */
   private final Map<String, InFlight> inFlight = new HashMap<>();
 
   private Optional<Watch> watch = Optional.empty();
   private boolean isClosed;
   private long watchAgainAt;
 
-  /** Reads and writes of one key, and what was heard of it meanwhile. */
+  /** The operations in flight on one key, and the changes reported meanwhile. */
   private static final class InFlight {
     int count;
     long newest;
     boolean isVoid;
   }
 
-  /** A cache over {@code store}; nothing is held before its watch is confirmed. */
   public NearCache(World world, KeyValues store, NearCacheOptions options) {
     this.world = world;
     this.store = store;
@@ -71,7 +68,7 @@ public final class NearCache implements KeyValues {
     ensureWatch();
   }
 
-  /** The watch may be refused for a while; until there is one, nothing is held. */
+  /** Opens the watch, which may be rejected for a while. Nothing is cached without it. */
   private void ensureWatch() {
     if (watch.isEmpty() && !isClosed && world.now() >= watchAgainAt) {
       watchAgainAt = world.now() + WATCH_RETRY_NANOS;
@@ -97,7 +94,6 @@ public final class NearCache implements KeyValues {
     }
   }
 
-  /** There is a version of a key. */
   private void onVersion(String key, long version) {
     entries.dropOlder(key, version);
     Optional.ofNullable(inFlight.get(key))
@@ -113,8 +109,6 @@ public final class NearCache implements KeyValues {
     OptionalLong asOf = watch.map(open -> open.asOf(key)).orElse(OptionalLong.empty());
     return asOf.isPresent() && world.now() - asOf.getAsLong() <= options.maxStaleness().toNanos();
   }
-
-  // Reads and writes.
 
   @Override
   public void get(String key, Consumer<Result<Entry>> done) {
@@ -167,7 +161,7 @@ public final class NearCache implements KeyValues {
         });
   }
 
-  /** The reads or writes of a call about many keys are over; maybe it failed as a whole. */
+  /** Completes the operations of a batch, which may have failed as a whole. */
   private static <T> void end(
       List<Consumer<Optional<Entry>>> ends,
       Result<List<Result<T>>> outcome,
@@ -228,11 +222,7 @@ public final class NearCache implements KeyValues {
         : Optional.empty();
   }
 
-  /**
-   * A read or write of a key begins.
-   *
-   * @return takes what is under the key, if that became known, when it ends
-   */
+  /** Registers an operation, and returns the callback for the entry that it found or wrote. */
   private Consumer<Optional<Entry>> begin(String key) {
     boolean isWatched =
         key.startsWith(options.prefix())
@@ -257,8 +247,6 @@ public final class NearCache implements KeyValues {
     }
   }
 
-  // What goes by it.
-
   @Override
   public void getStale(String key, Consumer<Result<Entry>> done) {
     store.getStale(key, done);
@@ -279,12 +267,12 @@ public final class NearCache implements KeyValues {
     store.locate(key, done);
   }
 
-  /** How many entries are held. */
+  /** Returns the number of cached entries. */
   public long count() {
     return entries.count();
   }
 
-  /** Ends its watch; from then on everything is asked of the store. */
+  /** Closes the watch. All further reads go to the store. */
   public void close() {
     isClosed = true;
     watch.ifPresent(Watch::close);

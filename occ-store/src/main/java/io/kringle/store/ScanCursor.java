@@ -9,10 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
 
-/**
- * A place in a scan as text that can stand in an address: the id and the key in UTF-8, in the
- * alphabet of Base64 for addresses (RFC 4648, section 5).
- */
+/** Encodes a scan position, an id and a UTF-8 key, as URL-safe Base64 (RFC 4648, section 5). */
 final class ScanCursor {
   private static final int MAX_LENGTH = 4 * (Id.BYTES + Names.MAX_BYTES) / 3 + 1;
 
@@ -25,7 +22,7 @@ final class ScanCursor {
     return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
   }
 
-  /** The place; empty if the text is none that {@link #write} has made. */
+  /** Decodes a cursor. Returns empty if {@link #write} cannot have produced it. */
   static Optional<Scan.Position> parse(String text) {
     if (text.length() > MAX_LENGTH) {
       return Optional.empty();

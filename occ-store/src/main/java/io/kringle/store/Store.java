@@ -20,23 +20,21 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The key-value store of a node, over replicated records.
+ * Implements the key-value store on top of replicated records.
  *
- * <p>Each read and each write is given up after {@link StoreConfig#timeout}. An update is a
- * sequence of them, and as a whole it is given up after {@value #UPDATE_TIMEOUTS} times that: then
- * no further attempt begins, and it ends with {@code UNAVAILABLE}, nothing written. If the outcome
- * of a write is not known, its update ends with {@code OUTCOME_UNKNOWN}: to write again could make
- * the change twice.
+ * <p>Each read and write times out after {@link StoreConfig#timeout}. An update starts no further
+ * attempt after {@value #UPDATE_TIMEOUTS} times that, and fails with {@code UNAVAILABLE} without
+ * having written. If a write's outcome is unknown, the update fails with {@code OUTCOME_UNKNOWN},
+ * because a retry could apply the change twice.
  *
- * <p>Arguments out of range fail with {@code INVALID} or {@code TOO_LARGE}, naming what is wrong.
- * No callback comes before the call that it belongs to has returned, as long as the records below
- * keep to that too.
+ * <p>Invalid arguments fail with {@code INVALID} or {@code TOO_LARGE}. No callback runs before its
+ * call has returned, provided that the records guarantee the same.
  */
 public final class Store implements KeyValues {
-  /** How many timeouts an update may take as a whole. */
+  /** The timeout of a whole update, as a multiple of the operation timeout. */
   public static final int UPDATE_TIMEOUTS = 10;
 
-  /** How many updates may be under way on a node; beyond that they fail with {@code OVERLOADED}. */
+  /** The maximum number of updates in flight; further updates fail with {@code OVERLOADED}. */
   public static final int MAX_UPDATES = 10_000;
 
   final World world;
@@ -44,10 +42,8 @@ public final class Store implements KeyValues {
   final Duration timeout;
   final StoreLimits limits;
 
-  /** From 0 to {@link #MAX_UPDATES}. */
   private int updatesInFlight;
 
-  /** A store in a node's world, over its records. */
   public Store(World world, Records records, StoreConfig config) {
     this.world = world;
     this.records = records;
@@ -157,7 +153,7 @@ public final class Store implements KeyValues {
             Failure.of(Failure.Kind.OVERLOADED, MAX_UPDATES + " updates are under way already"));
   }
 
-  /** Whether nothing is wrong; otherwise the caller is told in a step of its own. */
+  /** Returns true if there is no violation; otherwise fails the call in a later step. */
   private <T> boolean passes(Optional<Failure> violation, Consumer<Result<T>> done) {
     violation.ifPresent(
         failure -> world.after(Duration.ZERO, () -> done.accept(Result.failed(failure))));

@@ -7,17 +7,15 @@ import io.kringle.node.spi.RequestLimits;
 import java.time.Duration;
 
 /**
- * Limits of the store.
+ * The settings of the store.
  *
- * @param maxValueBytes the largest value; 1 to {@link #MAX_VALUE_BYTES}
- * @param timeout until an operation is given up; 1 ms to 365 d
+ * @param maxValueBytes the maximum size of a value; 1 to {@link #MAX_VALUE_BYTES}
+ * @param timeout the timeout of an operation; 1 ms to 365 d
  */
 public record StoreConfig(int maxValueBytes, Duration timeout) implements RequestLimits {
 
-  /** As in {@code reference.conf}. */
   public static final StoreConfig DEFAULT = new StoreConfig(MAX_VALUE_BYTES, Duration.ofSeconds(5));
 
-  /** Checks the ranges. */
   public StoreConfig {
     require(
         maxValueBytes >= 1 && maxValueBytes <= MAX_VALUE_BYTES,

@@ -10,8 +10,8 @@ import io.kringle.ring.Failure;
 import java.util.Optional;
 
 /**
- * Checks what the store allows less of than {@link Records} do; keys, counts and times to live are
- * checked there. Each check returns a failure that names what is wrong; empty if nothing is.
+ * Checks the limits that the store adds to those of {@link Records}, which checks keys, counts and
+ * times to live. Each check returns the violation, if any.
  */
 final class StoreLimits {
   private final int maxValueBytes;
@@ -34,7 +34,6 @@ final class StoreLimits {
                     + maxValueBytes));
   }
 
-  /** Checks the value and the condition of a write. */
   Optional<Failure> ofWrite(Write write) {
     return write
         .value()
@@ -48,7 +47,6 @@ final class StoreLimits {
         : Optional.empty();
   }
 
-  /** Checks the cursor and the page size of a scan. */
   static Optional<Failure> ofScan(Optional<Scan.Position> from, int limit) {
     if (from.isEmpty()) {
       return invalid("the cursor is none that a page has told");

@@ -18,9 +18,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One update under way: read, resolve, write if the version is still the same; on a conflict wait a
- * little and begin anew. A conflict tells the version that was in the way, not its value, so each
- * attempt reads.
+ * Runs one optimistic update: reads, resolves, and writes if the version is unchanged. After a
+ * conflict it backs off and reads again, because a conflict reports the version but not the value.
  */
 final class Update {
   private final Store store;
@@ -31,7 +30,6 @@ final class Update {
   private final BackOff backOff;
   private final long startedAt;
 
-  /** How often the resolver ran: never more often than the options allow. */
   private int attempts;
 
   Update(
@@ -68,7 +66,7 @@ final class Update {
     resolving.await();
   }
 
-  /** One run of the resolver. Its first answer counts, or the timeout. */
+  /** One run of the resolver, which ends with its first result or a timeout. */
   private final class Resolving implements Consumer<Result<Optional<Bytes>>> {
     private final Entry current;
     private boolean over;
@@ -78,7 +76,7 @@ final class Update {
       this.current = current;
     }
 
-    /** It may be done by now. */
+    /** Starts the timeout, unless the resolver has already completed. */
     void await() {
       if (!over) {
         Duration left = wholeTimeout().minus(elapsed());

@@ -1,7 +1,6 @@
 /**
- * The key-value store that applications use: get, put, compare-and-set, update with a resolver,
- * delete and typed JSON entities, over replicated records; and the engines that keep records on a
- * node. It knows nothing of topics.
+ * The key-value store on top of replicated records: reads, conditional writes, optimistic updates,
+ * a near cache and typed JSON values.
  */
 @NullMarked
 package io.kringle.store;

@@ -1,11 +1,11 @@
 package io.kringle.pubsub;
 
 /**
- * What a node has had to do with messages to all of the ring, since its start.
+ * Broadcast counters of a node since its start.
  *
- * @param received messages that it heard
- * @param forwarded messages sent on to others
- * @param duplicates times that it was told what it had heard
- * @param dropped messages that it did not hear for lack of room to remember them
+ * @param received messages delivered on this node
+ * @param forwarded messages forwarded to other nodes
+ * @param duplicates duplicates that were ignored
+ * @param dropped messages not delivered because the table of seen ids was full
  */
 public record BroadcastStats(long received, long forwarded, long duplicates, long dropped) {}

@@ -6,24 +6,17 @@ import io.kringle.ring.Id;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 
-/**
- * Which group.
- *
- * @param topic the topic that it shares
- * @param group its name there
- */
+/** Identifies a consumer group by its topic and its name. */
 public record GroupName(String topic, String group) {
-  /** Checks both names. */
   public GroupName {
     Names.check(topic);
     Names.check(group);
   }
 
   /**
-   * The topic of its dead letters: {@code dead-letters/GROUP/TOPIC}, where the group has {@code
-   * %25} for a percent sign and {@code %2F} for a slash, so that no other group has the same; or,
-   * if that is too long for a name, {@code dead-letters/} and the 40 hexadecimal digits of its
-   * ledger's id.
+   * Returns the name of the dead-letter topic: {@code dead-letters/GROUP/TOPIC}, with percent signs
+   * and slashes in the group escaped as {@code %25} and {@code %2F} to keep it unique. If that is
+   * too long, the name is {@code dead-letters/} followed by the id of the group's ledger.
    */
   public String deadLetters() {
     String readable =
@@ -35,8 +28,8 @@ public record GroupName(String topic, String group) {
   }
 
   /**
-   * Where the group's ledger is: a hash of what is no name of a topic, since no UTF-8 has the byte
-   * 0xFF; nor of another group, for the same reason.
+   * Returns the id of the group's ledger. The byte 0xFF never occurs in UTF-8, so the id cannot
+   * collide with that of a topic or of another group.
    */
   public Id ledger() {
     ByteArrayOutputStream name = new ByteArrayOutputStream();

@@ -4,19 +4,17 @@ import io.kringle.ring.Bytes;
 import java.util.List;
 
 /**
- * What came of a manycast.
+ * The result of a manycast.
  *
- * @param requested how many were to take it
- * @param replies of those that did, in the order in which they came; at most {@code wanted}
- * @param refused how many subscribers refused
- * @param unknown how many may have taken it, but died, fell silent, or had not decided in time;
- *     unless it was declared idempotent, no others were asked in their place
- * @param exhausted whether every subscriber was asked that could be found, for lack of acceptors;
- *     false if time ran out, or a part of the topic's tree could not be reached
+ * @param replies the replies of the acceptors in order of arrival; at most {@code requested}
+ * @param refused the number of subscribers that declined
+ * @param unknown the number of subscribers that may have accepted, but died or did not decide in
+ *     time. Others are tried in their place only for an idempotent message
+ * @param exhausted whether every subscriber was tried without finding enough acceptors; false after
+ *     a timeout, or if part of the topic's tree was unreachable
  */
 public record ManycastResult(
     int requested, List<Bytes> replies, int refused, int unknown, boolean exhausted) {
-  /** Copies the replies. */
   public ManycastResult {
     replies = List.copyOf(replies);
   }

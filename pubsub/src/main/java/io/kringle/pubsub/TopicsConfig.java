@@ -6,21 +6,14 @@ import static io.kringle.ring.SettingRules.requireTime;
 import java.time.Duration;
 
 /**
- * The settings of a node's topics. What each default is for, {@code reference.conf} says below
- * {@code kringle.topics}.
- *
- * @param tree of the trees along which messages spread
- * @param timeouts until an operation fails
- * @param limits of how much a node takes part in
- * @param history what a node remembers of each topic
- * @param anycasts what it remembers of the anycasts that it was offered
+ * The topic settings of a node. {@code kringle.topics} in {@code reference.conf} explains the
+ * defaults.
  */
 public record TopicsConfig(
     Tree tree, Timeouts timeouts, Limits limits, HistorySize history, Anycasts anycasts) {
-  /** The most bytes that one message has on its way; a larger one travels in pieces. */
+  /** The maximum payload of one network message. Larger messages are stored in chunks. */
   public static final int MAX_PAYLOAD_BYTES = 900 << 10;
 
-  /** The settings of a node that is not told otherwise. */
   public static final TopicsConfig DEFAULT =
       new TopicsConfig(
           Tree.DEFAULT, Timeouts.DEFAULT, Limits.DEFAULT, HistorySize.DEFAULT, Anycasts.DEFAULT);
@@ -28,19 +21,17 @@ public record TopicsConfig(
   /**
    * Settings of multicast trees.
    *
-   * @param fanOut children that a node takes in per topic; any more are handed down
-   * @param beat between two beats of a parent while its topic is in use, and between two looks at
-   *     everything that may be overdue
-   * @param refresh between two refreshes of a child; a parent or child that is silent for three of
-   *     them is given up
-   * @param joinRetry until a join that was not answered is sent again
+   * @param fanOut the maximum number of children per topic; further joins are pushed down
+   * @param beat the interval between a parent's heartbeats on a busy topic, and between timeout
+   *     checks
+   * @param refresh the interval between a child's refreshes; a parent or child that is silent for
+   *     three intervals is dropped
+   * @param joinRetry the delay before an unanswered join is resent
    */
   public record Tree(int fanOut, Duration beat, Duration refresh, Duration joinRetry) {
-    /** As in {@code reference.conf}. */
     public static final Tree DEFAULT =
         new Tree(16, Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofSeconds(1));
 
-    /** Checks the ranges. */
     public Tree {
       requirePositive("fan-out", fanOut);
       requireTime("beat", beat);
@@ -50,19 +41,17 @@ public record TopicsConfig(
   }
 
   /**
-   * Until an operation that was not answered fails.
+   * Timeouts of topic operations.
    *
-   * @param subscribe a subscription that could not be confirmed
-   * @param publish a publish that was not acknowledged, and an access to a topic's ledger
-   * @param offer an anycast passes by a node that does not answer, and an idempotent one a
-   *     subscriber that does not decide
+   * @param subscribe for confirming a subscription
+   * @param publish for a publish, and for any access to a topic's ledger
+   * @param offer after which an anycast skips an unresponsive node, and an idempotent anycast skips
+   *     an undecided subscriber
    */
   public record Timeouts(Duration subscribe, Duration publish, Duration offer) {
-    /** As in {@code reference.conf}. */
     public static final Timeouts DEFAULT =
         new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(5), Duration.ofSeconds(2));
 
-    /** Checks the ranges. */
     public Timeouts {
       requireTime("subscribe", subscribe);
       requireTime("publish", publish);
@@ -71,17 +60,16 @@ public record TopicsConfig(
   }
 
   /**
-   * How much a node takes part in; one more is refused.
+   * Per-node limits, beyond which requests are rejected.
    *
-   * @param topics that it takes part in
-   * @param subscribers of one topic on it, those included that wait to be confirmed
-   * @param pending anycasts that it has under way
+   * @param topics the maximum number of topics that the node takes part in
+   * @param subscribers the maximum number of local subscribers per topic, including unconfirmed
+   *     ones
+   * @param pending the maximum number of anycasts in flight
    */
   public record Limits(int topics, int subscribers, int pending) {
-    /** As in {@code reference.conf}. */
     public static final Limits DEFAULT = new Limits(100_000, 10_000, 10_000);
 
-    /** Checks the ranges. */
     public Limits {
       requirePositive("topics", topics);
       requirePositive("subscribers", subscribers);
@@ -89,17 +77,10 @@ public record TopicsConfig(
     }
   }
 
-  /**
-   * What a node keeps in memory of each topic, for subscribers that have missed it.
-   *
-   * @param messages at the most
-   * @param bytes of payload at the most
-   */
+  /** The maximum size of the in-memory history of each topic, from which subscribers catch up. */
   public record HistorySize(int messages, int bytes) {
-    /** As in {@code reference.conf}. */
     public static final HistorySize DEFAULT = new HistorySize(4_096, 1 << 20);
 
-    /** Checks the ranges. */
     public HistorySize {
       requirePositive("messages", messages);
       requirePositive("bytes", bytes);
@@ -107,29 +88,25 @@ public record TopicsConfig(
   }
 
   /**
-   * What a node remembers, so that no anycast is offered twice to its subscribers.
+   * Settings for the deduplication of anycast offers.
    *
-   * @param remembered anycasts at the most; with so many, it takes no others
-   * @param rememberedFor how long after their timeout
+   * @param remembered the maximum number of remembered anycasts; further anycasts are declined
+   * @param rememberedFor the time for which an anycast is remembered after its timeout
    */
   public record Anycasts(int remembered, Duration rememberedFor) {
-    /** As in {@code reference.conf}. */
     public static final Anycasts DEFAULT = new Anycasts(65_536, Duration.ofSeconds(30));
 
-    /** Checks the ranges. */
     public Anycasts {
       requirePositive("remembered", remembered);
       requireTime("remembered-for", rememberedFor);
     }
   }
 
-  /** With another fan-out. */
   public TopicsConfig withFanOut(int children) {
     Tree other = new Tree(children, tree.beat(), tree.refresh(), tree.joinRetry());
     return new TopicsConfig(other, timeouts, limits, history, anycasts);
   }
 
-  /** With another history. */
   public TopicsConfig withHistory(HistorySize other) {
     return new TopicsConfig(tree, timeouts, limits, other, anycasts);
   }

@@ -1,22 +1,21 @@
 package io.kringle.pubsub;
 
 /**
- * What a node's topics have come to. Counts since the start, unless it is said otherwise.
+ * Topic gauges of a node (the first five components), and its counters since the start.
  *
- * @param topics that the node takes part in, now
- * @param subscribers on this node, now
- * @param children in all topics, now
- * @param maxChildren in one topic, now
- * @param depth of the deepest place that the node has in a tree, now; 0 at a root
- * @param numbered messages that were decided while it was their root
- * @param delivered messages handed to subscribers
- * @param forwarded messages sent on to children
- * @param repeated messages recognised as having come before
- * @param pulled times that it asked for what it had missed
- * @param lost messages that it had missed, and that were kept nowhere any more
- * @param skipped messages that subscribers have missed, and were told
- * @param rejoined times that it lost a parent and joined again
- * @param failing times that a subscriber threw
+ * @param topics topics that the node takes part in
+ * @param children children across all topics
+ * @param maxChildren the most children in one topic
+ * @param depth the node's greatest depth in any tree; 0 at a root
+ * @param numbered messages committed while the node was their root
+ * @param delivered messages delivered to subscribers
+ * @param forwarded messages forwarded to children
+ * @param repeated duplicates that were ignored
+ * @param pulled requests for missed messages
+ * @param lost missed messages that were no longer retained anywhere
+ * @param skipped messages reported to subscribers as missed
+ * @param rejoined rejoins after the loss of a parent
+ * @param failing exceptions thrown by subscribers
  */
 public record TopicsStats(
     int topics,

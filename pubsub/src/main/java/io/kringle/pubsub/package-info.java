@@ -1,6 +1,6 @@
 /**
- * Topics: their trees across the ring, publish and subscribe in the order of the topic, anycast to
- * one willing subscriber, and broadcast to the whole ring. Stored values are unknown here.
+ * Publish-subscribe over multicast trees: ordered topics, consumer groups, anycast and ring-wide
+ * broadcast.
  */
 @NullMarked
 package io.kringle.pubsub;

@@ -11,41 +11,35 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What stands in a topic's ledger for a message that is too large for one item: where its pieces
- * lie. It is appended when all of them are there.
+ * The ledger item that stands for a chunked message. It is appended after all chunks are stored.
  *
- * @param size bytes of the message
- * @param chunks the numbers of its pieces in the ledger of pieces, in order
+ * @param size the size of the message in bytes
+ * @param chunks the sequence numbers of its chunks in the chunk ledger, in order
  */
 public record Manifest(int size, List<Long> chunks) {
-  /** Bytes of a piece, but for the last. */
+  /** The size of every chunk except the last. */
   public static final int CHUNK_BYTES = 512 << 10;
 
-  /** With this each begins, and no message that is whole: one that would, travels in pieces. */
+  /** The prefix of every manifest. A message that starts with it is always chunked. */
   private static final byte[] MAGIC = "\0kringle:pieces\0".getBytes(StandardCharsets.US_ASCII);
 
-  /** Copies the list. */
   public Manifest {
     chunks = List.copyOf(chunks);
   }
 
-  /** Whether it begins as a manifest does, so that it is not to be published whole. */
   public static boolean hasMagic(Bytes payload) {
     return payload.size() >= MAGIC.length
         && Arrays.equals(payload.array(), 0, MAGIC.length, MAGIC, 0, MAGIC.length);
   }
 
-  /** Whether what an item of a topic has is a manifest. */
   public static boolean isManifest(Bytes payload) {
     return of(payload).isPresent();
   }
 
-  /** How many pieces a message of that size has. */
   public static int count(int size) {
     return Math.max(1, (size + CHUNK_BYTES - 1) / CHUNK_BYTES);
   }
 
-  /** One piece of a message, counted from 0. */
   public static Bytes chunk(Bytes message, int number) {
     int from = number * CHUNK_BYTES;
     int to = Math.min(message.size(), from + CHUNK_BYTES);
@@ -60,12 +54,11 @@ public record Manifest(int size, List<Long> chunks) {
     return Bytes.of(buffer.array());
   }
 
-  /** Reads what {@link #encode} wrote; only of what {@linkplain #isManifest is one}. */
   public static Manifest decode(Bytes payload) {
     return of(payload).orElseThrow();
   }
 
-  /** Empty if it is no manifest of a message that can be: such an item is a message of its own. */
+  /** Returns empty unless the payload is a valid manifest; any other item is a plain message. */
   private static Optional<Manifest> of(Bytes payload) {
     int chunkBytes = payload.size() - MAGIC.length - Integer.BYTES;
     if (!hasMagic(payload) || chunkBytes < 0) {
@@ -87,7 +80,6 @@ public record Manifest(int size, List<Long> chunks) {
     return areNumbers ? Optional.of(new Manifest(size, chunks)) : Optional.empty();
   }
 
-  /** How many bytes the piece of this number has, counted from 0. */
   int chunkBytes(int number) {
     return Math.min(CHUNK_BYTES, size - number * CHUNK_BYTES);
   }

@@ -19,22 +19,20 @@ import java.util.Queue;
 import java.util.function.Consumer;
 
 /**
- * Messages that are too large for one item of a ledger. Their pieces go to a ledger beside the
- * topic's, and when all are there, a {@link Manifest} goes to the topic's own. So a message has one
- * number like any other. If its publisher dies before the manifest is written, subscribers never
- * hear of the message. If a piece of it is not kept any more, it is not delivered, but told as
- * missed.
+ * Splits and reassembles messages that are too large for one ledger item. The chunks go to a
+ * separate ledger, and then a {@link Manifest} goes to the topic's ledger, so the message has one
+ * sequence number. If the publisher dies before writing the manifest, subscribers never see the
+ * message. If a chunk is no longer retained, the message is reported as missed.
  *
- * <p>The ledger of pieces has the hash of the topic's name after a byte that no UTF-8 has, so it is
- * no topic's. It keeps as much as the topic does, by bytes and by age.
+ * <p>The chunk ledger has the same byte and age limits as the topic. Its id is the hash of the
+ * topic's name prefixed with a byte that never occurs in UTF-8, so it cannot collide with a topic.
  *
- * <p>Invariant: at most {@value #MAX_CONCURRENT_WRITES} messages are being cut up, and at most
- * {@value #MAX_CONCURRENT_READS} put together, on this node; of at most {@link
- * TopicOperations#MAX_MESSAGE_BYTES} bytes each.
+ * <p>Invariant: at most {@value #MAX_CONCURRENT_WRITES} messages are being split and {@value
+ * #MAX_CONCURRENT_READS} reassembled, each of at most {@link TopicOperations#MAX_MESSAGE_BYTES}.
  */
 public final class MessageChunks {
 
-  /** Pieces of one topic, of which there are fewer by their bytes, unless these are set higher. */
+  /** The item limit of a chunk ledger. The byte limit normally applies first. */
   public static final int MAX_RETAINED_CHUNKS = 1_000_000;
 
   private static final int MAX_CONCURRENT_WRITES = 8;
@@ -55,20 +53,17 @@ public final class MessageChunks {
     this.timeout = timeout;
   }
 
-  /** Where the pieces of a topic's messages lie. */
   public static Id ledger(String topic) {
     byte[] name = topic.getBytes(StandardCharsets.UTF_8);
     return Id.hash(ByteBuffer.allocate(name.length + 1).put((byte) NAME_PREFIX).put(name).array());
   }
 
-  // ---- publishing
-
   /**
-   * Appends a message in pieces.
+   * Appends a message in chunks.
    *
-   * @param once the key that it is to be appended with once, if it has one
-   * @param done when its manifest is appended; or {@code UNAVAILABLE} if it certainly was not and
-   *     will not be, {@code OUTCOME_UNKNOWN} if it may be, {@code OVERLOADED}
+   * @param once the optional deduplication key
+   * @param done called when the manifest is appended; {@code UNAVAILABLE} if it was not and will
+   *     not be, {@code OUTCOME_UNKNOWN} if it may be, or {@code OVERLOADED}
    */
   public void append(
       String topic, Optional<String> once, Bytes message, Consumer<Result<Ledgers.Appended>> done) {
@@ -119,19 +114,17 @@ public final class MessageChunks {
         });
   }
 
-  /** Whatever became of the piece: without a manifest there is no message. */
+  /** Without a manifest the message does not exist, whatever became of the chunk. */
   private static Result<Ledgers.Appended> notPublished(Failure reason) {
     Failure.Kind kind =
         reason.kind() == Failure.Kind.OUTCOME_UNKNOWN ? Failure.Kind.UNAVAILABLE : reason.kind();
     return Result.failed(kind, "a piece of the message could not be kept: " + reason.message());
   }
 
-  // ---- receiving
-
   /**
-   * Puts a message together, once for all subscribers that ask for it at the same time.
+   * Reassembles a message. Concurrent requests for the same message share one read.
    *
-   * @param done the message, empty if some of it is not kept any more; or why it cannot be read now
+   * @param done receives the message, or empty if a chunk is no longer retained
    */
   public void read(String topic, Manifest manifest, Consumer<Result<Optional<Bytes>>> done) {
     ReadKey key = new ReadKey(ledger(topic), manifest);
@@ -154,7 +147,6 @@ public final class MessageChunks {
     }
   }
 
-  /** One message that is being put together. */
   private final class Reading {
     private final ReadKey key;
     private final List<Consumer<Result<Optional<Bytes>>>> readers = new ArrayList<>();

@@ -11,13 +11,11 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Reads pages of ledgers for all subscribers of this node that are behind: at most {@value
- * #MAX_IN_FLIGHT} at a time, the others wait their turn. Subscribers that want the same page share
- * one read, unless that read began before one of them asked: a page is never older than the request
- * for it.
+ * Reads ledger pages for the local subscribers that are behind, at most {@value #MAX_IN_FLIGHT} at
+ * a time. Requests for the same page share a read that has not started yet, so a page is never
+ * older than the request for it.
  *
- * <p>Invariant: the pages that subscribers have not yet handed on completely are at most {@value
- * #MAX_BUFFERED_BYTES} bytes of payload together.
+ * <p>Invariant: partly delivered pages hold at most {@value #MAX_BUFFERED_BYTES} bytes of payload.
  */
 public final class PageFetcher {
   private static final int MAX_IN_FLIGHT = 16;
@@ -36,11 +34,7 @@ public final class PageFetcher {
     this.timeout = timeout;
   }
 
-  /**
-   * Reads what follows a number.
-   *
-   * @param done a page that was read after this call, in a later step; or why there is none
-   */
+  /** Reads the page after a sequence number; {@code done} runs in a later step. */
   public void read(Id ledger, long after, Consumer<Result<Ledgers.Page>> done) {
     waiting.computeIfAbsent(new PageKey(ledger, after), key -> new ArrayList<>()).add(done);
     next();
@@ -63,7 +57,7 @@ public final class PageFetcher {
     next();
   }
 
-  /** Whether there is room to keep so much of a page; if so, it is to be given back. */
+  /** Reserves buffer space for a page if available. The caller must {@link #release} it. */
   public boolean tryReserve(long bytes) {
     boolean fits = kept + bytes <= MAX_BUFFERED_BYTES;
     kept += fits ? bytes : 0;

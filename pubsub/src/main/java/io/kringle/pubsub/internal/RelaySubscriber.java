@@ -3,7 +3,7 @@ package io.kringle.pubsub.internal;
 import io.kringle.pubsub.TopicOperations;
 
 /**
- * A subscriber that passes messages on to other nodes: it is handed the {@link Manifest manifest}
- * of a large one, which fits into a message between nodes, in its place.
+ * A subscriber that relays messages to other nodes. It receives the {@link Manifest} of a chunked
+ * message instead of the message, because only the manifest fits into a network message.
  */
 public interface RelaySubscriber extends TopicOperations.Subscriber {}

@@ -12,38 +12,31 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * Message ids met lately, each with what became of it, by which repetitions are recognised.
+ * Detects duplicates by remembering recent message ids, each with a value.
  *
- * <p>Bounded, but nothing goes before its time: when all that is remembered may still be repeated,
- * no more is taken in ({@link #hasCapacity}). So a caller that asks for room first, and turns a
- * message away when there is none, never takes a repetition for a new message.
+ * <p>The table is bounded, but never evicts an entry before it expires. A caller that checks {@link
+ * #hasCapacity} and otherwise rejects the message never mistakes a duplicate for a new one.
  *
- * <p>No time is long enough for a node that was paused, with a copy in its socket. So after its
- * time an id stays without its value ({@link #isPast}), until as many others have followed it as
- * can be remembered.
+ * <p>A paused node can deliver a copy arbitrarily late. An expired id therefore stays without its
+ * value ({@link #isPast}) until {@code capacity} more ids have expired.
  *
- * @param <V> what is remembered of a message
+ * @param <V> the value stored with each id
  */
 public final class SeenMessages<V> {
   private final int capacity;
   private final Consumer<V> forgotten;
   private final Map<MessageId, Entry<V>> entries = new HashMap<>();
 
-  /** The entries, the first to be forgotten first. */
+  /** The entries in order of expiry. */
   private final TreeSet<Entry<V>> byEnd = new TreeSet<>(Entry.ORDER);
 
-  /** Ids whose time is over, the oldest first; {@code capacity} at the most. */
+  /** Expired ids, oldest first; at most {@code capacity}. */
   private final Set<MessageId> past;
 
   private final long origin;
   private long serial;
 
-  /**
-   * Nothing remembered.
-   *
-   * @param now on the clock that all times are on
-   * @param forgotten told of what goes
-   */
+  /** Creates an empty table that passes the value of each expired entry to {@code forgotten}. */
   public SeenMessages(int capacity, long now, Consumer<V> forgotten) {
     this.capacity = capacity;
     this.past = BoundedMap.newSet(capacity);
@@ -51,15 +44,12 @@ public final class SeenMessages<V> {
     this.origin = now;
   }
 
-  /** Whether one more can be remembered. */
   public boolean hasCapacity(long now) {
     forgetOld(now);
     return entries.size() < capacity;
   }
 
-  /**
-   * Remembers {@code id}, which is not remembered yet, for {@code keep}; there must be room for it.
-   */
+  /** Adds a new id that expires after {@code keep}. There must be capacity for it. */
   public void add(MessageId id, V value, Duration keep, long now) {
     Entry<V> entry = new Entry<>(id, value, now - origin + keep.toNanos(), serial++);
     if (!hasCapacity(now) || entries.putIfAbsent(id, entry) != null) {
@@ -68,13 +58,12 @@ public final class SeenMessages<V> {
     byEnd.add(entry);
   }
 
-  /** What is remembered of {@code id}. */
   public Optional<V> find(MessageId id, long now) {
     forgetOld(now);
     return Optional.ofNullable(entries.get(id)).map(Entry::value);
   }
 
-  /** Whether {@code id} was met, though what became of it is forgotten. */
+  /** Returns whether the id was seen, but its entry has expired. */
   public boolean isPast(MessageId id, long now) {
     forgetOld(now);
     return past.contains(id);

@@ -8,7 +8,7 @@ import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.Routing;
 
-/** What every part of the topics of one node shares. */
+/** The dependencies shared by all topic components of a node. */
 public record TopicsContext(
     World world,
     RingView ring,

@@ -2,7 +2,7 @@ package io.kringle.pubsub.internal;
 
 import io.kringle.pubsub.TopicsStats;
 
-/** What {@link TopicsStats} reports, as it is counted. */
+/** The mutable counters behind {@link TopicsStats}. */
 public final class TopicsCounters {
   public long numbered;
   public long delivered;

@@ -1,7 +1,4 @@
-/**
- * What the parts of a node's topics share: their context, reads of ledgers, large messages in
- * pieces, and the memory by which repeated messages are recognised.
- */
+/** Components shared by the topic packages: ledger reads, chunking and duplicate detection. */
 @NullMarked
 package io.kringle.pubsub.internal;
 

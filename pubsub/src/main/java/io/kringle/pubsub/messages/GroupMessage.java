@@ -8,24 +8,20 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
 import java.util.List;
 
-/** What a group's dispatcher and its members ask of each other. */
+/** The messages between the dispatcher of a consumer group and its members. */
 public sealed interface GroupMessage extends Message {
 
   /**
-   * A member to the dispatcher, when there is something new, and now and then: here I am, and this
-   * is what became of what I was handed.
+   * A member's status, sent to the dispatcher after each change and as a heartbeat.
    *
-   * @param member its number at its node
-   * @param startAfter where the group is to begin if it is new: after this number, or {@link
-   *     #FROM_NOW}
-   * @param concurrency how many it may have in hand
-   * @param ackTimeoutMillis after which what it has in hand is handed to another
-   * @param leaving whether it goes, and gives back what it has in hand
-   * @param inFlight what it has and has not acknowledged
-   * @param done what it has acknowledged, and was not told to be recorded
-   * @param returned what it could not handle
-   * @param attempts after which a message is given up; 0 from an older node: the default
-   * @param pauseMillis the mean wait after the first; 0 from an older node: the default
+   * @param member the member's number on its node
+   * @param startAfter the offset for a new group, or {@link #FROM_NOW}
+   * @param leaving whether the member is leaving and returns its messages
+   * @param inFlight the unacknowledged messages
+   * @param done the acknowledgements that are not known to be committed
+   * @param returned the messages that the member could not handle
+   * @param attempts the maximum number of deliveries of a message
+   * @param pauseMillis the mean delay after the first failure
    */
   record MemberReport(
       GroupName name,
@@ -41,13 +37,12 @@ public sealed interface GroupMessage extends Message {
       @Added int attempts,
       @Added long pauseMillis)
       implements GroupMessage {
-    /** Of a group that begins with what is published from now on. */
+    /** Starts a new group with the next published message. */
     public static final long FROM_NOW = -1;
 
-    /** Far more than a member may have in hand, or the window of a group. */
+    /** Far more than a member's concurrency or a group's window. */
     private static final int MAX_NUMBERS = 1 << 16;
 
-    /** Checks the ranges and copies the lists. */
     public MemberReport {
       Ranges.within("startAfter", startAfter, FROM_NOW, Ranges.MAX_NUMBER);
       Ranges.within("room", concurrency, 0, GroupOptions.MAX_CONCURRENCY);
@@ -65,31 +60,29 @@ public sealed interface GroupMessage extends Message {
     }
   }
 
-  /** The answer: it is a member of {@code dispatcher}'s, and what is done is recorded. */
+  /** Confirms the membership, and that the reported acknowledgements are committed. */
   record ReportAck(Peer dispatcher) implements GroupMessage {}
 
-  /** The answer of a node that is not the dispatcher. */
+  /** The response of a node that is not the dispatcher. */
   record Redirect(Peer dispatcher) implements GroupMessage {}
 
   /**
-   * The dispatcher hands a member a message.
+   * Delivers a message to a member.
    *
-   * @param message what is handed over; of a message that was published in pieces, its manifest
-   * @param reserved always false, and not read: it only keeps its place on the wire
-   * @param delivery how often it has failed, and one; 0 from an older node: unknown
+   * @param message the message, or its manifest if it is chunked
+   * @param reserved unused and always false; keeps the wire format
+   * @param delivery one more than the number of failed deliveries
    */
   record Deliver(
       GroupName name, long member, NumberedMessage message, boolean reserved, @Added int delivery)
       implements GroupMessage {
-    /** Checks the ranges. */
     public Deliver {
       Ranges.within("delivery", delivery, 0, Integer.MAX_VALUE);
     }
   }
 
-  /** The answer: it has it in hand, or had. */
+  /** Confirms that the member has received the message. */
   record DeliverAck(long sequence) implements GroupMessage {
-    /** Checks the ranges. */
     public DeliverAck {
       Ranges.number("sequence", sequence);
     }

@@ -3,10 +3,8 @@ package io.kringle.pubsub.messages;
 import io.kringle.ring.Id;
 
 /**
- * What makes a publish or an anycast the same one when it is sent again.
+ * Identifies an anycast or a broadcast across retries.
  *
- * @param publisher the node that it comes from
- * @param incarnation of that node
- * @param number counted by that node, from a random start at each start of the process
+ * @param number counted by the publisher, from a random start in each run
  */
 public record MessageId(Id publisher, long incarnation, long number) {}

@@ -7,22 +7,20 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Ranges;
 
-/** What nodes say to each other about messages to all of the ring. */
+/** The messages of the broadcast and flooding protocols. */
 public sealed interface RingWideMessage extends Message {
-  /** No ring has more nodes; a count beyond it, or the sum of some of them, says nothing. */
+  /** An upper bound on the size of a ring, which keeps sums of counts from overflowing. */
   int MAX_NODES = 1 << 24;
 
   /**
-   * Asked of a node: hear it, and see to it that every other node from {@code from} on and before
-   * {@code to} does; these may be the same, which is the whole circle.
+   * Asks a node to deliver a message and to forward it to all other nodes in {@code [from, to)}.
+   * Equal bounds mean the whole ring.
    *
-   * @param hops how often it was passed on
-   * @param timeoutMillis after which the asker waits no longer
+   * @param hops the number of hops so far
    */
   record BroadcastRequest(
       MessageId id, Peer origin, Id from, Id to, int hops, long timeoutMillis, Bytes payload)
       implements RingWideMessage {
-    /** Checks the ranges. */
     public BroadcastRequest {
       Ranges.count("hops", hops);
       Ranges.within("withinMillis", timeoutMillis, 0, BroadcastOperations.MAX_TIMEOUT.toMillis());
@@ -30,27 +28,21 @@ public sealed interface RingWideMessage extends Message {
   }
 
   /**
-   * The answer.
+   * Reports the reach of a broadcast within one id range.
    *
-   * @param nodes how many have heard it for the first time there
-   * @param exact whether these are all nodes there
-   * @param depth how often it was passed on there
+   * @param nodes the number of nodes that received the message for the first time
+   * @param exact whether these are all nodes in the range
+   * @param depth the maximum number of hops within the range
    */
   record BroadcastResponse(int nodes, boolean exact, int depth) implements RingWideMessage {
-    /** Checks the ranges. */
     public BroadcastResponse {
       Ranges.within("nodes", nodes, 0, MAX_NODES);
       Ranges.count("depth", depth);
     }
   }
 
-  /**
-   * Sent to every neighbour.
-   *
-   * @param hopsLeft how often it may still be passed on
-   */
+  /** A flooded message, which each node forwards to all its neighbours. */
   record Flood(MessageId id, Peer origin, int hopsLeft, Bytes payload) implements RingWideMessage {
-    /** Checks the ranges. */
     public Flood {
       Ranges.count("hopsLeft", hopsLeft);
     }

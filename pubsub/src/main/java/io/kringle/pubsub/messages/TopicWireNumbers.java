@@ -3,11 +3,11 @@ package io.kringle.pubsub.messages;
 import io.kringle.pubsub.GroupName;
 import io.kringle.ring.Schema;
 
-/** The numbers of this package's messages on the wire: 200 to 249. */
+/** Assigns the wire numbers of this package's messages: 200 to 249. */
 public final class TopicWireNumbers {
   private TopicWireNumbers() {}
 
-  /** Registers them all. The ring registers the records of its own that they contain. */
+  /** Registers all messages. The ring registers the ring types that they contain. */
   public static void register(Schema schema) {
     schema
         .addCarried(200, TreeMessage.JoinTree.class)

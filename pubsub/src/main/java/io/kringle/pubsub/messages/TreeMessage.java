@@ -10,16 +10,15 @@ import io.kringle.ring.Ranges;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What the nodes of a topic's tree say to each other. */
+/** The messages between the nodes of a topic's tree. */
 public sealed interface TreeMessage extends Message {
 
-  /** Subscribers of one topic; a sum of some such counts does not overflow. */
+  /** An upper bound on the subscribers of a topic, which keeps sums from overflowing. */
   int MAX_SUBSCRIBERS = 1 << 24;
 
-  /** Nodes from the root of a tree down to one of its leaves. */
+  /** The maximum length of a path from the root. */
   int MAX_PATH = 4_096;
 
-  /** The topic's name. */
   String topic();
 
   private static void checkSubscribers(String name, int count) {
@@ -27,26 +26,20 @@ public sealed interface TreeMessage extends Message {
   }
 
   /**
-   * Routed towards the root: the first node of the tree on the way takes {@code child} in.
+   * Routed towards the root; the first node on the route adopts {@code child}.
    *
-   * @param below how many subscribers the child has on it and below it
-   * @param rootOnly whether nodes on the way let it pass
+   * @param below the number of subscribers in the child's subtree
+   * @param rootOnly whether only the root may adopt the child
    */
   record JoinTree(String topic, Peer child, int below, boolean rootOnly) implements TreeMessage {
-    /** Checks the ranges. */
     public JoinTree {
       Names.check(topic);
       checkSubscribers("below", below);
     }
   }
 
-  /**
-   * Sent straight to a node of the tree: take {@code join.child()} in.
-   *
-   * @param depth how often it was handed down
-   */
+  /** Asks a specific node to adopt a child; {@code depth} counts the push-downs. */
   record Adopt(JoinTree join, int depth) implements TreeMessage {
-    /** Checks the ranges. */
     public Adopt {
       Ranges.count("depth", depth);
     }
@@ -57,13 +50,8 @@ public sealed interface TreeMessage extends Message {
     }
   }
 
-  /**
-   * A full parent to each of its children: invite {@code join.child()}, which I cannot take in.
-   *
-   * @param depth how often it was handed down, this time included
-   */
+  /** Sent by a full parent to its children, which should each invite the joining node. */
   record Invite(JoinTree join, int depth) implements TreeMessage {
-    /** Checks the ranges. */
     public Invite {
       Ranges.count("depth", depth);
     }
@@ -74,50 +62,41 @@ public sealed interface TreeMessage extends Message {
     }
   }
 
-  /** To a node that wants to join: come to me, by an {@link Adopt} of this depth. */
+  /** Invites a joining node to respond with an {@link Adopt} of this depth. */
   record Invited(String topic, int depth) implements TreeMessage {
-    /** Checks the ranges. */
     public Invited {
       Ranges.count("depth", depth);
     }
   }
 
   /**
-   * A parent to its child: you are mine, and this far I am.
+   * Confirms a child, and tells it the parent's position.
    *
-   * @param last the last number that the parent has
-   * @param path the nodes from the root down to the sender; empty while the sender is cut off from
-   *     the root
+   * @param last the parent's last sequence number
+   * @param path the nodes from the root to the sender; empty while the sender is disconnected
    */
   record ParentHeartbeat(String topic, long last, List<Id> path) implements TreeMessage {
-    /** Checks the ranges and copies the path. */
     public ParentHeartbeat {
       Ranges.number("last", last);
       path = Ranges.atMost("path", MAX_PATH, path);
     }
   }
 
-  /** A child to its parent: I am here, with so many subscribers on me and below me. */
+  /** A child's heartbeat, with the number of subscribers in its subtree. */
   record Refresh(String topic, int below) implements TreeMessage {
-    /** Checks the ranges. */
     public Refresh {
       checkSubscribers("below", below);
     }
   }
 
-  /** To a node that refreshed: you are no child of mine. */
+  /** Rejects a {@link Refresh} from a node that is not a child. */
   record NotParent(String topic) implements TreeMessage {}
 
-  /** To a parent: I am no child of yours, or no longer. */
+  /** Tells a parent that the sender is not, or no longer, its child. */
   record Leave(String topic) implements TreeMessage {}
 
-  /**
-   * Published messages, going down the tree together.
-   *
-   * @param first the number of the first one; the others have the numbers after it
-   */
+  /** Consecutive published messages on their way down the tree, numbered from {@code first}. */
   record MessageBatch(String topic, long first, List<Bytes> payloads) implements TreeMessage {
-    /** Checks the ranges and copies the payloads. */
     public MessageBatch {
       payloads = List.copyOf(payloads);
       Ranges.within("the number of payloads", payloads.size(), 1, Integer.MAX_VALUE);
@@ -125,7 +104,6 @@ public sealed interface TreeMessage extends Message {
       Ranges.number("last", first + payloads.size() - 1);
     }
 
-    /** The messages with their numbers, in order. */
     public List<NumberedMessage> numbered() {
       List<NumberedMessage> all = new ArrayList<>(payloads.size());
       for (Bytes payload : payloads) {
@@ -135,13 +113,8 @@ public sealed interface TreeMessage extends Message {
     }
   }
 
-  /**
-   * Up the tree, until a node remembers everything after {@code after}: send it to {@code asker}.
-   *
-   * @param hops how often it was passed on
-   */
+  /** Travels up the tree to the first node that has all messages after {@code after}. */
   record FetchRequest(String topic, long after, Peer requester, int hops) implements TreeMessage {
-    /** Checks the ranges. */
     public FetchRequest {
       Ranges.within("after", after, NumberedMessage.UNSET, Ranges.MAX_NUMBER);
       Ranges.count("hops", hops);
@@ -149,15 +122,13 @@ public sealed interface TreeMessage extends Message {
   }
 
   /**
-   * What was pulled.
+   * The response to a {@link FetchRequest}.
    *
-   * @param base everything after this number is remembered; if it is above what was asked for, the
-   *     rest is gone
-   * @param more whether there is more after these
+   * @param base all messages after this one are available; requested messages up to it are lost
+   * @param more whether further messages follow
    */
   record FetchResponse(String topic, long base, List<NumberedMessage> messages, boolean more)
       implements TreeMessage {
-    /** Checks the ranges and copies the messages. */
     public FetchResponse {
       Ranges.within("base", base, NumberedMessage.UNSET, Ranges.MAX_NUMBER);
       messages = List.copyOf(messages);
@@ -165,36 +136,31 @@ public sealed interface TreeMessage extends Message {
   }
 
   /**
-   * To the node of the former holder of a durable subscription: another subscriber holds it, or it
-   * is forgotten.
+   * Tells the former holder of a durable subscription that it was taken over or deleted.
    *
-   * @param term number of the item by which that was decided
+   * @param term the sequence number of the ledger entry that did so
    */
   record TakenOver(String topic, String name, long term) implements TreeMessage {
-    /** Checks the ranges. */
     public TakenOver {
       Ranges.number("term", term);
     }
   }
 
-  /** The caller of an anycast asks a node of the tree for what is below it. */
+  /** Asks a node for its subscribers and children, on behalf of an anycast. */
   record ProbeRequest(String topic) implements TreeMessage {
-    /** Checks the name. */
     public ProbeRequest {
       Names.check(topic);
     }
   }
 
   /**
-   * What is below a node.
+   * The response to a {@link ProbeRequest}.
    *
-   * @param node the one that answers
-   * @param bootId of its own choice, another one each time that it starts
-   * @param subscribers how many subscribers it has itself
-   * @param inFlight how many anycasts these have in hand and have not decided
-   * @param turn how often it was looked at
-   * @param rootMillis for how long it has been the root; zero if it is not
-   * @param children its children
+   * @param bootId a random number that changes with each start of the node
+   * @param subscribers the number of local subscribers
+   * @param inFlight the number of offers that these subscribers have not decided
+   * @param turn the number of probes that the node has received
+   * @param rootMillis the time for which the node has been the root; zero if it is not
    */
   record ProbeResponse(
       String topic,
@@ -206,7 +172,6 @@ public sealed interface TreeMessage extends Message {
       long rootMillis,
       List<Branch> children)
       implements TreeMessage {
-    /** Checks the ranges and copies the children. */
     public ProbeResponse {
       checkSubscribers("subscribers", subscribers);
       Ranges.count("inHand", inFlight);
@@ -215,37 +180,26 @@ public sealed interface TreeMessage extends Message {
     }
   }
 
-  /**
-   * The root of a topic is not here.
-   *
-   * @param root where it is, as far as is known here
-   */
+  /** Redirects a probe to the topic's root. */
   record RootRedirect(String topic, Peer root) implements TreeMessage {}
 
-  /**
-   * A child and what is below it.
-   *
-   * @param below how many subscribers it has on it and below it, by its last word
-   */
+  /** A child, and the last reported number of subscribers in its subtree. */
   record Branch(Peer node, int below) {
-    /** Checks the ranges. */
     public Branch {
       checkSubscribers("below", below);
     }
   }
 
   /**
-   * Offers an anycast to the subscribers of one node, to one after the other until one accepts.
+   * Offers an anycast to the subscribers of one node, one at a time until one accepts.
    *
-   * @param number which of the offers of this anycast it is; a node that gets the same number again
-   *     gives the same answer
-   * @param bootId of the node, as it told it; in another life it takes nothing
-   * @param timeoutMillis after which the asker waits no longer, and repeats nothing
+   * @param number identifies the offer within the anycast; a repeat gets the same response
+   * @param bootId the boot id that the node reported; a restarted node accepts nothing
+   * @param timeoutMillis the time after which the origin stops waiting and retrying
    */
   record Offer(
       String topic, MessageId id, int number, long bootId, long timeoutMillis, Bytes payload)
       implements TreeMessage {
-    /** Checks the ranges. */
     public Offer {
       Names.check(topic);
       Ranges.count("number", number);
@@ -253,21 +207,15 @@ public sealed interface TreeMessage extends Message {
     }
   }
 
-  /**
-   * A subscriber accepted, and replied.
-   *
-   * @param refused how many others refused before
-   */
+  /** The reply of the accepting subscriber, and the number that declined before it. */
   record Accepted(String topic, Bytes reply, int refused) implements TreeMessage {
-    /** Checks the ranges. */
     public Accepted {
       checkSubscribers("refused", refused);
     }
   }
 
-  /** All of them refused. */
+  /** Reports that all subscribers of the node declined. */
   record Declined(String topic, int count) implements TreeMessage {
-    /** Checks the ranges. */
     public Declined {
       checkSubscribers("count", count);
     }

@@ -1,7 +1,4 @@
-/**
- * The messages that the nodes of topics, groups and broadcasts send each other, and their numbers
- * on the wire.
- */
+/** The messages of topics, consumer groups and broadcasts, and their wire numbers. */
 @NullMarked
 package io.kringle.pubsub.messages;
 

@@ -30,16 +30,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The messages to all of the ring, at one node.
+ * Implements broadcast and flooding on one node.
  *
- * <p>Invariant: a message is told to the listener once. Its id is remembered for as long as it may
- * come again; when 65 536 are, the next is not told at all, but still passed on. A copy that is
- * later still is recognised until 65 536 further messages have come.
+ * <p>Invariant: the listener receives a message at most once. Its id is remembered for as long as a
+ * copy is expected. While 65 536 ids are remembered, a new broadcast is forwarded but not
+ * delivered. An even later copy is detected until 65 536 more messages have arrived.
  *
- * <p>Bounded as well: payloads that wait for the answers of others take 64 MiB at most; a broadcast
- * beyond that is refused, and makes the count of the node that passed it on a lower bound.
+ * <p>Payloads that await responses take at most 64 MiB. A broadcast beyond that is rejected, which
+ * makes its sender's count a lower bound.
  *
- * <p>Used by one thread at a time, within steps of the node. Callbacks come in a later step.
+ * <p>Not thread-safe; called within steps of the node. Callbacks run in a later step.
  */
 public final class Broadcasts implements BroadcastOperations {
   private static final Logger LOG = LoggerFactory.getLogger(Broadcasts.class);
@@ -47,10 +47,9 @@ public final class Broadcasts implements BroadcastOperations {
   private static final int MAX_SEEN_IDS = 65_536;
   private static final long MAX_BYTES = 64L << 20;
 
-  /** What a message takes beside its payload, about. */
+  /** The approximate memory of a message besides its payload. */
   private static final int OVERHEAD = 512;
 
-  /** For how long a message may come again after its broadcast has ended. */
   private static final Duration LATE_COPY_WINDOW = Duration.ofSeconds(30);
 
   private final World world;
@@ -66,11 +65,7 @@ public final class Broadcasts implements BroadcastOperations {
   private long repeated;
   private long turnedAway;
 
-  /**
-   * The broadcasts of the node that {@code ring} speaks for; it hooks itself into the routing.
-   *
-   * @param maxPayload bytes of one message at most
-   */
+  /** Creates the protocol and registers it with the router. */
   public Broadcasts(World world, RingView ring, Routing routing, int maxPayload) {
     this.world = world;
     this.ring = ring;
@@ -158,8 +153,6 @@ public final class Broadcasts implements BroadcastOperations {
     world.after(Duration.ZERO, callback);
   }
 
-  // ---- what comes from others
-
   private void onRequest(BroadcastRequest spread, Responder responder) {
     if (isFull(spread.payload())) {
       responder.fail(
@@ -169,7 +162,7 @@ public final class Broadcasts implements BroadcastOperations {
     }
   }
 
-  /** Hears it, unless it was heard before, and passes it on either way. */
+  /** Delivers the message unless it is a duplicate, and forwards it in either case. */
   private void spread(BroadcastRequest spread, Consumer<BroadcastResponse> done) {
     Duration within = Duration.ofMillis(Math.max(0, spread.timeoutMillis()));
     boolean isNew =
@@ -184,7 +177,7 @@ public final class Broadcasts implements BroadcastOperations {
     passedOn += new BroadcastRelay(world, ring, routing, spread, isNew, ended).begin(neighbours());
   }
 
-  /** Takes a message of this protocol that was sent here directly. */
+  /** Handles a message sent directly to this node. */
   public void received(Peer from, RingWideMessage message) {
     if (message instanceof Flood flooded) {
       forward(flooded, from);
@@ -193,7 +186,7 @@ public final class Broadcasts implements BroadcastOperations {
     }
   }
 
-  /** To every neighbour, if it is heard for the first time; to how many. */
+  /** Forwards a new message to all neighbours, and returns their number. */
   private int forward(Flood flooded, Peer from) {
     Received message = new Received(flooded.origin(), flooded.payload());
     if (!deliverOnce(flooded.id(), Duration.ZERO, message) || flooded.hopsLeft() < 1) {
@@ -212,7 +205,7 @@ public final class Broadcasts implements BroadcastOperations {
     return sent;
   }
 
-  /** Whether it is heard for the first time. */
+  /** Returns whether the message is new and was delivered. */
   private boolean deliverOnce(MessageId id, Duration within, Received message) {
     long now = world.now();
     if (known.find(id, now).isPresent() || known.isPast(id, now)) {
@@ -237,7 +230,7 @@ public final class Broadcasts implements BroadcastOperations {
     }
   }
 
-  /** The leaves and the other nodes of the routing table, each once. */
+  /** Returns the distinct live peers in the leaf set and the routing table. */
   private List<Peer> neighbours() {
     Map<Id, Peer> neighbours = new LinkedHashMap<>();
     ring.leafSet().peers().forEach(peer -> neighbours.put(peer.id(), peer));
@@ -246,16 +239,11 @@ public final class Broadcasts implements BroadcastOperations {
     return new ArrayList<>(neighbours.values());
   }
 
-  /** What this node has had to do with messages to all. */
   public BroadcastStats stats() {
     return new BroadcastStats(heard, passedOn, repeated, turnedAway);
   }
 
-  /**
-   * Checks what must hold between any two steps.
-   *
-   * @throws IllegalStateException if it does not, saying what
-   */
+  /** Throws {@link IllegalStateException} if an invariant is violated. Called between steps. */
   public void checkInvariants() {
     known.checkInvariants();
     if (bytesWaiting < 0 || bytesWaiting > MAX_BYTES) {

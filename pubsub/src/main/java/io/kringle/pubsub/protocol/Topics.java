@@ -59,27 +59,23 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The topics of one node: trees of reversed routes, after Scribe (Castro, Druschel, Kermarrec,
- * Rowstron 2002).
+ * Implements topics on one node, with multicast trees of reversed routes as in Scribe (Castro,
+ * Druschel, Kermarrec, Rowstron 2002).
  *
- * <p>A topic's messages are the items of a {@link Ledgers ledger}, and the ledger's leader is the
- * topic's root: so an acknowledged message is at a majority of replicas, and the next root goes on
- * with the next number. Publishing appends to the ledger.
+ * <p>Publishing appends to the topic's {@link Ledgers ledger}, whose leader is the root of the
+ * tree. An acknowledged message is thus on a majority, and a new root continues the numbering.
  *
- * <p>A node that wants to be in the tree routes a {@code JoinTree} towards the root; the first node
- * on the way takes the child in and, if it is not in the tree yet, joins itself (Scribe, section
- * 3.2). A join is answered only by a parent that is connected to the root, so that a confirmed
- * subscriber misses nothing. Joins are routed without asking, and sent again until a parent speaks
- * up: so stopping them on the way leaves no request behind. A parent has at most {@link
- * TopicsConfig.Tree#fanOut} children and hands any more down to them (Scribe, section 3.3.3): each
- * of them invites the newcomer, which goes to the one of which it hears first.
+ * <p>A node joins by routing a {@code JoinTree} towards the root. The first node on the route
+ * adopts it, and joins the tree itself if necessary (Scribe, section 3.2). Only a parent that is
+ * connected to the root confirms a join, so a confirmed subscriber misses nothing. Joins are
+ * one-way messages that are resent until confirmed, so intercepting one leaves no request open. A
+ * parent with {@link TopicsConfig.Tree#fanOut} children pushes further joins down (section 3.3.3).
  *
- * <p>Every node takes messages in order and each once, and pulls what it misses from its parent,
- * which it notices by the next message or by the parent's beat. What the nodes above do not
- * remember, the root reads from the ledger.
+ * <p>Each node accepts messages in order and once. It detects a gap from the next message or the
+ * parent's heartbeat, and fetches the missing messages from its ancestors. The root reads them from
+ * the ledger if they are no longer in memory.
  *
- * <p>Used by one thread at a time, within steps of the node. Callbacks come in a later step, each
- * once.
+ * <p>Not thread-safe; called within steps of the node. Each callback runs once, in a later step.
  */
 public final class Topics implements TopicOperations {
   private static final int MAX_ACCEPTORS = 1_024;
@@ -95,11 +91,7 @@ public final class Topics implements TopicOperations {
   private long numbers;
   private int pending;
 
-  /**
-   * The topics of the node that {@code ring} speaks for; it hooks itself into ring and routing.
-   *
-   * @param ledgers of the node, which tell this of theirs from now on
-   */
+  /** Creates the protocol and registers it with the ring, the router and the ledgers. */
   public Topics(World world, RingView ring, Routing routing, Ledgers ledgers, TopicsConfig config) {
     this.context =
         new TopicsContext(
@@ -123,8 +115,6 @@ public final class Topics implements TopicOperations {
     ring.listen(topics);
     ledgers.listen(topics);
   }
-
-  // ---- the face
 
   @Override
   public void subscribe(
@@ -159,7 +149,7 @@ public final class Topics implements TopicOperations {
     }
   }
 
-  /** Of the pieces of large messages as much is kept, whatever their number. */
+  /** Applies the topic's byte and age limits to its chunk ledger. */
   private void retainChunks(
       String topic, Result<Retention> kept, Consumer<Result<Retention>> done) {
     if (kept instanceof Result.Ok<Retention> ok) {
@@ -290,7 +280,7 @@ public final class Topics implements TopicOperations {
     return new MessageId(self.id(), self.incarnation(), numbers++);
   }
 
-  /** Because of the name of a topic or group; or, if that is one, since there are too many. */
+  /** Fails because the name is invalid or, if it is valid, because there are too many topics. */
   private <T> void refuse(String name, Consumer<Result<T>> done) {
     Failure failure =
         Names.validate(name)
@@ -313,7 +303,7 @@ public final class Topics implements TopicOperations {
     context.world().after(Duration.ZERO, callback);
   }
 
-  /** Asks a peer; this node itself is asked without the network, in a later step. */
+  /** Sends a request to a peer, or handles it locally in a later step. */
   private void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done) {
     if (!context.isSelf(peer.id())) {
       context.routing().ask(peer, request, options, done);
@@ -324,9 +314,7 @@ public final class Topics implements TopicOperations {
     }
   }
 
-  // ---- what other nodes say
-
-  /** Takes a message of this protocol that was sent here directly. */
+  /** Handles a message sent directly to this node. */
   public void received(Peer from, TreeMessage message) {
     if (message instanceof Adopt adopt) {
       joins.admit(adopt.join(), adopt.depth());
@@ -370,12 +358,11 @@ public final class Topics implements TopicOperations {
     }
   }
 
-  /** A connection was refused, broke, or fell silent. */
+  /** Handles a refused, broken or silent connection. */
   public void unreachable(Peer peer, String reason) {
     topics.all().forEach(topic -> topic.unreachable(peer));
   }
 
-  /** What this node's topics have come to. */
   public TopicsStats stats() {
     int subscribers = 0;
     int children = 0;
@@ -404,11 +391,7 @@ public final class Topics implements TopicOperations {
         counters.failing);
   }
 
-  /**
-   * Checks what must hold between any two steps.
-   *
-   * @throws IllegalStateException if it does not, saying what
-   */
+  /** Throws {@link IllegalStateException} if an invariant is violated. Called between steps. */
   public void checkInvariants() {
     topics.checkInvariants();
     context.pages().checkInvariants();

@@ -1,7 +1,6 @@
 /**
- * The protocols of one node: {@link io.kringle.pubsub.protocol.Topics} and {@link
- * io.kringle.pubsub.protocol.Broadcasts}, which a node creates, and gives the messages that it
- * receives.
+ * The entry points of the layer: {@link io.kringle.pubsub.protocol.Topics} and {@link
+ * io.kringle.pubsub.protocol.Broadcasts}, which a node creates and passes its messages to.
  */
 @NullMarked
 package io.kringle.pubsub.protocol;

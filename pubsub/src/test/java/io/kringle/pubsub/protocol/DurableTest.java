@@ -23,7 +23,7 @@ import java.util.TreeSet;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
-/** Durable subscriptions keep their place, whichever nodes die, and have one holder. */
+/** Durable subscriptions keep their offset, whichever nodes die, and have one holder. */
 class DurableTest {
   private static final SubscribeOptions DURABLE = SubscribeOptions.DEFAULT.durable("mine");
 
@@ -254,8 +254,8 @@ class DurableTest {
     }
   }
 
-  private static Ledgers.Item item(long sequence, long term, long place, Peer holder) {
-    return new Ledgers.Item(sequence, new DurableEntry(term, place, holder).encode());
+  private static Ledgers.Item item(long sequence, long term, long offset, Peer holder) {
+    return new Ledgers.Item(sequence, new DurableEntry(term, offset, holder).encode());
   }
 
   @Test
@@ -294,7 +294,7 @@ class DurableTest {
     items.add(item(8, DurableEntry.ACQUIRE, DurableEntry.DELETED, a));
     items.add(item(9, 5, 40, b));
     standing = DurableState.of(new Ledgers.Page(4, 9, items));
-    assertThat(standing.place()).isEmpty();
+    assertThat(standing.offset()).isEmpty();
     assertThat(standing.term()).isEqualTo(8);
   }
 }

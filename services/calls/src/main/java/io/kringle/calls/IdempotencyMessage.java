@@ -7,34 +7,34 @@ import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
 
 /**
- * What a node that handles requests once says to the leader of their key, and what that answers.
- * Each question may come several times, and to several leaders.
+ * The messages between a node that handles a deduplicated request and the leader of the request's
+ * key. A message may arrive several times, and at several leaders.
  */
 public sealed interface IdempotencyMessage extends Message {
   /**
-   * May this node handle a request? Asked again while it does, to show that it lives.
+   * Asks for permission to handle a request. Resent as a heartbeat while the handler runs.
    *
-   * @param token drawn for it; the answer counts only with the token that is remembered
+   * @param token a random token; only the response with the stored token counts
    * @param isIdempotent whether the request may be handled again if its node is lost
-   * @param keepMillis how long the request is remembered if no answer comes
+   * @param keepMillis the time for which the request is stored if no response follows
    */
   record Begin(String request, long token, boolean isIdempotent, long keepMillis)
       implements IdempotencyMessage {}
 
-  /** It may. */
+  /** Permits the sender to handle the request. */
   record Granted() implements IdempotencyMessage {}
 
-  /** Another node is at it. */
+  /** Reports that another node is handling the request. */
   record InProgress() implements IdempotencyMessage {}
 
-  /** Another node was, and is lost; it may have had its effect. */
+  /** Reports that the handling node was lost; the request may have taken effect. */
   record HandlerLost() implements IdempotencyMessage {}
 
   /**
-   * What came of a request.
+   * Stores the result of a request.
    *
-   * @param keepMillis how long that is remembered from now on
-   * @param isWithdrawn whether the node gives the request up, so that it may be handled anew
+   * @param keepMillis the time for which the result is stored, counted from now
+   * @param isWithdrawn whether the node gives up the request, so that it may be handled again
    */
   record Complete(
       String request,
@@ -44,26 +44,21 @@ public sealed interface IdempotencyMessage extends Message {
       @Added boolean isWithdrawn)
       implements IdempotencyMessage {}
 
-  /** What came of a request, before or now: it is remembered. */
+  /** The stored result of a request. */
   record Completed(Response response) implements IdempotencyMessage {}
 
-  /** The leader cannot decide at present, and has done nothing. */
+  /** Reports that the leader cannot commit now, and has changed nothing. */
   record Rejected(Failure.Kind kind, String reason) implements IdempotencyMessage {}
 
-  /**
-   * An answer, or a failure.
-   *
-   * @param isOk whether it is an answer
-   * @param reason there is none, or it is not remembered
-   */
+  /** A response if {@code isOk}, otherwise the kind and reason of a failure. */
   record Response(boolean isOk, Bytes answer, Failure.Kind kind, String reason) {}
 
   /**
-   * What is remembered of a request.
+   * The stored state of a request.
    *
-   * @param token with which it is handled, or was
-   * @param until when, by the clock of the arc
-   * @param isWithdrawn whether it is over without an answer, and free for any other token
+   * @param token the token of the node that handles or handled it
+   * @param until the expiry time, by the arc's clock
+   * @param isWithdrawn whether it ended without a response, and is free for another token
    */
   record RequestRecord(
       long token,
@@ -73,6 +68,6 @@ public sealed interface IdempotencyMessage extends Message {
       @Added UnknownFields unknown)
       implements IdempotencyMessage {}
 
-  /** An answer as it is remembered. By itself, as all {@link RequestRecord} are read together. */
+  /** A stored response. It is separate because all {@link RequestRecord}s are loaded together. */
   record ResponseRecord(Response response) implements IdempotencyMessage {}
 }

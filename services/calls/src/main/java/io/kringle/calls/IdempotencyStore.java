@@ -7,30 +7,28 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Requests that are handled once, by what a majority remembers of them: that one has begun, and
- * what was answered. A node that brings the same request again gets that answer.
+ * Deduplicates service requests. The start and the response of each request are stored on a
+ * majority, and a repeated request receives the stored response.
  *
- * <p>Called within steps of the node; callbacks come in a later step, exactly once.
+ * <p>Methods are called within steps of the node. Each callback runs once, in a later step.
  */
 public interface IdempotencyStore {
   /** The kind of the collections that hold the responses of one key. The number is persisted. */
   ItemCollections.Kind KIND = new ItemCollections.Kind(2);
 
-  /** The largest answer that is remembered; of a larger one only that there was one. */
+  /** The maximum size of a stored response. For a larger one, only its completion is stored. */
   int MAX_REPLY_BYTES = 256 * 1024;
 
   /**
-   * Handles a request, unless that was done.
+   * Handles a request unless it has been handled already.
    *
-   * @param key of the service's request; what is remembered lies with it
-   * @param name of the request among those with this key
-   * @param memory how long, and what if its node is lost meanwhile
-   * @param handler is response what takes the answer, or the failure; not called if the request is
-   *     known. {@code UNAVAILABLE} and {@code OVERLOADED} say that nothing was done, and are not
-   *     remembered; nor is {@code OUTCOME_UNKNOWN} of an idempotent request
-   * @param done what was answered, now or before; {@code OUTCOME_UNKNOWN} if a node was lost while
-   *     it handled the request, or the answer is too large to be remembered; {@code UNAVAILABLE} if
-   *     it was not handled
+   * @param key the request's routing key, which determines where the state is stored
+   * @param name the idempotency key, unique among the requests with this routing key
+   * @param handler receives a callback for its result; not called for a known request. {@code
+   *     UNAVAILABLE} and {@code OVERLOADED} mean that nothing was done, and are not stored; nor is
+   *     {@code OUTCOME_UNKNOWN} for an idempotent request
+   * @param done receives the new or stored response; {@code OUTCOME_UNKNOWN} if the handling node
+   *     was lost or the response was too large to store; {@code UNAVAILABLE} if it was not handled
    */
   void once(
       String key,
@@ -40,11 +38,11 @@ public interface IdempotencyStore {
       Consumer<Result<Bytes>> done);
 
   /**
-   * How requests are remembered.
+   * The deduplication policy of a request.
    *
-   * @param keep after the answer
-   * @param isIdempotent whether another node may handle the request too if the first is lost
-   * @param within the caller waits so long
+   * @param keep the time for which the response is stored
+   * @param isIdempotent whether another node may handle the request if the first is lost
+   * @param within the caller's timeout
    */
   record Memory(Duration keep, boolean isIdempotent, Duration within) {}
 }

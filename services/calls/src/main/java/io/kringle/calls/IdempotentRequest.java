@@ -11,17 +11,17 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * One request that this node is to handle once: it asks the leader of its key whether it may, shows
- * that it lives while it does, and has the answer remembered before it is response.
+ * Runs one deduplicated request on the handling node. It asks the key's leader for permission,
+ * sends heartbeats while the handler runs, and stores the response before returning it.
  */
 public final class IdempotentRequest {
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY_DELAY = Duration.ofMillis(50);
 
-  /** So long at least the node tries to have an answer remembered: the next caller needs it. */
+  /** The minimum time spent trying to store a response, which the next caller will need. */
   private static final Duration MIN_STORE_TIMEOUT = Duration.ofSeconds(10);
 
-  /** So long a withdrawn token is known, lest a late question with it takes the request again. */
+  /** Keeps a withdrawn token, so that a delayed message with it cannot claim the request again. */
   private static final Duration KEEP_WITHDRAWN = Duration.ofMinutes(1);
 
   private final CollectionContext node;
@@ -33,7 +33,6 @@ public final class IdempotentRequest {
   private Timer heartbeatTimer = () -> {};
   private boolean isHandled;
 
-  /** A request that has not begun. */
   public IdempotentRequest(
       CollectionContext node,
       String key,
@@ -58,7 +57,7 @@ public final class IdempotentRequest {
     return Duration.ofNanos(Math.max(1, until - node.world().now()));
   }
 
-  /** Asks whether the request may be handled here. */
+  /** Asks for permission to handle the request. */
   public void begin() {
     node.collections().longPoll(collection, begin, left(), this::mayBegin);
   }
@@ -145,7 +144,9 @@ public final class IdempotentRequest {
     return new IdempotencyMessage.Response(false, Bytes.EMPTY, kind, reason);
   }
 
-  /** The caller gets the answer that is remembered; a large one as it is, from here only. */
+  /**
+   * Returns the stored response to the caller. An oversized one is returned from this node only.
+   */
   private void remember(IdempotencyMessage.Complete end, Result<Bytes> result) {
     node.collections()
         .request(

@@ -21,13 +21,13 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /**
- * What is remembered of the requests with one key, at the leader of that key, for one term.
+ * Holds the deduplication state of one key on its leader, for one term.
  *
- * <p>Invariants: a request has one token at a time, and its answer counts only with that; once
- * there is an answer, it does not change.
+ * <p>Invariants: a request has one token at a time, and only the response with that token counts. A
+ * stored response never changes.
  */
 public final class ResponseCollection implements LedCollections.Led {
-  /** So many requests of one key are remembered; the oldest answers make room for others. */
+  /** The maximum number of stored requests per key. The oldest responses are evicted first. */
   static final int MAX_REQUESTS = 1_000;
 
   private static final String REQUEST = "q";
@@ -38,15 +38,14 @@ public final class ResponseCollection implements LedCollections.Led {
   private final ItemCollections.LeaderTerm term;
   private final CollectionView items;
 
-  /** All requests, those that are forgotten first before the others. */
+  /** All requests, in eviction order. */
   private final Map<String, IdempotencyMessage.RequestRecord> requests = new LinkedHashMap<>();
 
-  /** When the nodes that handle requests were last heard of. */
+  /** The time of the last heartbeat for each request in progress. */
   private final Map<String, Long> heardAt = new HashMap<>();
 
   private final Map<String, List<Consumer<Message>>> waiting = new HashMap<>();
 
-  /** What the items say. */
   public ResponseCollection(
       CollectionContext node, Id collection, ItemCollections.LeaderTerm term) {
     this.node = node;
@@ -77,7 +76,7 @@ public final class ResponseCollection implements LedCollections.Led {
     return term;
   }
 
-  /** Whether all that is known here is in the items too. */
+  /** Returns whether all state in memory is also in the items. */
   @Override
   public boolean isIdle() {
     return heardAt.isEmpty() && waiting.isEmpty() && items.isSettled();
@@ -90,7 +89,7 @@ public final class ResponseCollection implements LedCollections.Led {
     return requests.values().stream().anyMatch(known -> known.until() >= persisted);
   }
 
-  /** Answers a message, now or later. */
+  /** Responds to a request, now or later. */
   public void onRequest(IdempotencyMessage message, Consumer<Message> answer) {
     if (message instanceof IdempotencyMessage.Begin begin) {
       begin(begin, answer);
@@ -134,7 +133,7 @@ public final class ResponseCollection implements LedCollections.Led {
     return node.collections().time(collection);
   }
 
-  /** The node handles the request from now on. */
+  /** Assigns the request to the sender. */
   private void take(IdempotencyMessage.Begin begin, Consumer<Message> answer) {
     CollectionView.WriteBatch draft = items.draft();
     int more = requests.containsKey(begin.request()) ? 0 : 1;
@@ -166,7 +165,7 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   /**
-   * What is old goes. While more than so many stay, withdrawn requests do, then the oldest answers.
+   * Evicts expired requests; then, down to {@code max}, withdrawn ones and the oldest responses.
    */
   private Set<String> forget(CollectionView.WriteBatch draft, int max) {
     Set<String> forgotten = new LinkedHashSet<>();
@@ -194,7 +193,6 @@ public final class ResponseCollection implements LedCollections.Led {
     }
   }
 
-  /** Removes answers that are old. Called now and again. */
   public void removeExpired() {
     CollectionView.WriteBatch draft = items.draft();
     Set<String> forgotten = forget(draft, MAX_REQUESTS);
@@ -252,7 +250,7 @@ public final class ResponseCollection implements LedCollections.Led {
       IdempotencyMessage.Complete end,
       IdempotencyMessage.RequestRecord known,
       Consumer<Message> answer) {
-    // An older node does not say for how long: then it counts from the beginning.
+    // Without a time, the expiry set at the start of the request stands.
     long until = end.keepMillis() == 0 ? known.until() : now() + end.keepMillis();
     IdempotencyMessage.RequestRecord over =
         new IdempotencyMessage.RequestRecord(
@@ -281,7 +279,7 @@ public final class ResponseCollection implements LedCollections.Led {
         });
   }
 
-  /** Nodes ask the next leader, or this one again. */
+  /** Releases the waiting nodes, which then retry at the current leader. */
   @Override
   public void end() {
     waiting

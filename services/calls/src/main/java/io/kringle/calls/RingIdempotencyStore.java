@@ -10,7 +10,7 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 import java.util.function.Consumer;
 
-/** The requests that one node handles once, and what it remembers of others as their leader. */
+/** Implements {@link IdempotencyStore}, both for local requests and as the leader of their keys. */
 public final class RingIdempotencyStore implements IdempotencyStore, ItemCollections.Handler {
   private final CollectionContext node;
   private final LedCollections<ResponseCollection> led;

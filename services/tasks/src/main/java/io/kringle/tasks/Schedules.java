@@ -10,17 +10,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Schedules, which add tasks to queues again and again. Each has at most one task for each of its
- * times, and none before.
+ * Manages schedules, which enqueue recurring tasks: at most one per occurrence, and never early.
  *
- * <p>Called within steps of the node; callbacks come in a later step, exactly once.
+ * <p>Methods are called within steps of the node. Each callback runs once, in a later step.
  */
 public interface Schedules {
-  /**
-   * Defines a schedule, or changes it.
-   *
-   * @param done the schedule, when a majority has it; {@code INVALID} if there are no such times
-   */
+  /** Creates or replaces a schedule; {@code INVALID} if the times are malformed or never occur. */
   void put(
       String queue,
       String name,
@@ -29,15 +24,14 @@ public interface Schedules {
       TaskOptions options,
       Consumer<Result<ScheduleStatus>> done);
 
-  /** Finds a schedule; empty if there is none. */
   void find(String queue, String name, Consumer<Result<Optional<ScheduleStatus>>> done);
 
-  /** Finds all of a queue, by their names. */
+  /** Lists the schedules of a queue, sorted by name. */
   void list(String queue, Consumer<Result<List<ScheduleStatus>>> done);
 
-  /** Has a schedule pause or go on; false if there is none. */
+  /** Pauses or resumes a schedule; false if it does not exist. */
   void pause(String queue, String name, boolean pauses, Consumer<Result<Boolean>> done);
 
-  /** Ends a schedule; false if there is none. */
+  /** Removes a schedule; false if it does not exist. */
   void remove(String queue, String name, Consumer<Result<Boolean>> done);
 }

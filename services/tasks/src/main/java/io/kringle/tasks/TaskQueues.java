@@ -16,17 +16,15 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Queues of tasks. A task that a majority has taken in gets exactly one outcome: it is run until an
- * attempt succeeds or all have failed, unless it is cancelled or expires. Each attempt is decided
- * before it begins, so one that ends its process is counted.
+ * The task queue operations of the protocol layer. A committed task gets exactly one outcome: it
+ * runs until an attempt succeeds or all have failed, unless it is cancelled or expires. Each
+ * attempt is committed before it starts, so an attempt that crashes its process still counts.
  *
- * <p>Called within steps of the node; callbacks come in a later step, exactly once.
+ * <p>Methods are called within steps of the node. Each callback runs once, in a later step.
  */
 public interface TaskQueues {
-  /** The largest body of a task. */
   int MAX_BODY_BYTES = KringleQueue.MAX_TASK_BYTES;
 
-  /** The largest result that is kept. */
   int MAX_RESULT_BYTES = KringleQueue.MAX_RESULT_BYTES;
 
   /**
@@ -37,55 +35,37 @@ public interface TaskQueues {
   void create(String queue, int partitions, Consumer<Result<Boolean>> done);
 
   /**
-   * Adds a task to a queue, which exists as soon as it is named.
+   * Enqueues a task, and creates the queue on first use.
    *
-   * @param done the task, when a majority has it; {@code UNAVAILABLE} or {@code OVERLOADED} if it
-   *     certainly was not and will not be added, {@code OUTCOME_UNKNOWN} if it may be, {@code
-   *     INVALID}, {@code TOO_LARGE}
+   * @param done receives the task once it is committed; {@code UNAVAILABLE} or {@code OVERLOADED}
+   *     if it was not and will not be enqueued; {@code OUTCOME_UNKNOWN} if it may be; {@code
+   *     INVALID}; or {@code TOO_LARGE}
    */
   void enqueue(String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done);
 
-  /**
-   * Adds tasks in order; see {@link KringleQueue#enqueueAll}.
-   *
-   * @param done a result for each task, as of {@link #enqueue}
-   */
+  /** Enqueues tasks in order, with one result each; see {@link KringleQueue#enqueueAll}. */
   void enqueueAll(
       String queue,
       List<TaskRequest<Bytes>> tasks,
       Consumer<Result<List<Result<EnqueuedTask>>>> done);
 
-  /**
-   * Has this node work on the tasks of a queue, from now on.
-   *
-   * @param concurrency how many at a time; positive
-   */
+  /** Starts a worker on this node that runs at most {@code concurrency} tasks at a time. */
   Work work(String queue, int concurrency, Performer performer);
 
-  /** What is known of a task; empty if the queue does not know it, or has forgotten it. */
+  /** Returns the status of a task; empty if it is unknown or no longer retained. */
   void find(String queue, String id, Consumer<Result<Optional<Status>>> done);
 
-  /**
-   * Lists tasks, without their results.
-   *
-   * @param after the id of the last one before; empty: from the first
-   */
+  /** Lists tasks without their results, starting after the given id unless that is empty. */
   void list(
       String queue, TaskFilter kind, String after, int max, Consumer<Result<List<Status>>> done);
 
-  /**
-   * Cancels a task that has no outcome yet; its worker is response. False if there is none such,
-   * and none that was cancelled.
-   */
+  /** Cancels an open task and notifies its worker; true also if it was cancelled already. */
   void cancel(String queue, String id, Consumer<Result<Boolean>> done);
 
-  /**
-   * Has a dead task begin anew, with all of its attempts. False if there is none such, and none
-   * without an outcome.
-   */
+  /** Enqueues a dead task again with fresh attempts; true also if the task is still open. */
   void retry(String queue, String id, Consumer<Result<Boolean>> done);
 
-  /** Removes a dead task. False if there is none with this id. */
+  /** Removes a dead task; false if there is no dead task with this id. */
   void removeDead(String queue, String id, Consumer<Result<Boolean>> done);
 
   /**
@@ -95,64 +75,58 @@ public interface TaskQueues {
    */
   void bulk(String queue, BulkAction action, Consumer<Result<Long>> done);
 
-  /** What waits in a queue, and why. */
+  /** Returns the status of a queue. */
   void status(String queue, Consumer<Result<QueueStatus>> done);
 
-  /** Has no task of a queue begin, or tasks again; true when all of its leaders know. */
+  /** Pauses or resumes a queue; true once all partitions have committed the change. */
   void pause(String queue, boolean pauses, Consumer<Result<Boolean>> done);
 
   /**
-   * Has only so many tasks of a queue run and begin from now on; true when all of its leaders know.
-   * Those that run already go on; they count only if there were limits when they began.
+   * Sets the concurrency and rate limits; true once all partitions have committed them. Running
+   * tasks continue.
    */
   void limit(String queue, QueueLimits limits, Consumer<Result<Boolean>> done);
 
-  /** What adds tasks to queues again and again. */
   Schedules schedules();
 
-  /** The names of queues of which this node leads a part, the first 200. */
+  /** Returns the names of up to 200 queues of which this node leads a partition. */
   List<String> led();
 
-  /** What there is in the parts of queues that this node leads. */
+  /** Returns the statistics of the partitions that this node leads. */
   TasksStats stats();
 
-  /** This node's work on a queue. */
+  /** A handle to a worker on this node. */
   interface Work {
-    /** Takes no more tasks; those that have begun may end. */
+    /** Stops requesting tasks. Running tasks continue. */
     void stop();
 
-    /** How many tasks are being run. */
+    /** Returns the number of running tasks. */
     int running();
   }
 
-  /** Runs tasks. */
+  /** Executes the attempts of a worker. */
   interface Performer {
     /**
-     * Sets aside what the next attempt takes of the node. If that succeeds, {@link #perform}
-     * follows in the same step.
-     *
-     * @param later runs once, in a later step, if it has not succeeded: when to ask again
+     * Reserves node capacity for the next attempt. On success, {@link #perform} follows in the same
+     * step. On failure, {@code later} runs once, in a later step, when it is time to retry.
      */
     default boolean reserve(Runnable later) {
       return true;
     }
 
-    /**
-     * Begins an attempt; {@code done} is to be response once what came of it, in a step of the
-     * node.
-     */
+    /** Starts an attempt, and calls {@code done} once with its outcome, within a step. */
     void perform(Run run, Consumer<Outcome> done);
 
-    /** The task is no longer this attempt's: it was cancelled, or is run elsewhere. */
+    /** Reports that the attempt has lost its task, which was cancelled or runs elsewhere. */
     void revoked(Run run);
   }
 
   /**
    * One attempt at a task.
    *
-   * @param attempt 1 for the first
-   * @param attempts that there may be
-   * @param time of day for which it is meant, in milliseconds since 1970; 0: none
+   * @param attempt the number of this attempt, from 1
+   * @param attempts the maximum number of attempts
+   * @param time the scheduled time in epoch milliseconds; 0 if none
    */
   record Run(
       String queue,
@@ -164,24 +138,22 @@ public interface TaskQueues {
       long time,
       Duration timeout) {}
 
-  /** What came of an attempt. */
+  /** The outcome of an attempt. */
   sealed interface Outcome {
-    /** It has succeeded. */
     record Done(Optional<Bytes> result) implements Outcome {}
 
-    /** It has failed. */
     record Failed(String reason) implements Outcome {}
 
-    /** It was never begun, and costs no attempt. */
+    /** The attempt never started, and does not count. */
     record Returned() implements Outcome {}
   }
 
   /**
-   * What is known of a task.
+   * The status of a task.
    *
-   * @param attempt the last one that has begun; 0: none has
-   * @param reason in words: what it waits for, or why the last attempt failed; may be empty
-   * @param body of a waiting, running or dead task; empty in a list
+   * @param attempt the number of the latest attempt; 0 if none has started
+   * @param reason the reason why the task waits or its last attempt failed; may be empty
+   * @param body present for a waiting, running or dead task, except in a list
    */
   record Status(
       String id,

@@ -4,15 +4,14 @@ import io.kringle.QueueStatus;
 import java.util.List;
 
 /**
- * The tasks of the partitions that a node leads, and its own attempts.
+ * Task statistics of one node.
  *
- * @param queues by their names, each as far as it is led here
- * @param done attempts that have succeeded at this node
- * @param failed attempts that have not
- * @param warnings what an operator should tick into, in words
+ * @param queues the partitions that this node leads, summed per queue and sorted by name
+ * @param done the number of attempts that succeeded on this node
+ * @param failed the number of attempts that failed on this node
+ * @param warnings conditions that deserve an operator's attention
  */
 public record TasksStats(List<QueueStatus> queues, long done, long failed, List<String> warnings) {
-  /** Copies the lists. */
   public TasksStats {
     queues = List.copyOf(queues);
     warnings = List.copyOf(warnings);

@@ -1,4 +1,4 @@
-/** Task queues: work that is kept until it is done, given up or cancelled. */
+/** Durable task queues with retries, priorities, rate limits and schedules. */
 @NullMarked
 package io.kringle.tasks;
 

@@ -6,8 +6,8 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 
 /**
- * The replies of subscribers that accepted an anycast, kept for callers that repeat their offer. A
- * reply of more than 64 KiB, or beyond 16 MiB together, is not kept; that there was one is.
+ * Caches the replies to accepted anycasts for repeated offers. For a reply over 64 KiB, or beyond
+ * 16 MiB in total, only the fact that there was a reply is kept.
  */
 final class AcceptorReplies {
   private static final int MAX_REPLY_BYTES = 64 << 10;
@@ -15,7 +15,6 @@ final class AcceptorReplies {
 
   private long bytes;
 
-  /** What is kept of one answer that will come. */
   Kept newSlot() {
     return new Kept();
   }
@@ -26,7 +25,7 @@ final class AcceptorReplies {
     }
   }
 
-  /** What is kept of one answer. */
+  /** The cached response to one offer. */
   final class Kept {
     private Result<Message> answer =
         Result.failed(
@@ -34,7 +33,7 @@ final class AcceptorReplies {
 
     private int size;
 
-    /** Keeps it, in place of what was kept. */
+    /** Replaces the cached response if the new one fits. */
     void keep(Result<Message> what) {
       int needed = what.fold(Kept::size, failure -> 0);
       if (needed <= MAX_REPLY_BYTES && bytes - size + needed <= MAX_TOTAL_BYTES) {
@@ -52,7 +51,6 @@ final class AcceptorReplies {
       return answer;
     }
 
-    /** It is not needed any more. */
     void release() {
       bytes -= size;
       size = 0;

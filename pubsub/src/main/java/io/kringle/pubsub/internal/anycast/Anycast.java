@@ -22,27 +22,26 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * One anycast or manycast, at the node that it comes from, which asks node by node. It first
- * <em>looks</em> at a node, which has no effects, so a node that is dead is passed by; then it
- * <em>offers</em> to the node's subscribers. A {@link TreeWalk} chooses the next node.
+ * Drives one anycast or manycast at its origin. It first <em>probes</em> a node, which has no side
+ * effects, so that dead nodes can be skipped. It then <em>offers</em> the message to the node's
+ * subscribers. A {@link TreeWalk} chooses the next node.
  *
- * <p>Invariant: those that accepted, those that may have, and those that are being asked are
- * together at most as many as are wanted. An offer whose answer fails to come counts for ever as
- * one that may have been accepted: so no more than are wanted ever handle a message. Only when it
- * was declared idempotent is another subscriber asked instead.
+ * <p>Invariant: accepted, unknown and pending offers together never exceed the requested number. An
+ * unanswered offer counts as possibly accepted for good, unless the message is idempotent.
  *
- * <p>Invariant: {@code NO_ACCEPTOR} is answered only after a look at a root that has been the root
- * for a while. A root that has only just taken over does not know all of its children yet, and
- * while the root changes no node knows the whole tree; so the walk enters the tree again and again,
- * as looks have no effects, until then or until the deadline.
+ * <p>Invariant: {@code NO_ACCEPTOR} is reported only after probing a root that has been root for a
+ * while. A new root does not know all its children yet, and during a change of root no node knows
+ * the whole tree. The walk is therefore repeated until then, or until the deadline.
  *
- * <p>{@code done} is called once: each look and each offer ends by the deadline, and the last one
- * ends the whole.
+ * <p>{@code done} is called once: every probe and offer ends by the deadline, and the last one
+ * completes the anycast.
  */
 public final class Anycast {
   private static final Duration INITIAL_RETRY_DELAY = Duration.ofMillis(50);
 
-  /** How many join retries it takes until all children of the last root have joined the new one. */
+  /**
+   * The number of join retries after which all children of the old root have joined the new one.
+   */
   private static final int JOINS_TO_A_NEW_ROOT = 3;
 
   private final TopicsContext context;
@@ -56,25 +55,16 @@ public final class Anycast {
   private final BackOff backOff;
   private boolean rootDue = true;
 
-  /** Whether the nodes looked at lead to every subscriber in the tree. */
+  /** Whether the probed nodes lead to every subscriber in the tree. */
   private boolean isWhole;
 
   private int probing;
   private int offering;
   private int number;
 
-  /**
-   * What is offered.
-   *
-   * @param wanted how many are to take it
-   */
+  /** The message to offer, and the number of subscribers that should accept it. */
   public record Request(String topic, MessageId id, Bytes payload, int wanted) {}
 
-  /**
-   * One that is about to begin.
-   *
-   * @param done called once
-   */
   public Anycast(
       TopicsContext context,
       Requester requester,
@@ -119,7 +109,7 @@ public final class Anycast {
     return deadline - context.world().now() <= 0;
   }
 
-  /** How many more may be offered it now. */
+  /** Returns the number of further offers that may be made now. */
   private int open() {
     int taken = outcome.accepted() + offering;
     return request.wanted() - taken - (options.idempotent() ? 0 : outcome.unknown());
@@ -141,10 +131,7 @@ public final class Anycast {
     }
   }
 
-  /**
-   * All known subscribers were asked. The tree may soon have more, so the walk begins anew after a
-   * rest.
-   */
+  /** Restarts the walk after a delay: all known subscribers were tried, but more may join soon. */
   private void retryLater() {
     context
         .world()
@@ -158,7 +145,7 @@ public final class Anycast {
             });
   }
 
-  /** Looks at the next nodes, or offers to the next subscriber; false if there are neither. */
+  /** Probes the next nodes or makes the next offer. Returns false if there is nothing to do. */
   private boolean step() {
     Iterable<Peer> probes = walk.toProbe();
     probes.forEach(this::probe);
@@ -173,8 +160,6 @@ public final class Anycast {
     candidate.ifPresent(this::offer);
     return candidate.isPresent();
   }
-
-  // ---- looking
 
   private void probeRoot() {
     rootDue = false;
@@ -197,7 +182,7 @@ public final class Anycast {
             });
   }
 
-  /** It is not where its key leads. */
+  /** Probes a root that is not the owner of the topic's key. */
   private void probeRoot(Peer root) {
     probing++;
     long begun = context.world().now();
@@ -214,7 +199,7 @@ public final class Anycast {
     onProbed(answer, begun);
   }
 
-  /** How long one node may take to answer, so that time is left for the others. */
+  /** Returns the timeout for one node, which leaves time for the others. */
   private AskOptions timeout() {
     return AskOptions.within(shorter(context.config().timeouts().offer(), left()));
   }
@@ -247,8 +232,6 @@ public final class Anycast {
     }
     next();
   }
-
-  // ---- offering
 
   private void offer(TreeWalk.Candidate candidate) {
     offering++;
@@ -285,7 +268,7 @@ public final class Anycast {
     next();
   }
 
-  /** Too many requests of this node are under way: then this one has not been sent. */
+  /** {@code OVERLOADED} means that this node had too many requests in flight, and sent nothing. */
   private void failed(Failure failure) {
     if (failure.kind() == Failure.Kind.OVERLOADED) {
       outcome.notSent(failure);
@@ -294,7 +277,7 @@ public final class Anycast {
     }
   }
 
-  /** Asks a node, this one included. */
+  /** Sends a request to a node, which may be this one. */
   @FunctionalInterface
   public interface Requester {
     void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done);

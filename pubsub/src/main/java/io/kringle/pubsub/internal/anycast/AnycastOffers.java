@@ -30,23 +30,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Offers anycasts to the subscribers of this node, to one after the other until one accepts; those
- * that have least in hand come first, and of those another one each time.
+ * Offers anycasts to the local subscribers, one at a time until one accepts. The least busy
+ * subscribers come first, and ties rotate.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>No subscriber is offered one message twice: the offers of a message share one queue of
- *       subscribers that have not been asked.
- *   <li>A repeated offer, of the same message and number, has no effect, and the same answer: it
- *       waits for it, or is told it. If the answer is too large to be kept ({@link
- *       AcceptorReplies}), it is told that the outcome is unknown.
- *   <li>A message is remembered for as long as its asker repeats it, and {@link
- *       TopicsConfig.Anycasts#rememberedFor} longer. When {@link TopicsConfig.Anycasts#remembered}
- *       messages are, the next is refused as if all were busy, and its subscribers hear nothing of
- *       it.
- *   <li>An offer to an earlier life of this node has no effect, since it may have had one then. Nor
- *       has one of a message that is past its time ({@link SeenMessages#isPast}).
+ *   <li>No subscriber is offered a message twice: all offers of a message share one queue of
+ *       untried subscribers.
+ *   <li>A repeated offer (same message and number) has no effect and gets the same response, or an
+ *       unknown outcome if the response was too large for {@link AcceptorReplies}.
+ *   <li>A message is remembered for as long as its origin may retry, plus {@link
+ *       TopicsConfig.Anycasts#rememberedFor}. Beyond {@link TopicsConfig.Anycasts#remembered}
+ *       messages, new ones are declined without reaching any subscriber.
+ *   <li>An offer with an old boot id, or of an expired message ({@link SeenMessages#isPast}), has
+ *       no effect, because it may have had one earlier.
  * </ul>
  */
 final class AnycastOffers {
@@ -70,7 +68,6 @@ final class AnycastOffers {
     return bootId;
   }
 
-  /** Offers to {@code candidates}, if the message is new. */
   void offer(Offer offer, List<Subscribers.Local> candidates, Consumer<Result<Message>> answer) {
     long now = context.world().now();
     Optional<Offered> known = messages.find(offer.id(), now);
@@ -117,9 +114,9 @@ final class AnycastOffers {
     replies.checkInvariants();
   }
 
-  /** One message, and what became of its offers. */
+  /** The state of all offers of one message. */
   private final class Offered {
-    /** The subscribers that have not been asked. */
+    /** The subscribers that have not been tried. */
     private final Deque<Subscribers.Local> left;
 
     private final Map<Integer, Answer> answers = new HashMap<>();
@@ -128,9 +125,7 @@ final class AnycastOffers {
       this.left = left;
     }
 
-    /**
-     * Once all subscribers were asked the answer is the same each time, and need not be remembered.
-     */
+    /** Once all subscribers were tried, the response is always the same and needs no caching. */
     private void offer(Offer offer, Consumer<Result<Message>> answer) {
       Answer known = answers.get(offer.number());
       if (known != null) {
@@ -149,7 +144,7 @@ final class AnycastOffers {
     }
   }
 
-  /** The answer to one offer. */
+  /** The response to one offer. */
   private final class Answer {
     private final List<Consumer<Result<Message>>> waiting = new ArrayList<>();
     private final AcceptorReplies.Kept kept = replies.newSlot();
@@ -167,10 +162,7 @@ final class AnycastOffers {
       }
     }
 
-    /**
-     * Answers, and keeps the answer for repeated offers. When a subscriber decides after all, later
-     * than its time, this comes a second time.
-     */
+    /** Responds and caches the response. Runs again if a subscriber decides after its timeout. */
     private void give(Result<Message> answer) {
       given = true;
       kept.keep(answer);
@@ -180,7 +172,7 @@ final class AnycastOffers {
     }
   }
 
-  /** One offer on its way through the subscribers of this node. */
+  /** Passes one offer from subscriber to subscriber. */
   private final class Round {
     private final Offer offer;
     private final Deque<Subscribers.Local> left;
@@ -205,7 +197,7 @@ final class AnycastOffers {
       }
     }
 
-    /** Once the caller was told that a subscriber has not decided, no other is asked. */
+    /** Tries no further subscriber once the origin has been told of a timeout. */
     private void decided(Result<Bytes> decision) {
       if (decision instanceof Result.Ok<Bytes> accepted) {
         answer.give(Result.ok(new Accepted(offer.topic(), accepted.value(), refused)));
@@ -218,7 +210,7 @@ final class AnycastOffers {
     }
   }
 
-  /** What one subscriber makes of it; only its first word counts. */
+  /** One subscriber's decision. Only its first response counts. */
   private final class Decision {
     private final Round round;
     private final Subscribers.Local candidate;
@@ -255,7 +247,7 @@ final class AnycastOffers {
       }
     }
 
-    /** The subscriber may have done the work, or may do it yet: no other is asked. */
+    /** The subscriber may have done the work or may still do it, so no other is tried. */
     private void silent() {
       round.answer.give(
           unknown("a subscriber of " + round.offer.topic() + " on this node has not decided"));

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What comes of an anycast or a manycast, as it comes. */
+/** Accumulates the responses to an anycast or manycast, and derives its result. */
 public final class AnycastOutcome {
   private final String topic;
   private final int wanted;
@@ -19,13 +19,13 @@ public final class AnycastOutcome {
   private boolean late;
   private boolean ranOut;
 
-  /** Why one that was offered it may or may not have taken it. */
+  /** The failure of an offer whose outcome is unknown. */
   private @Nullable Failure doubt;
 
-  /** Why the root could not be looked at, when that was tried last. */
+  /** The failure of the latest probe of the root. */
   private @Nullable Failure rootMissing;
 
-  /** Why one could not be asked. */
+  /** The failure of an offer that was not sent. */
   private @Nullable Failure unsent;
 
   AnycastOutcome(String topic, int wanted) {
@@ -54,17 +54,17 @@ public final class AnycastOutcome {
     doubt = reason;
   }
 
-  /** A node of the tree did not answer. If it is dead, its children will soon join elsewhere. */
+  /** Counts a node that did not respond. If it is dead, its children will soon rejoin. */
   void unreached() {
     unreached++;
   }
 
-  /** The walk begins anew, and looks at every node once more. */
+  /** Resets the state for another walk. */
   void again() {
     unreached = 0;
   }
 
-  /** That no answer came in time says less than an answer that came. */
+  /** A timeout is less informative than any other failure, and does not replace one. */
   void rootFailed(Failure reason) {
     if (rootMissing == null || reason.kind() != Failure.Kind.TIMEOUT) {
       rootMissing = reason;
@@ -79,23 +79,22 @@ public final class AnycastOutcome {
     unsent = reason;
   }
 
-  /** Why some subscribers could not be asked; they were offered nothing. */
+  /** Returns the reason why some subscribers received no offer. */
   private @Nullable Failure obstacle() {
     return rootMissing == null ? unsent : rootMissing;
   }
 
   /**
-   * No more subscribers are asked.
+   * Ends the search.
    *
-   * @param isLate because there is no more time
-   * @param isOpen although more could still have taken it
+   * @param isLate whether the deadline has passed
+   * @param isOpen whether more subscribers could still have accepted
    */
   void ended(boolean isLate, boolean isOpen) {
     late = isLate;
     ranOut = isOpen && !isLate;
   }
 
-  /** Of an anycast: the reply, or why there is none. */
   public Result<Bytes> anycastResult() {
     if (!replies.isEmpty()) {
       return Result.ok(replies.get(0));
@@ -131,10 +130,7 @@ public final class AnycastOutcome {
     return refused == 0 && unreached == 0 ? "" : before + refused + " refused" + others;
   }
 
-  /**
-   * The result of a manycast: its acceptors; a failure only if certainly no subscriber was offered
-   * anything.
-   */
+  /** Fails only if it is certain that no subscriber received an offer. */
   public Result<ManycastResult> manycastResult() {
     Failure reason = obstacle();
     if (reason != null && replies.isEmpty() && unknown == 0 && refused == 0) {

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** What the origin of an anycast asks of this node: to look at its subscribers, and to offer. */
+/** Handles the probes and offers that the origin of an anycast sends to this node. */
 public final class AnycastRequests {
   private final TopicsContext context;
   private final TopicTable topics;
@@ -30,7 +30,6 @@ public final class AnycastRequests {
     this.offers = new AnycastOffers(context);
   }
 
-  /** Handles looks and offers from now on. */
   public void serve(Routing routing) {
     routing.onDeliver(ProbeRequest.class, this::probe);
     routing.onDeliver(
@@ -39,9 +38,8 @@ public final class AnycastRequests {
   }
 
   /**
-   * A look that has reached the end of its route. If this node is not the topic's root, it answers
-   * with the root that it knows. If it knows none, it answers with a failure, as the number of
-   * subscribers is unknown.
+   * A routed probe is meant for the root. Any other node redirects it, or fails it if no root is
+   * known, because the number of subscribers is then unknown.
    */
   private void probe(Delivery delivery, ProbeRequest probe, Responder responder) {
     Id key = Id.ofKey(probe.topic());
@@ -59,7 +57,6 @@ public final class AnycastRequests {
     }
   }
 
-  /** What is below this node. */
   public Message probeLocal(ProbeRequest probe) {
     TopicNode topic = topics.find(probe.topic());
     return topic == null ? nothing(probe) : topic.probe(offers.bootId());
@@ -71,7 +68,6 @@ public final class AnycastRequests {
         probe.topic(), context.self(), offers.bootId(), 0, 0, 0, rootMillis, List.of());
   }
 
-  /** Offers an anycast to the subscribers here. */
   public void offer(Offer offer, Consumer<Result<Message>> answer) {
     TopicNode topic = topics.find(offer.topic());
     offers.offer(offer, topic == null ? List.of() : topic.subscribers().active(), answer);

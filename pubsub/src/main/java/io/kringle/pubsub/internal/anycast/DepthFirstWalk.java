@@ -15,28 +15,28 @@ import java.util.Set;
 import java.util.random.RandomGenerator;
 
 /**
- * A depth-first walk from the root (Castro et al. 2002, section on anycast), one node at a time. At
- * each node its own subscribers are one branch, and each child is one; which comes first goes by
- * how many subscribers are said to be in it.
+ * Walks a topic's tree depth-first from the root (Castro et al. 2002, section on anycast). At each
+ * node, the local subscribers form one branch and each child another. The order of the branches is
+ * weighted by their reported numbers of subscribers.
  */
 final class DepthFirstWalk implements TreeWalk {
   private final Choice choice;
   private final Deque<Visit> ahead = new ArrayDeque<>();
   private final Set<Id> seen = new LinkedHashSet<>();
 
-  /** Nodes that were added to the walk with their own subscribers; each is added once. */
+  /** The nodes whose own subscribers were added to the walk; each is added once. */
   private final Set<Id> offered = new LinkedHashSet<>();
 
   private DepthFirstWalk(Choice choice) {
     this.choice = choice;
   }
 
-  /** Each branch as likely to be the first as it has subscribers. */
+  /** Chooses a branch with a probability proportional to its number of subscribers. */
   static DepthFirstWalk atRandom(RandomGenerator random) {
     return new DepthFirstWalk((turn, weight, isFirst) -> random.nextInt(weight));
   }
 
-  /** Each node counts how often it was looked at, and lets the branches be first in turn. */
+  /** Rotates the first branch, using each node's count of probes. */
   static DepthFirstWalk inTurn() {
     return new DepthFirstWalk((turn, weight, isFirst) -> isFirst ? Math.floorMod(turn, weight) : 0);
   }
@@ -112,16 +112,13 @@ final class DepthFirstWalk implements TreeWalk {
     ahead.removeIf(visit -> visit.offer && visit.node.id().equals(node.id()));
   }
 
-  /** Which of {@code weight} places is the next, {@code isFirst} for the first of a node. */
+  /** Chooses one of {@code weight} slots; {@code isFirst} marks a node's first choice. */
   private interface Choice {
     int of(int turn, int weight, boolean isFirst);
   }
 
   /**
-   * A branch.
-   *
-   * @param weight how many subscribers it counts for
-   * @param offer whether it is the node's own subscribers
+   * A branch with {@code weight} subscribers: the node's own if {@code offer}, else its subtree.
    */
   private record Visit(Peer node, long bootId, int weight, boolean offer) {}
 }

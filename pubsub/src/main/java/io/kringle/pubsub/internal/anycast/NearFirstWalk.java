@@ -14,14 +14,12 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * Best first: of the nodes looked at, the one with the least busy subscribers, and of those the
- * nearest. It begins at this node's own place in the tree, as Scribe does (its trees follow routes
- * that converge near by), and goes to the root when it finds no idle subscriber there. A few nodes
- * are looked at together, nearest first, before the first offer, so that there is a choice (the
- * power of few choices, Mitzenmacher 2001).
+ * Walks a topic's tree best-first: prefers the probed node with the least busy subscribers, and
+ * then the nearest. Like Scribe, whose routes converge locally, it starts at this node, and goes to
+ * the root only if it finds no idle subscriber. A few of the nearest nodes are probed in parallel
+ * before the first offer (the power of few choices, Mitzenmacher 2001).
  */
 final class NearFirstWalk implements TreeWalk {
-  /** How many nodes are looked at together. */
   private static final int PROBE_CONCURRENCY = 4;
 
   private static final long UNKNOWN = Long.MAX_VALUE;
@@ -33,11 +31,7 @@ final class NearFirstWalk implements TreeWalk {
   private final List<Ready> ready = new ArrayList<>();
   private boolean hasProbed;
 
-  /**
-   * Nothing seen yet.
-   *
-   * @param distances round-trip times in nanoseconds, as far as they are known
-   */
+  /** Creates a walk that looks up round-trip times, in nanoseconds, in {@code distances}. */
   NearFirstWalk(Id self, Function<Id, OptionalLong> distances) {
     this.self = self;
     this.distances = distances;
@@ -110,14 +104,14 @@ final class NearFirstWalk implements TreeWalk {
     ready.stream().filter(each -> each.node.id().equals(node.id())).forEach(each -> each.left = 0);
   }
 
-  /** A node that was looked at. */
+  /** A probed node with subscribers. */
   private static final class Ready {
     private final Peer node;
     private final long bootId;
     private final int subscribers;
     private final long distance;
 
-    /** Subscribers that nothing was offered to yet. */
+    /** The number of subscribers that have not received an offer. */
     private int left;
 
     private int inFlight;

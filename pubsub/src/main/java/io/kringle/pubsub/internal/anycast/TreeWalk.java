@@ -5,40 +5,27 @@ import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Optional;
 
-/** In which order an anycast looks at the nodes of a tree, and offers to their subscribers. */
+/** Determines the order in which an anycast probes the nodes of a tree and offers to them. */
 interface TreeWalk {
 
-  /** What is known of a node of the tree by now; each of its subscribers counts once. */
+  /** Records the response to a probe. Each subscriber counts once. */
   void onProbed(ProbeResponse below, long tookNanos);
 
-  /**
-   * Every node may be looked at once more, as there may be more by now; no subscriber is offered
-   * the message twice.
-   */
+  /** Allows every node to be probed again. No subscriber is offered the message twice. */
   void again();
 
-  /** Whether the tree is to be entered at its root now, if that has not been done yet. */
+  /** Returns whether the root should be probed now, if it has not been yet. */
   boolean needsRoot();
 
-  /**
-   * The nodes that are to be looked at before the next offer. They count as looked at from now on;
-   * empty if an offer is next.
-   */
+  /** Returns the nodes to probe before the next offer, and marks them as probed. */
   List<Peer> toProbe();
 
-  /**
-   * The next node to offer to; empty if there is none. A node comes once for each of its
-   * subscribers.
-   */
+  /** Returns the next node to offer to. A node is returned once for each of its subscribers. */
   Optional<Candidate> poll();
 
-  /** No other subscriber at this node will take it. */
+  /** Records that no further subscriber of this node will accept. */
   void exhausted(Peer node);
 
-  /**
-   * A node with subscribers.
-   *
-   * @param bootId by which it recognises what is meant for a life before this one
-   */
+  /** A node with subscribers, and the boot id that it reported. */
   record Candidate(Peer node, long bootId) {}
 }

@@ -1,7 +1,4 @@
-/**
- * Anycast and manycast: the origin's search through a topic's tree, and the offers to the
- * subscribers of a node.
- */
+/** Anycast and manycast: the origin's search of a topic's tree, and offers to local subscribers. */
 @NullMarked
 package io.kringle.pubsub.internal.anycast;
 

@@ -9,38 +9,27 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Divides a part of the circle among the nodes in it that a node knows, so that each has a share to
- * itself: El-Ansary, Alima, Brand and Haridi 2003, <em>Efficient broadcast in structured
- * peer-to-peer networks</em>.
+ * Divides an id range into disjoint shares, one for each known node in it (El-Ansary, Alima, Brand
+ * and Haridi 2003, <em>Efficient broadcast in structured peer-to-peer networks</em>).
  *
- * <p>There a share begins at its node, since Chord's fingers point clockwise. Here it begins where
- * the digits do that tell its node from the one before, so that a node that stands for a prefix in
- * a Pastry routing table gets all nodes with that prefix, as when a message goes down the rows of
- * the tables (Castro, Jones, Kermarrec, Rowstron, Theimer, Wang, Wolman 2003). So the depth is that
- * of routing.
+ * <p>In the paper a share starts at its node, because Chord's fingers point clockwise. Here it
+ * starts at the prefix that distinguishes its node from the previous one. A node that represents a
+ * prefix in a Pastry routing table thus covers all nodes with that prefix (Castro, Jones,
+ * Kermarrec, Rowstron, Theimer, Wang, Wolman 2003), and a broadcast is as deep as a route.
  *
- * <p>Invariants: shares do not overlap, each contains its node, and together with this node's own
- * they are the whole part. A node's own share contains no other node, as long as it knows the nodes
- * next to it: so every node is in a share, and shares come to an end.
+ * <p>Invariants: shares do not overlap, each contains its node, and with this node's share they
+ * cover the range. A node that knows its neighbours has no other node in its own share, so every
+ * node is reached and the recursion ends.
  */
 final class BroadcastRanges {
   private BroadcastRanges() {}
 
-  /**
-   * A share.
-   *
-   * @param node the node that covers the share
-   * @param from where it begins
-   * @param to where it ends, exclusively
-   */
+  /** The ids from {@code from} (inclusive) to {@code to} (exclusive), covered by {@code node}. */
   record Share(Peer node, Id from, Id to) {}
 
   /**
-   * The shares of all but {@code self}, in the order of the circle.
-   *
-   * @param known the nodes that {@code self} knows; those outside of the part are left out
-   * @param from where the part begins
-   * @param to where it ends, exclusively; the same for the whole circle
+   * Returns the shares of all known nodes in {@code [from, to)} except {@code self}, in clockwise
+   * order. Equal bounds mean the whole ring.
    */
   static List<Share> of(Peer self, List<Peer> known, Id from, Id to) {
     Map<Id, Peer> within = new LinkedHashMap<>();
@@ -69,10 +58,7 @@ final class BroadcastRanges {
     return shares;
   }
 
-  /**
-   * The first id after {@code left} with as many of the digits of {@code right} as tell the two
-   * apart.
-   */
+  /** Returns the first id with the shortest prefix of {@code right} that {@code left} lacks. */
   static Id border(Id left, Id right) {
     int digits = left.compareTo(right) < 0 ? left.sharedPrefix(right) + 1 : 1;
     byte[] bytes = right.toBytes();

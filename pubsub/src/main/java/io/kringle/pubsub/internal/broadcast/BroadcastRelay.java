@@ -16,16 +16,13 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * One node's part in one broadcast: it passes shares of its part of the circle on, and counts what
- * comes back.
+ * Forwards one broadcast to the shares of this node's id range, and sums up their responses.
  *
- * <p>A share is sent to its node. When that is dead or silent, the share goes to the new owner of
- * the node's id instead, which is a node next to it, and covers as much of the share as it can.
+ * <p>If the node of a share does not respond, the share goes to the new owner of that node's id,
+ * which covers as much of it as it can. Each share gets three quarters of the remaining time.
  *
- * <p>A node is counted in the answer to the first node that told it, and only there. So the sum is
- * never too high. It is exact if all shares have answered, and no node was told twice: a node that
- * was told before reports that its count is not the whole one. Each share has three quarters of the
- * time
+ * <p>A node is counted only in its response to the first sender, so the sum is never too high. The
+ * sum is exact if all shares responded and no node received the message twice.
  */
 public final class BroadcastRelay {
   private static final Duration MIN_TIMEOUT = Duration.ofMillis(20);
@@ -41,12 +38,7 @@ public final class BroadcastRelay {
   private int depth;
   private int waiting;
 
-  /**
-   * A part.
-   *
-   * @param isNew whether this node hears the message for the first time
-   * @param done called once
-   */
+  /** Creates a relay; {@code isNew} is false if this node has received the message before. */
   public BroadcastRelay(
       World world,
       RingView ring,
@@ -64,7 +56,7 @@ public final class BroadcastRelay {
     this.exact = isNew;
   }
 
-  /** How many messages it takes. */
+  /** Forwards the broadcast, and returns the number of messages sent. */
   public int begin(List<Peer> known) {
     List<BroadcastRanges.Share> shares =
         BroadcastRanges.of(ring.self(), known, spread.from(), spread.to());
@@ -86,7 +78,7 @@ public final class BroadcastRelay {
         share.node(), part, timeout(part), answer -> reported(answer, () -> reroute(share)));
   }
 
-  /** Sends the share to the node that owns the id of the silent one now. */
+  /** Sends the share to the current owner of the unresponsive node's id. */
   private void reroute(BroadcastRanges.Share share) {
     exact = false;
     if (isLate()) {

@@ -6,11 +6,10 @@ import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one subscriber was handed and is not done with, in order; what it is done with leaves when
- * all before it has. Most subscribers are done with a message when they have received it, and of
- * most of the others there is nothing outstanding: these need no more than this object.
+ * Tracks one subscriber's unacknowledged messages in order. A message leaves the window when it and
+ * all earlier messages are acknowledged. The common case of at most one message needs no queue.
  *
- * <p>Invariant: within the bounds of {@link SubscribeOptions}, or one message.
+ * <p>Invariant: the window is within the bounds of {@link SubscribeOptions}, or holds one message.
  */
 final class DeliveryWindow {
   private @Nullable PendingDelivery first;
@@ -21,7 +20,6 @@ final class DeliveryWindow {
     return (first == null ? 0 : 1) + (others == null ? 0 : others.size());
   }
 
-  /** Whether a message of that size may be added. */
   boolean hasCapacity(SubscribeOptions options, int more) {
     return first == null
         || size() < options.bufferMessages() && (long) bytes + more <= options.bufferBytes();
@@ -38,7 +36,7 @@ final class DeliveryWindow {
     }
   }
 
-  /** Lets go of what the subscriber is done with. */
+  /** Removes the acknowledged prefix. */
   void settle() {
     PendingDelivery oldest = first;
     while (oldest != null && oldest.isDone()) {
@@ -49,7 +47,7 @@ final class DeliveryWindow {
     others = others == null || others.isEmpty() ? null : others;
   }
 
-  /** The first message that it is not done with; if there is none, {@code next}. */
+  /** Returns the first unacknowledged sequence number, or {@code next} if there is none. */
   long first(long next) {
     return first == null ? next : first.sequence();
   }

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The page of a ledger that one cursor is at, or none.
+ * The ledger page that a cursor is currently reading, if any.
  *
- * <p>Invariant: what is kept from one step to the next, {@link PageFetcher} has made room for.
+ * <p>Invariant: a page kept across steps has its bytes reserved at the {@link PageFetcher}.
  */
 final class OpenPage {
   private final PageFetcher pages;
@@ -24,13 +24,13 @@ final class OpenPage {
     return items.isEmpty();
   }
 
-  /** Opens a page, if {@code next} is on it; the one before was closed. */
+  /** Opens the page if it contains {@code next}. The previous page must be closed. */
   void open(Ledgers.Page page, long next) {
     boolean isHere = !page.items().isEmpty() && page.items().get(0).sequence() <= next;
     items = isHere ? page.items() : List.of();
   }
 
-  /** The message of this number, if it is here; if not, what is here is over. */
+  /** Returns the message with this sequence number, or closes the page if it is exhausted. */
   Optional<NumberedMessage> find(long next) {
     long place = items.isEmpty() ? 0 : next - items.get(0).sequence();
     if (place >= items.size()) {
@@ -41,7 +41,7 @@ final class OpenPage {
     return Optional.of(new NumberedMessage(item.sequence(), item.payload()));
   }
 
-  /** Keeps it for later steps; if there is no room, it is to be read again. */
+  /** Keeps the page for later steps if there is buffer space; otherwise it will be read again. */
   void keep() {
     long bytes = items.stream().mapToLong(item -> item.payload().size()).sum();
     if (pages.tryReserve(bytes)) {

@@ -1,6 +1,6 @@
 package io.kringle.pubsub.internal.cursor;
 
-/** A message that a subscriber was handed, until it says that it is done with it. */
+/** A delivered message that awaits its acknowledgement. Running it acknowledges the message. */
 final class PendingDelivery implements Runnable {
   private final TopicCursor cursor;
   private final long sequence;
@@ -25,7 +25,6 @@ final class PendingDelivery implements Runnable {
     return isDone;
   }
 
-  /** The subscriber is done; saying so again does no harm. */
   @Override
   public void run() {
     if (!isDone) {

@@ -8,11 +8,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The large message that one cursor has put together or waits for; most never have one. It is asked
- * for only when there is room for it, so it is not kept for longer than a step.
+ * Holds the chunked message that a cursor is waiting for. The message is requested only when it can
+ * be delivered, so it is held for at most one step.
  */
 final class Reassembler {
-  /** Until pieces that could not be read are asked for again. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private final TopicSource source;
@@ -20,11 +19,7 @@ final class Reassembler {
   private Optional<NumberedMessage> whole = Optional.empty();
   private boolean isInFlight;
 
-  /**
-   * Of one cursor.
-   *
-   * @param isForManifests whether its subscriber takes manifests for what they are
-   */
+  /** Creates a reassembler; if {@code isForManifests}, manifests are delivered as they are. */
   Reassembler(TopicSource source, boolean isForManifests) {
     this.source = source;
     this.isForManifests = isForManifests;
@@ -34,29 +29,28 @@ final class Reassembler {
     return isInFlight;
   }
 
-  /** The message of this number, if it is here. */
   Optional<NumberedMessage> find(long next) {
     return whole.filter(message -> message.sequence() == next);
   }
 
-  /** Whether something is a message's manifest, and not the message. */
+  /** Returns whether the item still has to be reassembled. */
   boolean isManifest(NumberedMessage item) {
     return !isForManifests
         && Manifest.isManifest(item.payload())
         && find(item.sequence()).isEmpty();
   }
 
-  /** How large the message is or will be. */
+  /** Returns the size of the message after reassembly. */
   int size(NumberedMessage item) {
     return isManifest(item) ? Manifest.decode(item.payload()).size() : item.payload().size();
   }
 
   /**
-   * Puts the message of a manifest together, if none is under way.
+   * Starts to reassemble a message, unless a read is in flight.
    *
-   * @param here called when it is here
-   * @param gone called when it is not kept any more
-   * @param again called when it is to be tried again
+   * @param here called when the message is complete
+   * @param gone called if a chunk is no longer retained
+   * @param again called when the read should be retried
    */
   void begin(NumberedMessage item, Runnable here, Runnable gone, Runnable again) {
     if (isInFlight) {

@@ -7,44 +7,42 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest messages of a topic, kept for nodes and subscribers that missed them. Bounded by
- * number and by bytes, except that the latest one is always kept; the oldest go first.
+ * A ring buffer of a topic's latest messages, from which nodes and subscribers catch up. It is
+ * bounded by count and by bytes, but always keeps the latest message.
  *
- * <p>Invariant: every message after {@link #base} that this node took is in it, and their numbers
- * follow each other.
+ * <p>Invariant: it holds every message after {@link #base} that this node has accepted, without
+ * gaps.
  */
 public final class RecentMessages {
   private static final int INITIAL_CAPACITY = 4;
 
-  /** So many messages stay although they are old. */
+  /** The number of messages that are kept regardless of their age. */
   private static final int IDLE_SIZE = 256;
 
   private final int maxMessages;
   private final int maxBytes;
 
-  /** A circle, of which {@code size} places from {@code first} on are in use. */
   private @Nullable Kept[] ring = new Kept[INITIAL_CAPACITY];
 
   private int first;
   private int size;
 
-  /** The last message at the last call of {@link #age}, and at the one before. */
+  /** The last sequence number at the latest call of {@link #age}, and at the call before. */
   private long recent;
 
   private long old;
 
-  /** Bytes of all that was ever added. */
+  /** The total bytes ever added. */
   private long end;
 
-  /** Bytes of what is kept. */
   private long bytes;
 
   private long base;
 
-  /** Since all messages were looked at. */
+  /** The number of invariant checks since the last full check. */
   private int checks;
 
-  /** A message, and the bytes of all up to it. */
+  /** A message and the cumulative bytes up to and including it. */
   private record Kept(NumberedMessage message, long end) {
     private int size() {
       return message.payload().size();
@@ -56,7 +54,7 @@ public final class RecentMessages {
     this.maxBytes = maxBytes;
   }
 
-  /** Forgets everything, and knows only what comes after {@code sequence}. */
+  /** Clears the buffer, which then continues after {@code sequence}. */
   void startAfter(long sequence) {
     ring = new Kept[INITIAL_CAPACITY];
     first = 0;
@@ -65,7 +63,6 @@ public final class RecentMessages {
     base = sequence;
   }
 
-  /** Adds the message that comes next. */
   void add(NumberedMessage message) {
     if (message.sequence() != base + size + 1) {
       throw new IllegalArgumentException(message.sequence() + " comes after " + (base + size));
@@ -105,9 +102,8 @@ public final class RecentMessages {
   }
 
   /**
-   * Called regularly: forgets what was here two calls ago already, but for the last {@value
-   * #IDLE_SIZE} messages. So the many topics that are quiet take little memory, and a busy one has
-   * what a subscriber needs that is some moments behind.
+   * Drops the messages that were present two calls ago, except for the last {@value #IDLE_SIZE}.
+   * Idle topics thus use little memory, while busy ones can serve a subscriber that lags briefly.
    */
   public void age() {
     while (size > IDLE_SIZE && base < old) {
@@ -117,7 +113,7 @@ public final class RecentMessages {
     recent = base + size;
   }
 
-  /** The number after which nothing is missing. */
+  /** Returns the sequence number after which no message is missing. */
   public long base() {
     return base;
   }
@@ -127,21 +123,17 @@ public final class RecentMessages {
     return isKept ? ring[index((int) (sequence - base - 1))] : null;
   }
 
-  /** A message, if it is kept. */
   Optional<NumberedMessage> get(long sequence) {
     return Optional.ofNullable(find(sequence)).map(Kept::message);
   }
 
-  /** Bytes of a message that is kept, and of all after it. */
+  /** Returns the total bytes of a buffered message and all later ones. */
   long bytesFrom(long sequence) {
     Kept from = find(sequence);
     return from == null ? 0 : end - from.end() + from.size();
   }
 
-  /**
-   * The messages after {@code sequence}, oldest first; at least one if there is any, and no more
-   * than {@code limit} bytes beyond it.
-   */
+  /** Returns the messages after {@code sequence}: up to {@code limit} bytes, but at least one. */
   public List<NumberedMessage> after(long sequence, int limit) {
     List<NumberedMessage> found = new ArrayList<>();
     long total = 0;
@@ -159,7 +151,7 @@ public final class RecentMessages {
       throw new IllegalStateException(
           size + " messages of " + bytes + " bytes are above the bound");
     }
-    // Each message is looked at once while as many checks are made as there are messages.
+    // Amortizes the full check to constant time.
     if (++checks > size) {
       checks = 0;
       count();

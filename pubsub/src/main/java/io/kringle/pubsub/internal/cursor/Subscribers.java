@@ -23,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The subscribers of one topic on one node: those that wait to be confirmed, and those that
- * receive. One is confirmed when the node is connected to the root and it is known where the
- * subscriber begins: from then on {@link TopicCursor} lets nothing be missed.
+ * The local subscribers of one topic. A subscriber is confirmed once the node is connected to the
+ * root and the start position is known. From then on, its {@link TopicCursor} misses nothing.
  */
 public final class Subscribers {
   private static final Logger LOG = LoggerFactory.getLogger(Subscribers.class);
@@ -38,11 +37,7 @@ public final class Subscribers {
   private final Queue<NumberedMessage> deliveries = new ArrayDeque<>();
   private boolean delivering;
 
-  /**
-   * No subscribers yet.
-   *
-   * @param emptied called when the last one has gone
-   */
+  /** Creates an empty set; {@code emptied} runs when the last subscriber is removed. */
   public Subscribers(TopicSource source, DurableSubscriptions durables, Runnable emptied) {
     this.source = source;
     this.durables = durables;
@@ -58,12 +53,11 @@ public final class Subscribers {
     return all.size();
   }
 
-  /** Those that were confirmed. */
+  /** Returns the confirmed subscribers. */
   public List<Local> active() {
     return all.stream().filter(Local::isActive).toList();
   }
 
-  /** Adds one, to be confirmed in time; or says why not. */
   public void add(
       Subscriber subscriber, SubscribeOptions options, Consumer<Result<Subscription>> done) {
     if (all.size() >= context.config().limits().subscribers()) {
@@ -80,12 +74,7 @@ public final class Subscribers {
     local.waitToBeConfirmed();
   }
 
-  /**
-   * The node is connected: waiting subscribers are confirmed, as soon as it is known where they
-   * begin.
-   *
-   * @param last what comes after this number comes here
-   */
+  /** Confirms waiting subscribers. All messages after {@code last} will reach this node. */
   public void connected(long last) {
     for (Local local : List.copyOf(all)) {
       local.connected(last);
@@ -102,10 +91,7 @@ public final class Subscribers {
     }
   }
 
-  /**
-   * A message has come, for all subscribers. What a subscriber publishes from within waits its
-   * turn, so that all see one order.
-   */
+  /** Delivers a message to all subscribers. Reentrant calls are queued, so all see one order. */
   public void deliver(NumberedMessage message) {
     deliveries.add(message);
     if (delivering) {
@@ -120,12 +106,12 @@ public final class Subscribers {
     delivering = false;
   }
 
-  /** Some messages will not come here: cursors that wait for them read them from the ledger. */
+  /** Lets cursors read from the ledger the messages that will not arrive through the tree. */
   public void advance() {
     List.copyOf(all).forEach(local -> local.cursor.advance());
   }
 
-  /** The ledger has lost what came after {@code last}. */
+  /** Rewinds the cursors after the ledger has lost the messages after {@code last}. */
   public void rewind(long last) {
     all.forEach(local -> local.cursor.rewind(last));
   }
@@ -134,7 +120,7 @@ public final class Subscribers {
     all.forEach(local -> local.cursor.checkInvariants());
   }
 
-  /** One subscriber. */
+  /** One local subscriber. */
   public final class Local implements Subscription {
     private final Subscriber subscriber;
     private final SubscribeOptions options;
@@ -171,7 +157,7 @@ public final class Subscribers {
       return inFlight;
     }
 
-    /** An anycast was offered to it, 1, or it has decided on one, -1. */
+    /** Adjusts the number of anycast offers that the subscriber has not decided. */
     public void inFlight(int change) {
       inFlight += change;
     }
@@ -213,13 +199,13 @@ public final class Subscribers {
         cursor.seek(from, last, () -> placed(now));
       } else {
         Runnable take = () -> taking.take(() -> placed(now));
-        taking.find(place -> cursor.seek(startAt(place), last, take));
+        taking.find(offset -> cursor.seek(startAt(offset), last, take));
       }
     }
 
-    private Start startAt(Optional<Long> place) {
+    private Start startAt(Optional<Long> offset) {
       boolean isToBe = options.from() instanceof Start.Resume;
-      return isToBe || place.isEmpty() ? options.from() : new Start.After(place.get());
+      return isToBe || offset.isEmpty() ? options.from() : new Start.After(offset.get());
     }
 
     private void placed(Waiting now) {
@@ -233,7 +219,6 @@ public final class Subscribers {
       cursor.open();
     }
 
-    /** It has not kept up. */
     private void cutOff(Failure reason) {
       end(() -> {});
       later(() -> notifyEnded(reason));
@@ -279,7 +264,7 @@ public final class Subscribers {
     }
   }
 
-  /** What there is of a subscriber until it is confirmed. */
+  /** The state of a subscriber that is not confirmed yet. */
   private static final class Waiting {
     private final Consumer<Result<Subscription>> done;
     private @Nullable Timer timeout;

@@ -19,30 +19,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * How far one subscriber is in its topic, and how it gets further.
+ * Tracks one subscriber's position in a topic, and delivers the messages from there.
  *
- * <p>It is handed the messages from {@link #next} on, one after the other, as long as it has room:
- * those that the node remembers from there, others from pages of the topic's ledger. So there is
- * one way for a subscriber that starts in the past, one that was slow, and one that keeps up; and
- * between ledger and live flow there is no moment at which one ends and the other begins.
+ * <p>Messages come from the node's memory if they are there, and otherwise from ledger pages. One
+ * code path thus serves subscribers that start in the past, lag or keep up, and there is no switch
+ * between catching up and live delivery.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>{@code next} only grows, but for a ledger that has lost its end. A message is handed over
- *       when {@code next} is its number, and by that {@code next} becomes a higher one: so in
- *       order, and none twice.
- *   <li>Where {@code next} grows otherwise, what lies between is missed: {@code [missedFrom, next)}
- *       is told before the next message.
- *   <li>What was handed over, and it is not done with, is within {@link SubscribeOptions}; at most
- *       one page is kept beyond that, within the bound of {@link PageFetcher}.
- *   <li>A subscriber that has caught up, and is done with all it was handed, keeps nothing.
+ *   <li>{@code next} only grows, unless the ledger loses its tail. Only message {@code next} is
+ *       delivered, which advances {@code next}, so messages arrive in order and once.
+ *   <li>If {@code next} skips messages, {@code [missedFrom, next)} is reported before the next
+ *       delivery.
+ *   <li>Unacknowledged messages stay within {@link SubscribeOptions}. At most one more page is
+ *       held, within the bound of {@link PageFetcher}.
+ *   <li>A cursor that has caught up and has no unacknowledged messages holds nothing.
  * </ol>
  */
 final class TopicCursor {
   private static final Logger LOG = LoggerFactory.getLogger(TopicCursor.class);
 
-  /** Until a page that could not be read, or had nothing new, is asked for again. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
   private static final long NONE = -1;
@@ -56,10 +53,10 @@ final class TopicCursor {
   private final OpenPage page;
   private final Reassembler assembly;
 
-  /** The number of the next message that it is to get. */
+  /** The sequence number of the next message to deliver. */
   private long next;
 
-  /** The first number that it has missed and was not told of, or {@link #NONE}. */
+  /** The first missed sequence number that has not been reported, or {@link #NONE}. */
   private long missedFrom = NONE;
 
   private boolean isOpen;
@@ -69,10 +66,10 @@ final class TopicCursor {
   private boolean hasCaughtUp;
 
   /**
-   * One that has not begun.
+   * Creates a closed cursor.
    *
-   * @param settled called when the subscriber is done with something
-   * @param cutOff told why, once, if the subscription ends because the subscriber is slow
+   * @param settled called after each acknowledgement
+   * @param cutOff called once if the subscriber is disconnected for being slow
    */
   TopicCursor(
       TopicSource source,
@@ -89,14 +86,11 @@ final class TopicCursor {
     this.assembly = new Reassembler(source, subscriber instanceof RelaySubscriber);
   }
 
-  // ---- beginning and end
-
   /**
-   * Finds out where to begin, for as long as it takes.
+   * Determines the start position, retrying indefinitely.
    *
-   * @param from where it is to be
-   * @param last what comes after this number is not missed from now on
-   * @param placed called when it has; never if it is closed meanwhile
+   * @param last all messages after this sequence number will reach this node
+   * @param placed called when the position is known, unless the cursor is closed first
    */
   void seek(Start from, long last, Runnable placed) {
     if (from instanceof Start.Now) {
@@ -132,23 +126,20 @@ final class TopicCursor {
     }
   }
 
-  /** Begins, where it was placed. */
   void open() {
     isOpen = !isClosed;
     advance();
   }
 
-  /** The number of the next message that it is to get. */
   long next() {
     return next;
   }
 
-  /** The subscriber is done with everything up to this number, as far as it got it at all. */
+  /** Returns the sequence number up to which all messages are acknowledged or reported missed. */
   long doneUpTo() {
     return outstanding.first(missedFrom == NONE ? next : missedFrom) - 1;
   }
 
-  /** Nothing is handed over from now on. */
   void close() {
     isOpen = false;
     isClosed = true;
@@ -157,16 +148,15 @@ final class TopicCursor {
     outstanding.clear();
   }
 
-  /** The ledger has lost what came after {@code last}, and those numbers come again. */
+  /**
+   * Rewinds after the ledger has lost the messages after {@code last}, whose numbers are reused.
+   */
   void rewind(long last) {
     next = Math.min(next, last + 1);
     missedFrom = Math.min(missedFrom, next);
     page.close();
   }
 
-  // ---- going on
-
-  /** A message has come; those before it had. */
   void onMessage(NumberedMessage message) {
     advance();
     if (isOpen
@@ -177,7 +167,7 @@ final class TopicCursor {
     }
   }
 
-  /** Hands over what there is, as long as there is room. */
+  /** Delivers the available messages while the window has capacity. */
   void advance() {
     if (isAdvancing) {
       return;
@@ -200,7 +190,6 @@ final class TopicCursor {
     readIfBehind();
   }
 
-  /** The next message, from wherever it is at hand. */
   private Optional<NumberedMessage> find() {
     Optional<NumberedMessage> large = assembly.find(next);
     if (large.isPresent()) {
@@ -214,7 +203,7 @@ final class TopicCursor {
     return page.find(next);
   }
 
-  /** If not, its pieces are read, and it goes on then. */
+  /** Returns false for a manifest, and starts to reassemble its message. */
   private boolean isWhole(NumberedMessage message) {
     boolean isManifest = assembly.isManifest(message);
     if (isManifest) {
@@ -230,9 +219,7 @@ final class TopicCursor {
     advance();
   }
 
-  /**
-   * A subscriber that throws is the application's matter; the node and the other subscribers go on.
-   */
+  /** An exception from the subscriber affects neither the node nor other subscribers. */
   private void deliver(NumberedMessage message) {
     next = message.sequence() + 1;
     source.context().counters().delivered++;
@@ -251,14 +238,11 @@ final class TopicCursor {
     }
   }
 
-  /** The subscriber is done with something. */
   void done() {
     outstanding.settle();
     settled.run();
     advance();
   }
-
-  // ---- reading
 
   private void readIfBehind() {
     boolean isBehind = next <= source.last();
@@ -301,8 +285,6 @@ final class TopicCursor {
     page.open(some, next);
   }
 
-  // ---- missing something
-
   private void miss(long upTo) {
     source.context().counters().skipped += upTo - next;
     missedFrom = missedFrom == NONE ? next : missedFrom;
@@ -322,10 +304,7 @@ final class TopicCursor {
     }
   }
 
-  /**
-   * Cuts what waits to the bounds of a slow subscriber; one that has room waits only for a page
-   * that is being read.
-   */
+  /** Applies the slow-subscriber policy, unless the cursor is only waiting for a read. */
   private void boundWaiting() {
     long first = next;
     while (!isReading && !assembly.isInFlight() && isTooFarBehind(first)) {

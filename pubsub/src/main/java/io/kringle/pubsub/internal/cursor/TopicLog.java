@@ -8,9 +8,8 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * What one node has of a topic: everything from where it began, of which it remembers the end; and
- * messages that came too early and wait for those before them. Messages are taken in order, each
- * once.
+ * Orders the messages of a topic that arrive at this node. It accepts each message once and in
+ * order, buffers messages that arrive early, and keeps the latest in {@link RecentMessages}.
  */
 public final class TopicLog {
   private final TopicsContext context;
@@ -19,11 +18,7 @@ public final class TopicLog {
   private final TreeMap<Long, NumberedMessage> early = new TreeMap<>();
   private long last = NumberedMessage.UNSET;
 
-  /**
-   * An empty one.
-   *
-   * @param taken called for each message in order
-   */
+  /** Creates an empty log that passes each accepted message to {@code taken}. */
   public TopicLog(TopicsContext context, Consumer<NumberedMessage> taken) {
     TopicsConfig config = context.config();
     this.context = context;
@@ -31,7 +26,7 @@ public final class TopicLog {
     this.history = new RecentMessages(config.history().messages(), config.history().bytes());
   }
 
-  /** The last number before the first gap, or {@link NumberedMessage#UNSET} if it has not begun. */
+  /** Returns the last sequence number before any gap, or {@link NumberedMessage#UNSET}. */
   public long last() {
     return last;
   }
@@ -40,7 +35,6 @@ public final class TopicLog {
     return last != NumberedMessage.UNSET;
   }
 
-  /** Whether messages wait for an earlier one that has not come. */
   public boolean hasGap() {
     return hasBegun() && !early.isEmpty();
   }
@@ -49,14 +43,14 @@ public final class TopicLog {
     return history;
   }
 
-  /** Begins: whatever comes after {@code sequence} is wanted. */
+  /** Starts to accept the messages after {@code sequence}. */
   public void begin(long sequence) {
     last = sequence;
     history.startAfter(sequence);
     drain();
   }
 
-  /** Takes a message in, now or when those before it have come; what came before is ignored. */
+  /** Accepts a message, or buffers it until its predecessors arrive. Duplicates are ignored. */
   public void offer(NumberedMessage message) {
     if (message.sequence() <= last) {
       context.counters().repeated++;
@@ -73,7 +67,7 @@ public final class TopicLog {
     }
   }
 
-  /** Gives up on what is missing up to {@code sequence}: it is not kept anywhere any more. */
+  /** Gives up on the messages up to {@code sequence}, which are no longer retained anywhere. */
   public void skipTo(long sequence) {
     if (hasBegun() && sequence > last) {
       context.counters().lost += sequence - last;

@@ -14,9 +14,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Some messages of a topic, read once: those that are in pieces are put together, one by one. */
+/** Reads one page of a topic's messages, and reassembles the chunked ones. */
 public final class TopicPageReader {
-  /** So much is put together at the most, or one message. */
   private static final int MAX_BYTES = 4 << 20;
 
   private final TopicsContext context;
@@ -32,7 +31,6 @@ public final class TopicPageReader {
     this.done = done;
   }
 
-  /** Reads what comes after a number. */
   public static void read(
       TopicsContext context, String topic, long after, Consumer<Result<List<Event>>> done) {
     TopicPageReader page = new TopicPageReader(context, topic, done);
@@ -64,7 +62,7 @@ public final class TopicPageReader {
     done.accept(Result.ok(events));
   }
 
-  /** What is not kept any more is left out. */
+  /** Skips a message whose chunks are no longer retained. */
   private void putTogether(Ledgers.Item item, Result<Optional<Bytes>> whole) {
     if (whole instanceof Result.Ok<Optional<Bytes>> ok) {
       ok.value().ifPresent(payload -> add(item.sequence(), payload));

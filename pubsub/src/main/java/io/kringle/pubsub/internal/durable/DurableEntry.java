@@ -8,25 +8,24 @@ import io.kringle.ring.Ranges;
 import java.util.Optional;
 
 /**
- * One item of the ledger in which a durable subscription has its place.
+ * An entry in the ledger of a durable subscription.
  *
- * @param term number of the item by which the writer took the subscription over; {@link #ACQUIRE}:
- *     this very item
- * @param place the subscriber is done with all messages up to this one; {@link #DELETED}: there is
- *     no such subscription any more
- * @param holder the node that the subscriber is on
+ * @param term the sequence number of the entry by which the writer acquired the subscription;
+ *     {@link #ACQUIRE} for this entry itself
+ * @param offset all messages up to this one are acknowledged; {@link #DELETED} if the subscription
+ *     was deleted
+ * @param holder the subscriber's node
  */
-public record DurableEntry(long term, long place, Peer holder) {
+public record DurableEntry(long term, long offset, Peer holder) {
   public static final long ACQUIRE = 0;
   public static final long DELETED = -1;
 
   private static final String BETWEEN = " ";
   private static final int PARTS = 5;
 
-  /** Checks the ranges. */
   public DurableEntry {
     Ranges.number("term", term);
-    Ranges.within("place", place, DELETED, Ranges.MAX_NUMBER);
+    Ranges.within("place", offset, DELETED, Ranges.MAX_NUMBER);
   }
 
   public Bytes encode() {
@@ -34,13 +33,13 @@ public record DurableEntry(long term, long place, Peer holder) {
         String.join(
             BETWEEN,
             String.valueOf(term),
-            String.valueOf(place),
+            String.valueOf(offset),
             holder.id().toString(),
             String.valueOf(holder.incarnation()),
             holder.endpoint().toString()));
   }
 
-  /** Reads what {@link #encode} wrote; empty if it is something else, as a peer may send. */
+  /** Decodes an entry. Returns empty for malformed bytes, which a peer may have written. */
   public static Optional<DurableEntry> of(Bytes bytes) {
     String[] parts = bytes.toUtf8().split(BETWEEN, -1);
     if (parts.length != PARTS) {

@@ -5,21 +5,20 @@ import io.kringle.ring.Peer;
 import java.util.Optional;
 
 /**
- * What the marks of a durable subscription come to; an item that is no mark says nothing. The
- * subscriber that took it last holds it. A former holder that does not know yet may have written
- * since: what it says it was done with, was done.
+ * The state of a durable subscription, derived from its ledger. The last subscriber to acquire the
+ * subscription holds it, but offsets written later by a former holder still count.
  *
- * @param last number of the last item
- * @param term number of the item by which it was taken, or forgotten, last; 0: neither ever
- * @param place everything up to this number was done; empty: there is no such subscription
- * @param holder the node that its subscriber was on
+ * @param last the sequence number of the last item
+ * @param term the sequence number of the last acquisition or deletion; 0 if there was none
+ * @param offset the committed offset; empty if the subscription does not exist
+ * @param holder the holder's node
  */
-public record DurableState(long last, long term, Optional<Long> place, Optional<Peer> holder) {
+public record DurableState(long last, long term, Optional<Long> offset, Optional<Peer> holder) {
 
   public static DurableState of(Ledgers.Page page) {
     long term = 0;
     long forgotten = 0;
-    Optional<Long> place = Optional.empty();
+    Optional<Long> offset = Optional.empty();
     Optional<Peer> holder = Optional.empty();
     for (Ledgers.Item item : page.items()) {
       Optional<DurableEntry> read = DurableEntry.of(item.payload());
@@ -28,17 +27,17 @@ public record DurableState(long last, long term, Optional<Long> place, Optional<
       }
       DurableEntry entry = read.get();
       long its = entry.term() == DurableEntry.ACQUIRE ? item.sequence() : entry.term();
-      if (entry.place() == DurableEntry.DELETED) {
+      if (entry.offset() == DurableEntry.DELETED) {
         term = item.sequence();
         forgotten = term;
-        place = Optional.empty();
+        offset = Optional.empty();
         holder = Optional.empty();
       } else if (its > forgotten) {
-        place = Optional.of(Math.max(entry.place(), place.orElse(0L)));
+        offset = Optional.of(Math.max(entry.offset(), offset.orElse(0L)));
         holder = its >= term ? Optional.of(entry.holder()) : holder;
         term = Math.max(term, its);
       }
     }
-    return new DurableState(page.last(), term, place, holder);
+    return new DurableState(page.last(), term, offset, holder);
   }
 }

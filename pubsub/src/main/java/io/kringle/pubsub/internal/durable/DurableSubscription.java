@@ -17,34 +17,32 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How one subscriber takes a durable subscription, keeps its place, and loses it again.
+ * Acquires a durable subscription for one subscriber, commits its offset, and detects a takeover.
  *
- * <p>What is promised:
+ * <p>Guarantees:
  *
  * <ol>
- *   <li>The place is written when the subscriber is done with {@value #COMMIT_THRESHOLD} messages
- *       more, once a second if it is done with any, and when it goes; and before it is confirmed.
- *   <li>The next subscriber that takes the subscription, on any node, begins after the place
- *       written last. So after a crash those messages come again that the subscriber was done with
- *       since, with their numbers, in order; and none is lost, but for what the topic does not keep
- *       any more, which is told.
- *   <li>The subscriber that took it last holds it. The former one is told by the next one; if it
- *       does not hear that, it finds out when it writes its place next, and when it has nothing to
- *       write within {@value #POLL_INTERVAL} seconds. Until then both get messages.
+ *   <li>The offset is committed before the confirmation, after every {@value #COMMIT_THRESHOLD}
+ *       acknowledged messages, once a second if it has advanced, and on cancellation.
+ *   <li>The next subscriber, on any node, starts after the committed offset. After a crash, later
+ *       messages are redelivered in order. Only messages that are no longer retained are lost, and
+ *       they are reported.
+ *   <li>The last subscriber to acquire the subscription holds it, and notifies the former holder.
+ *       If that notice is lost, the former holder finds out at its next commit, or within {@value
+ *       #POLL_INTERVAL} seconds if idle. Until then, both receive messages.
  * </ol>
  *
- * <p>Invariants: a place that was written is never ahead of what the subscriber is done with. One
- * item is being written at a time, but for the last.
+ * <p>Invariants: the committed offset never exceeds the acknowledged messages. One write is in
+ * flight at a time, except for the final one.
  */
 public final class DurableSubscription {
   private static final int COMMIT_THRESHOLD = 256;
   private static final int POLL_INTERVAL = 30;
   private static final Duration TICK = Duration.ofSeconds(1);
 
-  /** Until something that failed is tried again. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
-  /** Some marks, so that a former holder that writes once more finds the one that took it. */
+  /** Retains several entries, so that a former holder that writes again still sees the takeover. */
   private static final Retention RETENTION = new Retention(8, 1 << 16, Records.MAX_TTL);
 
   private final TopicsContext context;
@@ -52,18 +50,17 @@ public final class DurableSubscription {
   private final String topic;
   private final String name;
   private final Id ledger;
-  private final LongSupplier place;
+  private final LongSupplier offset;
   private final Consumer<Failure> lost;
   private DurableState found = new DurableState(0, 0, Optional.empty(), Optional.empty());
   private @Nullable Timer timer;
 
-  /** The item by which it was taken; 0: it was not. */
+  /** The sequence number of the acquiring entry; 0 before the acquisition. */
   private long term;
 
-  /** The last item that is known of. */
+  /** The sequence number of the last known entry. */
   private long seen;
 
-  /** The place that was written last. */
   private long committed;
 
   private int idleTicks;
@@ -71,24 +68,24 @@ public final class DurableSubscription {
   private boolean isClosed;
 
   /**
-   * One that was not taken.
+   * Creates a subscription that is not acquired yet.
    *
-   * @param place everything up to this number its subscriber is done with
-   * @param lost told why, once, when it is another's
+   * @param offset supplies the sequence number up to which all messages are acknowledged
+   * @param lost called once if the subscription is taken over or deleted
    */
   public DurableSubscription(
       TopicsContext context,
       DurableSubscriptions durables,
       String topic,
       String name,
-      LongSupplier place,
+      LongSupplier offset,
       Consumer<Failure> lost) {
     this.context = context;
     this.durables = durables;
     this.topic = topic;
     this.name = name;
     this.ledger = DurableSubscriptions.ledger(topic, name);
-    this.place = place;
+    this.offset = offset;
     this.lost = lost;
   }
 
@@ -100,29 +97,19 @@ public final class DurableSubscription {
     return term;
   }
 
-  // ---- taking
-
-  /**
-   * Finds the place, for as long as it takes.
-   *
-   * @param then told it, or that there is none yet; never once this is closed
-   */
+  /** Reads the committed offset, retrying until it succeeds or this object is closed. */
   public void find(Consumer<Optional<Long>> then) {
     read(
         state -> {
           found = state;
-          then.accept(state.place());
+          then.accept(state.offset());
         },
         () -> find(then));
   }
 
-  /**
-   * Takes the subscription, for as long as it takes.
-   *
-   * @param taken called when its subscriber holds it; never once this is closed
-   */
+  /** Acquires the subscription, retrying until it succeeds or this object is closed. */
   public void take(Runnable taken) {
-    if (found.place().isPresent()) {
+    if (found.offset().isPresent()) {
       append(taken);
       return;
     }
@@ -145,7 +132,7 @@ public final class DurableSubscription {
     if (isClosed) {
       return;
     }
-    long now = place.getAsLong();
+    long now = offset.getAsLong();
     write(
         new DurableEntry(DurableEntry.ACQUIRE, now, context.self()),
         sequence -> {
@@ -178,18 +165,16 @@ public final class DurableSubscription {
             });
   }
 
-  // ---- keeping
-
-  /** The subscriber is done with something more. */
+  /** Called after each acknowledgement. */
   public void progress() {
-    if (place.getAsLong() - committed >= COMMIT_THRESHOLD) {
+    if (offset.getAsLong() - committed >= COMMIT_THRESHOLD) {
       commit();
     }
   }
 
   private void tick() {
     timer = context.world().after(TICK, this::tick);
-    if (place.getAsLong() != committed) {
+    if (offset.getAsLong() != committed) {
       commit();
     } else if (++idleTicks >= POLL_INTERVAL) {
       checkOwnership();
@@ -202,7 +187,7 @@ public final class DurableSubscription {
     }
     isWriting = true;
     idleTicks = 0;
-    long now = place.getAsLong();
+    long now = offset.getAsLong();
     write(
         new DurableEntry(term, now, context.self()),
         sequence -> {
@@ -217,20 +202,19 @@ public final class DurableSubscription {
         () -> isWriting = false);
   }
 
-  /** Whether it is another's meanwhile. */
   private void checkOwnership() {
     idleTicks = 0;
     read(
         state -> {
           seen = Math.max(seen, state.last());
-          if (state.place().isEmpty() || state.term() > term) {
+          if (state.offset().isEmpty() || state.term() > term) {
             lose();
           }
         },
         () -> {});
   }
 
-  /** Another subscriber has taken it by the item of this number. */
+  /** Handles a takeover by the entry with this sequence number. */
   void takenOver(long by) {
     if (by > term && !isClosed) {
       lose();
@@ -250,14 +234,10 @@ public final class DurableSubscription {
     }
   }
 
-  /**
-   * The subscriber goes; its place is written a last time.
-   *
-   * @param done called when that is over, well or not
-   */
+  /** Commits the final offset, and runs {@code done} whether or not that succeeded. */
   public void close(Runnable done) {
-    boolean isToWrite = !isClosed && term != 0 && place.getAsLong() != committed;
-    DurableEntry last = new DurableEntry(term, place.getAsLong(), context.self());
+    boolean isToWrite = !isClosed && term != 0 && offset.getAsLong() != committed;
+    DurableEntry last = new DurableEntry(term, offset.getAsLong(), context.self());
     stop();
     if (isToWrite) {
       write(last, sequence -> done.run(), done);
@@ -265,8 +245,6 @@ public final class DurableSubscription {
       context.world().after(Duration.ZERO, done);
     }
   }
-
-  // ---- the ledger
 
   private void read(Consumer<DurableState> then, Runnable otherwise) {
     context

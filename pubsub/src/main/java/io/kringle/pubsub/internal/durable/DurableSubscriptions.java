@@ -16,15 +16,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * The durable subscriptions that subscribers on this node hold: of each at most one.
+ * The durable subscriptions held on this node, with at most one holder each.
  *
- * <p>The place of a durable subscription is kept in a ledger of its own. Its id is the hash of
- * topic and name with a byte between them that no UTF-8 has: so it is no topic's, and no other's.
+ * <p>Each subscription has its own ledger. The id is the hash of topic and name, separated by a
+ * byte that never occurs in UTF-8, so it cannot collide with a topic or another subscription.
  */
 public final class DurableSubscriptions {
   private static final int BETWEEN = 0xFF;
 
-  /** When a subscription is forgotten, nothing is to stay of its ledger. */
+  /** Lets the ledger of a deleted subscription expire. */
   private static final Retention NOTHING = new Retention(1, 1, Duration.ofMillis(1));
 
   private final TopicsContext context;
@@ -42,7 +42,7 @@ public final class DurableSubscriptions {
     return Id.hash(bytes.toByteArray());
   }
 
-  /** Its subscriber holds it now, and no other one on this node. */
+  /** Registers the new holder, and evicts any former local holder. */
   void hold(DurableSubscription durable) {
     DurableSubscription former = held.put(durable.ledger(), durable);
     if (former != null) {
@@ -54,7 +54,7 @@ public final class DurableSubscriptions {
     held.remove(durable.ledger(), durable);
   }
 
-  /** Tells a node, maybe this one, that a durable subscription is another's. */
+  /** Notifies a node, possibly this one, of a takeover. */
   void tell(Peer peer, TakenOver news) {
     if (context.isSelf(peer.id())) {
       takenOver(news);
@@ -63,7 +63,6 @@ public final class DurableSubscriptions {
     }
   }
 
-  /** Another node says that a subscriber there holds it. */
   public void takenOver(TakenOver news) {
     DurableSubscription here = held.get(ledger(news.topic(), news.name()));
     if (here != null) {
@@ -71,11 +70,7 @@ public final class DurableSubscriptions {
     }
   }
 
-  /**
-   * Forgets a durable subscription; its holder is told that it has ended.
-   *
-   * @param done whether there was one
-   */
+  /** Deletes a subscription and notifies its holder; {@code done} receives whether it existed. */
   public void forget(String topic, String name, Consumer<Result<Boolean>> done) {
     Id ledger = ledger(topic, name);
     Duration timeout = context.config().timeouts().publish();
@@ -96,7 +91,7 @@ public final class DurableSubscriptions {
 
   private void forget(
       String topic, String name, DurableState state, Consumer<Result<Boolean>> done) {
-    if (state.place().isEmpty()) {
+    if (state.offset().isEmpty()) {
       done.accept(Result.ok(false));
       return;
     }
@@ -114,7 +109,7 @@ public final class DurableSubscriptions {
               if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
                 TakenOver news = new TakenOver(topic, name, ok.value().sequence());
                 state.holder().ifPresent(peer -> tell(peer, news));
-                // If that fails, the mark stays, which is small.
+                // If this fails, only one small entry remains.
                 context.ledgers().retain(ledger, NOTHING, timeout, kept -> {});
               }
               done.accept(appended.map(sequence -> true));

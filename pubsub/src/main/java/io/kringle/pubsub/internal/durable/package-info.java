@@ -1,4 +1,4 @@
-/** Durable subscriptions: each keeps its place in a ledger of its own, and has one holder. */
+/** Durable subscriptions, each with one holder and a committed offset in its own ledger. */
 @NullMarked
 package io.kringle.pubsub.internal.durable;
 

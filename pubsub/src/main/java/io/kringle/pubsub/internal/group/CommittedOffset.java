@@ -11,29 +11,27 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * How far a group is, as it is written into the group's ledger.
+ * The progress of a consumer group, as stored in its ledger.
  *
- * @param low everything up to this number is acknowledged, or set aside
- * @param done what is acknowledged above it; at most {@link #WINDOW}
- * @param aside what failed and is not acknowledged, with how often it failed; some of it may be up
- *     to {@code low}. At most {@link #MAX_ASIDE}
- * @param isQuiet whether no member had anything in hand, and none is handed anything before the
- *     next place is written
+ * @param low all messages up to this sequence number are acknowledged or set aside
+ * @param done the acknowledged messages above {@code low}; at most {@link #WINDOW}
+ * @param aside the failure counts of failed, unacknowledged messages, which may be below {@code
+ *     low}; at most {@link #MAX_ASIDE}
+ * @param isQuiet whether no message is in flight, and none will be before the next commit
  */
 public record CommittedOffset(
     long low, List<Long> done, SortedMap<Long, Integer> aside, boolean isQuiet) {
-  /** Numbers beyond {@link #low} by more than this are not handed out. */
+  /** The maximum distance of a delivered message from {@link #low}. */
   static final int WINDOW = 1_024;
 
-  /** So many messages that failed are set aside, so that the others go on. */
+  /** The maximum number of failed messages that are set aside so that others can proceed. */
   public static final int MAX_ASIDE = 256;
 
-  /** Nothing is set aside: as it always was, for nodes that know no more. */
+  /** The shorter format, used when nothing is set aside. */
   private static final byte FORM = 2;
 
   private static final byte FORM_ASIDE = 3;
 
-  /** Copies the collections. */
   public CommittedOffset {
     done = List.copyOf(done);
     aside = Collections.unmodifiableSortedMap(new TreeMap<>(aside));
@@ -53,7 +51,7 @@ public record CommittedOffset(
     return Bytes.of(buffer.array());
   }
 
-  /** Empty if it is none, or of a form that is not known here. */
+  /** Decodes an offset. Returns empty if the bytes are malformed or in an unknown format. */
   public static Optional<CommittedOffset> of(Bytes bytes) {
     ByteBuffer buffer = ByteBuffer.wrap(bytes.array());
     try {

@@ -16,13 +16,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The messages that no member of a group could handle: each goes, as it was published, to a topic
- * beside ({@link GroupName#deadLetters}), before the group's place passes it over. A dispatcher
- * that dies in between leaves that to the next one, which publishes it under the same key: so it is
- * there once, as long as the key is known, and at least once in any case.
+ * Publishes the messages that no member of a group could handle, unchanged, to {@link
+ * GroupName#deadLetters} before the group's offset passes them. If the dispatcher dies in between,
+ * its successor publishes under the same key. A dead letter thus appears at least once, and exactly
+ * once while the key is remembered.
  */
 final class DeadLetterTopic {
-  /** There is time to look at them. */
   private static final Retention RETENTION = new Retention(10_000, 64L << 20, Duration.ofDays(30));
 
   private final TopicsContext context;
@@ -35,11 +34,7 @@ final class DeadLetterTopic {
     this.name = name;
   }
 
-  /**
-   * Reads what the topic has under a number: a message, or where its pieces are.
-   *
-   * @param done nothing, if it is not kept any more
-   */
+  /** Reads a message or manifest from the source topic; empty if it is no longer retained. */
   void read(long sequence, Consumer<Result<Optional<Bytes>>> done) {
     context
         .ledgers()
@@ -57,11 +52,7 @@ final class DeadLetterTopic {
         .findFirst();
   }
 
-  /**
-   * Publishes a message as a dead letter.
-   *
-   * @param done whether it is one; nothing, if it is not kept any more
-   */
+  /** Publishes a dead letter. The result is empty if the message is no longer retained. */
   void add(NumberedMessage message, Consumer<Result<Optional<PublishResult>>> done) {
     if (Manifest.isManifest(message.payload())) {
       context

@@ -20,21 +20,19 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * A group's place, and its ledger, in which the last few places are kept.
+ * Tracks the offset of a consumer group, and commits it to the group's ledger.
  *
- * <p>A place is only ever written after the last one that its writer knows. Where that is not the
- * last any more, another node has become dispatcher and written: then this writer is dispatcher no
- * more, writes nothing further, and confirms nothing as recorded.
+ * <p>Each commit is conditional on the last entry that the writer knows. If the condition fails,
+ * another node has become the dispatcher, and this writer commits and confirms nothing further.
  *
- * <p>Invariants: {@link #written} is never above {@link #low}; a caller that waits for something to
- * be written is told once that it is, or that it may not be. One place is written at a time, and
- * not more often than every {@link #MIN_WRITE_INTERVAL}; so what is acknowledged meanwhile goes
- * together.
+ * <p>Invariants: {@link #written} never exceeds {@link #low}, and each caller of {@link #write} is
+ * notified once. One commit is in flight at a time, at most every {@link #MIN_WRITE_INTERVAL}, so
+ * acknowledgements are batched.
  */
 final class GroupLedger {
   private static final Duration MIN_WRITE_INTERVAL = Duration.ofMillis(20);
 
-  /** A group that has no members for years is still where it was. */
+  /** A group keeps its offset even after years without members. */
   private static final Retention RETENTION = new Retention(8, 1 << 20, Retention.MAX_AGE);
 
   private static final Result<Long> STALE =
@@ -44,15 +42,15 @@ final class GroupLedger {
   private final Id ledger;
   private final TreeSet<Long> done = new TreeSet<>();
 
-  /** What failed and is not acknowledged, with how often; the place passes it over. */
+  /** The failure counts of failed, unacknowledged messages. The offset skips these messages. */
   private final TreeMap<Long, Integer> aside = new TreeMap<>();
 
   private List<Consumer<Result<Long>>> waiting = new ArrayList<>();
 
-  /** What the topic does not keep any more: first and last number. */
+  /** The first and last sequence numbers of ranges that the topic no longer retains. */
   private final TreeMap<Long, Long> gaps = new TreeMap<>();
 
-  /** The number of the ledger's last item, as far as this node has written it or read it. */
+  /** The sequence number of the last ledger entry that this node has read or written. */
   private long sequence;
 
   private long low;
@@ -67,10 +65,8 @@ final class GroupLedger {
   }
 
   /**
-   * Reads the last place.
-   *
-   * @return a failure if the replica here is damaged, or the place is of a form that is not known
-   *     here; else the place, if there is one
+   * Reads the committed offset, if any. Fails if the local replica is damaged or the format is
+   * unknown.
    */
   Result<Optional<CommittedOffset>> read() {
     Optional<Bytes> last = Optional.empty();
@@ -82,35 +78,35 @@ final class GroupLedger {
       }
       page = context.ledgers().readLocal(ledger, sequence);
     }
-    Optional<CommittedOffset> place = last.flatMap(CommittedOffset::of);
+    Optional<CommittedOffset> offset = last.flatMap(CommittedOffset::of);
     boolean isRead = page.filter(some -> sequence == some.last()).isPresent();
-    if (!isRead || place.isEmpty() && sequence > 0) {
+    if (!isRead || offset.isEmpty() && sequence > 0) {
       return Result.failed(Failure.Kind.UNAVAILABLE, "the place of a group cannot be read");
     }
-    place.ifPresent(this::restore);
-    return Result.ok(place);
+    offset.ifPresent(this::restore);
+    return Result.ok(offset);
   }
 
-  private void restore(CommittedOffset place) {
-    low = place.low();
+  private void restore(CommittedOffset offset) {
+    low = offset.low();
     written = low;
-    done.addAll(place.done());
-    aside.putAll(place.aside());
+    done.addAll(offset.done());
+    aside.putAll(offset.aside());
     advance();
   }
 
-  /** Sets how much is kept, before anything is. */
+  /** Sets the retention of a new ledger. */
   void create(Consumer<Result<Retention>> created) {
     context.ledgers().retain(ledger, RETENTION, context.config().timeouts().publish(), created);
   }
 
-  /** A new group begins after this number. */
+  /** Sets the offset of a new group. */
   void begin(long after) {
     low = after;
     isDirty = true;
   }
 
-  /** The next place that is written says that members may have messages in hand. */
+  /** Forces the next commit, which records that messages may be in flight. */
   void reopen() {
     isDirty = true;
   }
@@ -119,10 +115,7 @@ final class GroupLedger {
     return low;
   }
 
-  /**
-   * Whether a message may be handed to a member: the next dispatcher must find it within the
-   * written place.
-   */
+  /** Returns whether a message may be delivered: the next dispatcher must find it in its window. */
   boolean isInWindow(long sequence) {
     return sequence <= written + CommittedOffset.WINDOW;
   }
@@ -131,9 +124,7 @@ final class GroupLedger {
     return sequence <= low && !aside.containsKey(sequence) || done.contains(sequence);
   }
 
-  /**
-   * The message is acknowledged, or can't be handed to any member; returns whether that is news.
-   */
+  /** Marks a message as acknowledged or undeliverable. Returns whether that changed anything. */
   boolean done(long sequence) {
     if (isDone(sequence) || sequence > low + CommittedOffset.WINDOW) {
       return false;
@@ -148,10 +139,8 @@ final class GroupLedger {
   }
 
   /**
-   * A message has failed so often. The place passes it over and keeps it in mind, so that what
-   * comes after it goes on; if so many are kept in mind already, it is waited for.
-   *
-   * @return whether it is kept in mind
+   * Records a failed message, so that the offset can pass it. Returns false if too many are set
+   * aside already; the offset then waits for the message.
    */
   boolean setAside(long sequence, int failures) {
     if (isDone(sequence)
@@ -164,12 +153,11 @@ final class GroupLedger {
     return true;
   }
 
-  /** What is kept in mind, with how often it failed. */
   SortedMap<Long, Integer> aside() {
     return Collections.unmodifiableSortedMap(aside);
   }
 
-  /** These are not kept any more, and will not come. */
+  /** Skips messages that the topic no longer retains. */
   void skip(long from, long upTo) {
     gaps.put(from, upTo);
     isDirty = true;
@@ -191,7 +179,7 @@ final class GroupLedger {
     }
   }
 
-  /** Sees to it that all of this is written; {@code told} is called in this step or a later one. */
+  /** Commits the current state, and calls back in this step or a later one. */
   void write(boolean isQuiet, Consumer<Result<Long>> told) {
     if (isStale) {
       told.accept(STALE);
@@ -212,22 +200,22 @@ final class GroupLedger {
     isDirty = false;
     List<Consumer<Result<Long>>> told = waiting;
     waiting = new ArrayList<>();
-    CommittedOffset place = new CommittedOffset(low, List.copyOf(done), aside, isQuiet);
+    CommittedOffset offset = new CommittedOffset(low, List.copyOf(done), aside, isQuiet);
     context
         .ledgers()
         .appendAt(
             ledger,
             sequence + 1,
-            place.toBytes(),
+            offset.toBytes(),
             context.config().timeouts().publish(),
-            result -> appended(place, result, told));
+            result -> appended(offset, result, told));
   }
 
   private void appended(
-      CommittedOffset place, Result<Ledgers.Appended> result, List<Consumer<Result<Long>>> told) {
+      CommittedOffset offset, Result<Ledgers.Appended> result, List<Consumer<Result<Long>>> told) {
     if (result.isOk()) {
       sequence++;
-      written = Math.max(written, place.low());
+      written = Math.max(written, offset.low());
     } else {
       isDirty = true;
       isStale = isRefused(result);
@@ -238,15 +226,15 @@ final class GroupLedger {
   }
 
   /**
-   * The append came too late: another node is dispatcher, or was; or an earlier append of this node
-   * did take effect, though its outcome was unknown.
+   * The append lost a race: against another dispatcher, or against an earlier append of this node
+   * whose outcome was unknown.
    */
   private static boolean isRefused(Result<?> result) {
     return result instanceof Result.Failed<?> failed
         && failed.failure().kind() == Failure.Kind.REFUSED;
   }
 
-  /** Whether this node is not the dispatcher any more, or has to find the place anew. */
+  /** Returns whether this node is no longer the dispatcher, or must read the offset again. */
   boolean isStale() {
     return isStale || !context.ledgers().leads(ledger);
   }

@@ -34,17 +34,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One member of a group, at its node.
+ * Runs one member of a consumer group on its node, and reports its results to the dispatcher.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>What it was handed it has in hand until it has acknowledged it or given it back; then that
- *       is told to the dispatcher, whichever node that is by then, until it has recorded it.
- *   <li>It handles nothing that it has in hand, has acknowledged and not been told to be recorded,
- *       or is among the last {@value #RECENT} recorded. But what it has not acknowledged in time it
- *       handles again if it is handed that again: the group may have no other member.
- *   <li>One report is under way at a time; while nothing is new, there is one in each beat.
+ *   <li>A delivered message is in flight until it is acknowledged or rejected. The result is then
+ *       reported to the current dispatcher until that has committed it.
+ *   <li>The member does not handle a message that is in flight, acknowledged, or among the last
+ *       {@value #RECENT} committed. As an exception, a timed-out message is handled again on
+ *       redelivery, because the group may have no other member.
+ *   <li>One report is in flight at a time. An idle member reports once per heartbeat.
  * </ul>
  */
 final class GroupMember implements Membership {
@@ -61,16 +61,15 @@ final class GroupMember implements Membership {
   private final GroupOptions options;
   private final Consumer<GroupMember> gone;
 
-  /** What it has, by the numbers of the messages. */
   private final BoundedMap<Long, Delivery> inFlight = new BoundedMap<>(MAX_IN_HAND);
 
-  /** Which delivery of a message it is, from 1, and when it began. */
+  /** The attempt number, from 1, and the start time of a delivery. */
   private record Delivery(int number, long since) {}
 
   private final Set<Long> done = new LinkedHashSet<>();
   private final Set<Long> returned = new LinkedHashSet<>();
 
-  /** What the report under way gives back, but for what was handed to this member again since. */
+  /** The rejections in the report in flight, except for messages redelivered here since. */
   private final Set<Long> reportedFailures = new LinkedHashSet<>();
 
   private final Set<Long> recent = new LinkedHashSet<>();
@@ -138,11 +137,9 @@ final class GroupMember implements Membership {
     }
   }
 
-  // ---- messages
-
   /**
-   * Takes a message, unless it goes; whether it has it, or had. A node that is handed one is a
-   * member, though the answer that says so may be late or lost.
+   * Accepts a message unless the member is leaving; returns whether it has or had the message. A
+   * delivery also confirms the membership, because the response to a report may be late or lost.
    */
   boolean onDeliver(GroupMessage.Deliver hand) {
     NumberedMessage message = hand.message();
@@ -170,7 +167,7 @@ final class GroupMember implements Membership {
             || context.world().now() - last.since() < options.ackTimeout().toNanos());
   }
 
-  /** It was recorded, but by a former dispatcher: the present one is to know. */
+  /** Reports an acknowledgement again, because only a former dispatcher has seen it. */
   private void again(long sequence) {
     if (recent.remove(sequence)) {
       done.add(sequence);
@@ -190,10 +187,7 @@ final class GroupMember implements Membership {
     }
   }
 
-  /**
-   * A message that the topic does not keep any more is dropped; one that cannot be read now comes
-   * again.
-   */
+  /** Drops a message that is no longer retained, and rejects one that cannot be read now. */
   private void handle(long sequence, Result<Optional<Bytes>> message) {
     Optional<Bytes> whole = message.fold(found -> found, failure -> Optional.empty());
     if (whole.isPresent()) {
@@ -213,7 +207,7 @@ final class GroupMember implements Membership {
       handler.deliver(
           new Event(name.topic(), sequence, payload, delivery.number()),
           isHandled -> {
-            // The failure of an earlier delivery was counted when its time was up.
+            // The failure of an earlier delivery was counted when it timed out.
             if (isHandled || delivery.equals(inFlight.get(sequence))) {
               settle(sequence, isHandled);
             }
@@ -232,9 +226,7 @@ final class GroupMember implements Membership {
     }
   }
 
-  // ---- reports
-
-  /** Several acknowledgements of one step go together. */
+  /** Batches the acknowledgements of one step. */
   private void reportSoon() {
     if (!isNews) {
       isNews = true;
@@ -324,9 +316,7 @@ final class GroupMember implements Membership {
     }
   }
 
-  // ---- the end
-
-  /** What it has in hand is given back, what it has acknowledged is recorded, if there is time. */
+  /** Returns the messages in flight, and reports the acknowledgements if time permits. */
   @Override
   public void leave(Runnable ended) {
     Runnable before = left;

@@ -1,7 +1,6 @@
 package io.kringle.pubsub.internal.group;
 
 import io.kringle.GroupOptions;
-import io.kringle.pubsub.TopicsConfig;
 import io.kringle.pubsub.internal.TopicsContext;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
 import io.kringle.ring.Id;
@@ -18,11 +17,11 @@ import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The members of a group, as its dispatcher knows them, and what each has in hand. */
+/** The dispatcher's view of a group's members and their in-flight messages. */
 final class GroupMembers {
   private final TopicsContext context;
 
-  /** Ordered by when they were last handed something; the latest is last. */
+  /** Ordered from least to most recently served. */
   private final Map<Key, Member> members = new LinkedHashMap<>();
 
   private record Key(Id node, long number) {}
@@ -35,7 +34,6 @@ final class GroupMembers {
     return members.isEmpty();
   }
 
-  /** Whether there is no room for one more: at most {@link TopicsConfig.Limits#subscribers}. */
   boolean isFullFor(MemberReport report) {
     return members.size() >= context.config().limits().subscribers()
         && !members.containsKey(key(report));
@@ -45,7 +43,7 @@ final class GroupMembers {
     return new Key(report.node().id(), report.member());
   }
 
-  /** A member is there, perhaps for the first time. */
+  /** Adds or refreshes the member that sent a report. */
   Member heard(MemberReport report) {
     Key key = key(report);
     Member member = members.computeIfAbsent(key, unused -> new Member(key));
@@ -64,10 +62,7 @@ final class GroupMembers {
     members.remove(member.key, member);
   }
 
-  /**
-   * The member that has room and waits longest for something to do; {@code avoided} only if no
-   * other has room.
-   */
+  /** Returns the least recently served member with capacity; {@code avoided} only as a fallback. */
   Optional<Member> next(@Nullable Member avoided) {
     Member found = null;
     Iterator<Member> each = members.values().iterator();
@@ -84,7 +79,6 @@ final class GroupMembers {
     return Optional.ofNullable(found);
   }
 
-  /** The member that has the message in hand. */
   @Nullable Member holderOf(long sequence) {
     for (Member member : members.values()) {
       if (member.inFlight.containsKey(sequence)) {
@@ -94,7 +88,7 @@ final class GroupMembers {
     return null;
   }
 
-  /** The members that have not been heard of for so long, or were found dead. */
+  /** Returns the members that are dead or have been silent for longer than the lease. */
   List<Member> silent(Duration lease) {
     List<Member> silent = new ArrayList<>();
     for (Member member : members.values()) {
@@ -106,7 +100,7 @@ final class GroupMembers {
     return silent;
   }
 
-  /** Shows what members have had in hand for too long. */
+  /** Calls the action for each message whose acknowledgement has timed out. */
   void overdue(BiConsumer<Member, Long> action) {
     long now = context.world().now();
     for (Member member : List.copyOf(members.values())) {
@@ -118,11 +112,10 @@ final class GroupMembers {
     }
   }
 
-  /** One member. */
   static final class Member {
     private final Key key;
 
-    /** What it has in hand, and since when. */
+    /** The delivery times of the messages in flight. */
     private final TreeMap<Long, Long> inFlight = new TreeMap<>();
 
     private @Nullable Peer node;
@@ -144,12 +137,11 @@ final class GroupMembers {
       return key.number();
     }
 
-    /** After which a message is given up. */
     int attempts() {
       return attempts;
     }
 
-    /** The mean wait after so many failures, in milliseconds. */
+    /** Returns the mean retry delay after this many failures, in milliseconds. */
     long pauseMillis(int failures) {
       int doublings =
           Math.min(failures - 1, Integer.numberOfTrailingZeros(GroupOptions.MAX_BACKOFF));

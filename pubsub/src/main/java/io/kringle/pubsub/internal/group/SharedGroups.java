@@ -25,11 +25,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Shared groups at one node: the members that are here, and the groups that this node dispatches
- * for, because it leads their ledgers. At most {@link TopicsConfig.Limits#topics} of these, and as
- * many members as a topic has subscribers.
+ * Manages the consumer groups on one node: the local members, and the dispatchers of the groups
+ * whose ledgers this node leads. {@link TopicsConfig.Limits} bounds both.
  *
- * <p>Invariant: while there are dispatchers, there is exactly one timer.
+ * <p>Invariant: exactly one timer runs while there are dispatchers.
  */
 public final class SharedGroups {
   private final TopicsContext context;

@@ -1,6 +1,5 @@
 /**
- * Groups, which share a topic as a queue: the dispatcher at the leader of the group's ledger, and
- * the members.
+ * Consumer groups: the dispatcher, which runs on the leader of the group's ledger, and the members.
  */
 @NullMarked
 package io.kringle.pubsub.internal.group;

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The children of one node in one tree, at most {@link TopicsConfig.Tree#fanOut}, with how many
- * subscribers each has below it.
+ * The children of a node in one topic's tree, with their subscriber counts; at most {@link
+ * TopicsConfig.Tree#fanOut}.
  */
 public final class Children {
   private static final int SILENT_REFRESHES = 3;
@@ -44,7 +44,7 @@ public final class Children {
     return children.values().stream().map(child -> child.peer).toList();
   }
 
-  /** How many subscribers there are below, as far as they have told. */
+  /** Returns the reported number of subscribers in all subtrees. */
   int below() {
     int sum = 0;
     for (Child child : children.values()) {
@@ -53,7 +53,7 @@ public final class Children {
     return sum;
   }
 
-  /** Takes a child in, or hears of it again. */
+  /** Adds or refreshes a child. */
   void heard(Peer peer, int below) {
     Child child = children.computeIfAbsent(peer.id(), id -> new Child(peer));
     child.peer = peer;
@@ -66,10 +66,7 @@ public final class Children {
     children.remove(id);
   }
 
-  /**
-   * The connection to a peer broke: it is kept for a few times without a word from it, since it
-   * need not be dead.
-   */
+  /** Counts a broken connection. The child may be alive, so only repeated failures remove it. */
   void unreachable(Id id) {
     Child child = children.get(id);
     if (child != null && ++child.strikes >= STRIKES) {
@@ -77,7 +74,7 @@ public final class Children {
     }
   }
 
-  /** Drops those that are dead or silent for too long. */
+  /** Removes the children that are dead or have timed out. */
   void dropLost() {
     long limit = SILENT_REFRESHES * context.config().tree().refresh().toNanos();
     long now = context.world().now();
@@ -86,7 +83,6 @@ public final class Children {
         .removeIf(child -> now - child.heardAt > limit || context.ring().isFailed(child.peer.id()));
   }
 
-  /** Them all, with what is below them. */
   List<TreeMessage.Branch> branches() {
     return children.values().stream()
         .map(child -> new TreeMessage.Branch(child.peer, child.below))

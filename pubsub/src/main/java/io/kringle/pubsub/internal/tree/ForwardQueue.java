@@ -8,13 +8,12 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages of one topic on their way from a node to its children. Those that one step brings travel
- * together, in order.
+ * Batches the messages of a topic that one step forwards to a node's children, in order.
  *
- * <p>Invariant: empty between two steps.
+ * <p>Invariant: the queue is empty between steps.
  */
 final class ForwardQueue {
-  /** Bytes of payload that travel together, beyond the first message. */
+  /** The maximum payload of a batch with more than one message. */
   private static final int MAX_BYTES = 256 << 10;
 
   private final TopicsContext context;
@@ -28,14 +27,12 @@ final class ForwardQueue {
     this.children = children;
   }
 
-  /** Adds a message, which goes by the next {@link #send}. */
   void add(NumberedMessage message) {
     if (!children.isEmpty()) {
       waiting.add(message);
     }
   }
 
-  /** Sends what waits. */
   void send() {
     int begin = 0;
     long bytes = 0;
@@ -55,7 +52,7 @@ final class ForwardQueue {
     }
   }
 
-  /** At least one message, with numbers that follow each other. */
+  /** Sends a non-empty list of consecutive messages. */
   private void send(List<NumberedMessage> messages) {
     NumberedMessage first = messages.get(0);
     MessageBatch message =

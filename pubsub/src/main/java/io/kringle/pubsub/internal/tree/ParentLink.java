@@ -13,17 +13,17 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The way from one node of a tree up to its parent: joining, being confirmed, refreshing.
+ * Maintains a node's link to its parent in a topic's tree: joins, confirmation and refreshes.
  *
- * <p>A node is connected when a parent that was connected itself said so; this starts at the root.
- * The parent also says by which nodes it is connected, so that no node ever hangs below itself for
- * long (Scribe relies on routes that grow monotonically closer to the root; that does not hold
- * while a ring changes, nor for children handed down by a full parent).
+ * <p>A node is connected once a connected parent confirms it, starting from the root. The parent
+ * also sends its path to the root, so cycles are detected quickly. Scribe relies on routes that
+ * approach the root monotonically, which holds neither while the ring changes nor for children that
+ * a full parent has pushed down.
  */
 final class ParentLink {
   /**
-   * Joins that may end at any node on the way; later ones go to the root itself, in case those on
-   * the way wait for each other.
+   * The number of joins that any node on the route may accept. Later joins go to the root, in case
+   * the nodes on the route are waiting for each other.
    */
   private static final int JOINS_ON_THE_WAY = 3;
 
@@ -38,13 +38,13 @@ final class ParentLink {
   private List<Id> path = List.of();
   private int attempts;
 
-  /** How deep the join that is under way was handed down, as far as an invitation was taken. */
+  /** The depth of the latest invitation accepted for the current join. */
   private int depth;
 
   private long heardAt;
   private long refreshAt;
 
-  /** How many subscribers below the parent was told of last. */
+  /** The subscriber count last reported to the parent. */
   private int told;
 
   ParentLink(TopicsContext context, String topic, Id key, IntSupplier below) {
@@ -54,7 +54,7 @@ final class ParentLink {
     this.below = below;
   }
 
-  /** Looks for a parent, having none from now on. */
+  /** Drops the current parent and searches for a new one. */
   void join(boolean rootOnly) {
     forget();
     attempts = rootOnly ? JOINS_ON_THE_WAY : 0;
@@ -73,10 +73,7 @@ final class ParentLink {
     return new JoinTree(topic, context.self(), told, attempts > JOINS_ON_THE_WAY);
   }
 
-  /**
-   * A child of a full parent invites this node. Of the invitations from one depth it takes the
-   * first.
-   */
+  /** Handles an invitation from a child of a full parent. The first one of each depth wins. */
   void invited(Peer by, int deep) {
     if (retry != null && deep > depth) {
       depth = deep;
@@ -86,14 +83,14 @@ final class ParentLink {
     }
   }
 
-  /** Has no parent and looks for none. */
+  /** Drops the parent and stops joining. */
   void forget() {
     stopJoining();
     parent = null;
     path = List.of();
   }
 
-  /** Tells the parent, if there is one, and forgets it. */
+  /** Notifies the parent, if any, and drops it. */
   void leave() {
     if (parent != null) {
       context.world().send(parent, new Leave(topic));
@@ -101,7 +98,7 @@ final class ParentLink {
     forget();
   }
 
-  /** A connected parent has confirmed this node; whether its path is another one than before. */
+  /** Handles the confirmation by a connected parent. Returns whether the path has changed. */
   boolean connected(Peer by, List<Id> itsPath) {
     if (parent == null) {
       long refresh = context.config().tree().refresh().toNanos();
@@ -123,7 +120,6 @@ final class ParentLink {
     }
   }
 
-  /** The parent lives. */
   void heard(Peer from) {
     if (isParent(from)) {
       heardAt = context.world().now();
@@ -140,7 +136,7 @@ final class ParentLink {
     }
   }
 
-  /** Whether the parent is dead or silent for too long. */
+  /** Returns whether the parent is dead or has timed out. */
   boolean isLost() {
     return parent != null
         && (context.ring().isFailed(parent.id())
@@ -164,7 +160,7 @@ final class ParentLink {
     return parent != null;
   }
 
-  /** The nodes from the root down to the parent; empty if there is no parent. */
+  /** Returns the nodes from the root to the parent; empty without a parent. */
   List<Id> path() {
     return path;
   }

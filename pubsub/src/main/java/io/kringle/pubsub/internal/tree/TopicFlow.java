@@ -15,18 +15,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What flows through one node's place in the tree of a topic: messages come from the parent, or at
- * the root from the topic's ledger, and go on to the children and the subscribers, in order and
- * each once. What is missing is pulled from above; the root has all that is kept.
+ * Moves a topic's messages through one node of its tree: from the parent, or from the ledger at the
+ * root, to the children and local subscribers, in order and once. Missing messages are fetched from
+ * the ancestors; the root has every retained message.
  */
 final class TopicFlow {
-  /** Bytes of messages in one answer to a pull, beyond the first message. */
+  /** The maximum payload of a fetch response with more than one message. */
   private static final int PULL_BYTES = 256 << 10;
 
-  /** How often a pull is passed up before it is dropped; it is tried again. */
+  /** The maximum number of hops of a fetch request; it is then dropped and retried. */
   private static final int MAX_HOPS = 64;
 
-  /** For how many beats after its last message a topic counts as in use. */
+  /** The number of heartbeats after its last message for which a topic counts as busy. */
   private static final int BUSY_BEATS = 5;
 
   private static final Duration PULL_PAUSE = Duration.ofMillis(200);
@@ -41,7 +41,7 @@ final class TopicFlow {
   private long usedAt;
   private long pulledAt;
 
-  /** The last number that the parent is known to have. */
+  /** The last sequence number that the parent is known to have. */
   private long target;
 
   TopicFlow(
@@ -63,24 +63,21 @@ final class TopicFlow {
     this.pulledAt = usedAt - PULL_PAUSE.toNanos();
   }
 
-  /** The topic counts as in use from now on. */
   void used() {
     usedAt = context.world().now();
   }
 
-  /** Whether messages came lately, so that a child that missed one must hear of it. */
+  /**
+   * Returns whether messages arrived recently, so that children need heartbeats to detect a loss.
+   */
   boolean isBusy() {
     return context.world().now() - usedAt <= BUSY_BEATS * context.config().tree().beat().toNanos();
   }
 
-  /**
-   * As the root: comes up to the ledger, of which this node has all that is decided.
-   *
-   * @return whether it could be read to its end
-   */
+  /** Catches up with the local ledger as the root. Returns whether it was read to its end. */
   boolean readLedger() {
     Optional<Ledgers.Page> page = context.ledgers().readLocal(key, log.last());
-    // A ledger that an operator has recovered from few replicas may have lost its end.
+    // A ledger that an operator has recovered may have lost its tail.
     page.filter(some -> !log.hasBegun() || log.last() > some.last())
         .ifPresent(some -> beginAgain(some.last()));
     while (page.filter(some -> log.last() < some.last()).isPresent()) {
@@ -93,8 +90,7 @@ final class TopicFlow {
   }
 
   /**
-   * What no node above remembers may still be in the ledger; subscribers that want it read it
-   * there.
+   * Skips messages that no ancestor has in memory. Subscribers can still read them from the ledger.
    */
   private void skipTo(long sequence) {
     log.skipTo(sequence);
@@ -110,20 +106,20 @@ final class TopicFlow {
     return new NumberedMessage(item.sequence(), item.payload());
   }
 
-  /** As the root: items of the ledger were decided, in this order. */
+  /** Forwards committed ledger items as the root. */
   void appended(List<Ledgers.Item> items) {
     items.forEach(item -> log.offer(numbered(item)));
     down.send();
   }
 
-  /** Messages from above. */
+  /** Forwards messages from the parent. */
   void carried(List<NumberedMessage> messages) {
     messages.forEach(log::offer);
     down.send();
     pullIfBehind();
   }
 
-  /** The parent, a new one or the one before, has everything up to {@code last}. */
+  /** Records that the parent has all messages up to {@code last}. */
   void setTarget(long last, boolean newParent) {
     target = newParent ? last : Math.max(target, last);
     if (!log.hasBegun()) {
@@ -136,10 +132,7 @@ final class TopicFlow {
     return target;
   }
 
-  /**
-   * In order, once for each number: to this node's subscribers, and with all that this step brings
-   * to the children.
-   */
+  /** Delivers an accepted message locally, and queues it for the children. */
   void taken(NumberedMessage message) {
     usedAt = context.world().now();
     down.add(message);
@@ -150,7 +143,7 @@ final class TopicFlow {
     down.checkInvariants();
   }
 
-  /** Asks for what is missing, now and then. */
+  /** Fetches missing messages, at a limited rate. */
   void pullIfBehind() {
     Peer parent = up.parent();
     boolean behind = log.hasGap() || log.hasBegun() && log.last() < target;
@@ -165,7 +158,7 @@ final class TopicFlow {
     context.world().send(parent, new FetchRequest(name, log.last(), context.self(), 0));
   }
 
-  /** Answers if it remembers all that is asked for; else asks further up. */
+  /** Serves a fetch request from memory or, at the root, from the ledger; otherwise forwards it. */
   void pulled(FetchRequest pull, boolean isRoot) {
     RecentMessages history = log.history();
     Peer parent = up.parent();
@@ -190,7 +183,6 @@ final class TopicFlow {
     context.world().send(pull.requester(), new FetchResponse(name, page.first() - 1, found, more));
   }
 
-  /** What was asked for has come. */
   void caughtUp(FetchResponse pulled) {
     if (!log.hasBegun()) {
       return;

@@ -24,11 +24,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * One node's place in the tree of one topic: the root while the node leads the topic's ledger, and
- * below a parent otherwise. {@link TopicFlow} is what passes through it.
+ * This node's membership in the multicast tree of one topic. The node is the root while it leads
+ * the topic's ledger, and otherwise has a parent. {@link TopicFlow} moves the messages.
  */
 public final class TopicNode {
-  /** How often a join is handed down before it is dropped; it is tried again. */
+  /** The maximum number of times that a join is pushed down; it is then dropped and retried. */
   private static final int MAX_DEPTH = 64;
 
   private final TopicsContext context;
@@ -71,7 +71,6 @@ public final class TopicNode {
     return key;
   }
 
-  /** Whether the tree can do without this node: it has neither subscribers nor children. */
   boolean isUnneeded() {
     return subscribers.isEmpty() && children.isEmpty();
   }
@@ -80,7 +79,7 @@ public final class TopicNode {
     return isRoot || up.isConnected();
   }
 
-  /** How many subscribers there are on this node and below it, as far as is known. */
+  /** Returns the known number of subscribers in this node's subtree. */
   int below() {
     return Math.min(TreeMessage.MAX_SUBSCRIBERS, subscribers.size() + children.below());
   }
@@ -89,12 +88,12 @@ public final class TopicNode {
     return flow;
   }
 
-  /** How many nodes there are above it; 0 at the root, and where it is not connected. */
+  /** Returns the number of ancestors; 0 at the root and while disconnected. */
   public int depth() {
     return up.path().size();
   }
 
-  /** The nodes from the root down to this one; empty while it is not connected. */
+  /** Returns the nodes from the root to this node; empty while disconnected. */
   private List<Id> path() {
     if (!isConnected()) {
       return List.of();
@@ -104,11 +103,9 @@ public final class TopicNode {
     return path;
   }
 
-  // ---- the place in the tree
-
   /**
-   * Sees to it that this node is the root exactly while it leads the ledger, and otherwise hangs
-   * below a parent or looks for one.
+   * Makes this node the root if it leads the ledger; otherwise ensures that it has or seeks a
+   * parent.
    */
   public void updateRole() {
     if (context.ledgers().leads(key)) {
@@ -125,7 +122,7 @@ public final class TopicNode {
     }
   }
 
-  /** If the ledger is damaged, another node will lead it; no subscriber is confirmed before. */
+  /** If the ledger is damaged, no subscriber is confirmed until another node leads it. */
   private void beginAsRoot() {
     if (!flow.readLedger()) {
       isRoot = false;
@@ -134,7 +131,7 @@ public final class TopicNode {
     }
   }
 
-  /** As the root: items of the ledger were decided; how many will hear of them. */
+  /** Forwards committed items as the root, and returns the number of subscribers. */
   int appended(List<Ledgers.Item> items) {
     updateRole();
     if (isRoot) {
@@ -165,7 +162,7 @@ public final class TopicNode {
     children.peers().forEach(this::beatTo);
   }
 
-  /** Subscribers that wait to be confirmed get what comes after all that is known of. */
+  /** Confirms waiting subscribers, which start after the latest known message. */
   public void confirm() {
     subscribers.connected(Math.max(log.last(), flow.target()));
   }
@@ -174,14 +171,14 @@ public final class TopicNode {
     context.world().send(child, new ParentHeartbeat(name, Math.max(0, log.last()), path()));
   }
 
-  /** Whether {@code peer} may not become a child, because this node hangs below it. */
+  /** Returns whether the peer is an ancestor, and so must not become a child. */
   boolean hangsBelow(Peer peer) {
     return up.isParent(peer) || up.path().contains(peer.id());
   }
 
   /**
-   * Takes a child in, or hands it down: all children invite it, and it goes to the one of which it
-   * hears first. That is the nearest by way of this node, measured by the way that messages take.
+   * Adds a child. A full node pushes the join down instead: all its children send an invitation,
+   * and the joining node takes the first to arrive, which marks the path of lowest latency.
    */
   void adopt(JoinTree join, int depth) {
     Peer child = join.child();
@@ -198,7 +195,7 @@ public final class TopicNode {
     }
   }
 
-  /** The parent is full. */
+  /** Invites a joining node on behalf of a full parent. */
   public void invite(Invite invite) {
     Peer child = invite.join().child();
     if (!isUnneeded() && !context.isSelf(child.id()) && !hangsBelow(child)) {
@@ -270,7 +267,7 @@ public final class TopicNode {
     leaveIfUnneeded();
   }
 
-  /** A neighbour has died or left. */
+  /** Handles a neighbour that has died or left. */
   void departed(Peer peer) {
     children.remove(peer.id());
     if (up.isParent(peer)) {
@@ -279,7 +276,7 @@ public final class TopicNode {
     leaveIfUnneeded();
   }
 
-  /** Looks at everything that may be overdue. */
+  /** Checks all timeouts. */
   void tick() {
     log.history().age();
     children.dropLost();
@@ -298,12 +295,9 @@ public final class TopicNode {
     flow.pullIfBehind();
   }
 
-  /** The node goes: nothing is to be heard of it any more. */
   void end() {
     up.leave();
   }
-
-  // ---- messages
 
   public void carried(Peer from, List<NumberedMessage> messages) {
     if (isRoot || isUnneeded() || up.isConnected() && !up.isParent(from)) {
@@ -325,11 +319,7 @@ public final class TopicNode {
     }
   }
 
-  /**
-   * The subscribers here and below, for an anycast.
-   *
-   * @param bootId of this node
-   */
+  /** Describes this node's subscribers and children to an anycast. */
   public ProbeResponse probe(long bootId) {
     int active = 0;
     int inFlight = 0;

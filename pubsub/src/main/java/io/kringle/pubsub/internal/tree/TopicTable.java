@@ -14,10 +14,10 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The topics that this node takes part in, as they come and go, and as the ring changes around
- * them. At most {@link TopicsConfig.Limits#topics}; one more is refused.
+ * Holds the topics that this node takes part in, at most {@link TopicsConfig.Limits#topics}, and
+ * notifies them of ring and ledger changes.
  *
- * <p>Invariant: while there are topics, there is exactly one timer.
+ * <p>Invariant: exactly one timer runs while there are topics.
  */
 public final class TopicTable implements RingListener, Ledgers.Desk {
   private final TopicsContext context;
@@ -35,7 +35,7 @@ public final class TopicTable implements RingListener, Ledgers.Desk {
     return topics.get(name);
   }
 
-  /** A copy, so that topics may end meanwhile. */
+  /** Returns a copy, so that topics may be removed during iteration. */
   public List<TopicNode> all() {
     return List.copyOf(topics.values());
   }
@@ -44,7 +44,7 @@ public final class TopicTable implements RingListener, Ledgers.Desk {
     return topics.size();
   }
 
-  /** The topic of this name; none if there is no room for another. */
+  /** Returns null if the topic is new and the table is full. */
   public @Nullable TopicNode findOrCreate(String name) {
     TopicNode known = topics.get(name);
     if (known != null || topics.size() >= context.config().limits().topics()) {

@@ -11,8 +11,8 @@ import io.kringle.routing.Routing;
 import java.util.Optional;
 
 /**
- * Joins that other nodes route towards the root of a topic: the first node of the tree on the way
- * takes the joining node in as a child.
+ * Intercepts joins on their route to a topic's root. The first node on the route adopts the joining
+ * node as a child.
  */
 public final class TreeJoins {
   private final TopicsContext context;
@@ -23,7 +23,6 @@ public final class TreeJoins {
     this.topics = topics;
   }
 
-  /** Handles joins from now on. */
   public void serve(Routing routing) {
     routing.onForward(JoinTree.class, this::joinPasses);
     routing.onDeliver(JoinTree.class, (delivery, join, responder) -> arrived(join));
@@ -34,7 +33,7 @@ public final class TreeJoins {
     return here ? ForwardHook.Decision.STOP : ForwardHook.Decision.CONTINUE;
   }
 
-  /** At the end of the way: if the topic's root is not here, it is asked. */
+  /** Handles a join at the end of its route, and forwards it if the root is elsewhere. */
   private void arrived(JoinTree join) {
     Id key = Id.ofKey(join.topic());
     boolean isElsewhere = !context.ledgers().leads(key);
@@ -46,7 +45,7 @@ public final class TreeJoins {
     }
   }
 
-  /** Takes a child in, if this node may; whether it did. */
+  /** Adopts the child if this node may, and returns whether it did. */
   public boolean admit(JoinTree join, int depth) {
     boolean leads = context.ledgers().leads(Id.ofKey(join.topic()));
     TopicNode known = topics.find(join.topic());

@@ -1,7 +1,4 @@
-/**
- * The multicast tree of a topic, after Scribe: joining it, children and parent, and the messages
- * that flow down from the root.
- */
+/** The Scribe multicast tree of a topic: joins, parent and child links, and message forwarding. */
 @NullMarked
 package io.kringle.pubsub.internal.tree;
 

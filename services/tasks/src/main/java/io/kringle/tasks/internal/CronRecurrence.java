@@ -10,10 +10,9 @@ import java.time.zone.ZoneRules;
 import java.util.Optional;
 
 /**
- * The times of a cron expression in a time zone, with the rules of Vixie's cron(8) for a change of
- * the offset. A fixed time that the change skips is due at the change, and one that it repeats is
- * due the first time only. Other expressions follow the local clock, and so do all across a change
- * of three hours or more.
+ * Computes the occurrences of a cron expression in a time zone. Offset changes follow Vixie's
+ * cron(8): a skipped fixed time is due at the change, and a repeated one only the first time. Other
+ * expressions follow the local clock, as do all across a change of three hours or more.
  */
 record CronRecurrence(CronExpression expression, ZoneId zone) implements Recurrence {
   private static final Duration LARGE_CHANGE = Duration.ofHours(3);

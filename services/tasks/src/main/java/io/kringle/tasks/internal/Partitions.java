@@ -8,9 +8,8 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 
 /**
- * Names the partitions of a queue. Each partition, or partition, is an item collection with a
- * leader of its own. The first one also holds the layout and the schedules. A task id starts with
- * its partition.
+ * Maps queues and task ids to partitions. Each partition is an item collection with its own leader.
+ * The first one also holds the layout and the schedules. A task id starts with its partition.
  */
 public final class Partitions {
   /** The kind of the collections that hold tasks and schedules. The number is persisted. */
@@ -20,7 +19,6 @@ public final class Partitions {
 
   private Partitions() {}
 
-  /** The collection of a partition. */
   public static Id collection(String queue, int partition) {
     return KIND.collection("queue/" + partition + "/" + queue);
   }
@@ -38,24 +36,23 @@ public final class Partitions {
     return Math.floorMod(Id.ofKey(key).hashCode(), partitions);
   }
 
-  /** The id of a task for callers. */
+  /** Returns the id by which callers know a task. */
   public static String externalId(int partition, String position) {
     return partition + "-" + position;
   }
 
-  /** The partition in the id of a task; -1 if it can be none. */
+  /** Returns the partition in a task id, or -1 if the id is malformed. */
   public static int ofTaskId(String id) {
     Matcher matcher = ID.matcher(id);
     int partition = matcher.matches() ? Integer.parseInt(matcher.group(1)) : -1;
     return partition < KringleQueue.MAX_PARTITIONS ? partition : -1;
   }
 
-  /** Whether this can be the id of a task within its partition. */
   public static boolean isLocalId(String id) {
     return ofTaskId("0-" + id) == 0;
   }
 
-  /** The id of a task within its partition. */
+  /** Returns the id of a task within its partition. */
   public static String localId(String id) {
     return id.substring(id.indexOf('-') + 1);
   }

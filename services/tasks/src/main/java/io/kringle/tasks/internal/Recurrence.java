@@ -8,19 +8,15 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 
-/** The times of a schedule, in milliseconds of the clock that they go by. */
+/** Computes the occurrences of a schedule, in milliseconds of the clock that it follows. */
 public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, CronRecurrence {
-  /** The first time after this one, which is one itself if there was one; 0: there is none. */
+  /** Returns the first occurrence after the previous one or the start time; 0 if there is none. */
   long next(long after);
 
-  /** Whether they are times of day, rather than times of the arc's clock. */
+  /** Returns whether the schedule follows the wall clock rather than the arc's clock. */
   boolean isByDate();
 
-  /**
-   * Reads what is written as in {@link io.kringle.Schedule#times}.
-   *
-   * @return {@code INVALID}, and what is invalid with it
-   */
+  /** Parses the format of {@link io.kringle.Schedule#times}, or fails with {@code INVALID}. */
   static Result<Recurrence> parse(String text) {
     String trimmed = text.strip();
     if (trimmed.startsWith(Every.WORD)) {
@@ -78,11 +74,7 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
     return Result.failed(Failure.Kind.INVALID, reason);
   }
 
-  /**
-   * Each time that so much has passed.
-   *
-   * @param period in milliseconds
-   */
+  /** A fixed interval, in milliseconds. */
   record Every(long period) implements Recurrence {
     private static final String WORD = "every ";
     private static final Duration MIN_PERIOD = Duration.ofSeconds(1);
@@ -99,11 +91,7 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
     }
   }
 
-  /**
-   * One time of day.
-   *
-   * @param time in milliseconds since 1970
-   */
+  /** A single occurrence, in epoch milliseconds. */
   record Once(long time) implements Recurrence {
     private static final String WORD = "once ";
     private static final Instant LATEST = Instant.parse("9999-12-31T00:00:00Z");

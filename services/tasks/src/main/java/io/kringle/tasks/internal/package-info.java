@@ -1,4 +1,4 @@
-/** What the parts of this layer share. */
+/** Components shared by the task packages: partition ids, recurrences and cron expressions. */
 @NullMarked
 package io.kringle.tasks.internal;
 

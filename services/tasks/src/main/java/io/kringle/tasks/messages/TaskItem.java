@@ -12,18 +12,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What lies on the item collections of a queue. Items that a leader changes or moves keep their
- * {@link UnknownFields}; the others are written once.
+ * The items stored in a queue's partitions. Items that a leader changes or moves keep their {@link
+ * UnknownFields}; the others are written once.
  */
 public sealed interface TaskItem extends Message {
 
   /**
    * A task without an outcome.
    *
-   * @param id the position at which it was first
-   * @param attempt how many have begun and are over
-   * @param expires when it is too late to begin, by the clock of the arc; 0: never
-   * @param lastFailure the last attempt failed; empty if none has
+   * @param id the task's first position
+   * @param attempt the number of finished attempts
+   * @param expires the deadline for the first attempt, by the arc's clock; 0 for none
+   * @param lastFailure the reason why the last attempt failed; empty if none has
    */
   record OpenTask(
       String id,
@@ -33,17 +33,15 @@ public sealed interface TaskItem extends Message {
       String lastFailure,
       @Added UnknownFields unknown)
       implements TaskItem {
-    /** A task that was just added. */
     public static OpenTask fresh(String position, TaskMessage.NewTask task, long expires) {
       return new OpenTask(position, task, 0, expires, "", UnknownFields.NONE);
     }
 
-    /** After an attempt that came to nothing. */
     public OpenTask failed(int attempts, String reason) {
       return new OpenTask(id, task, attempts, expires, reason, unknown);
     }
 
-    /** As if no attempt had ever begun, from now on. */
+    /** Returns a copy with no attempts and a new deadline. */
     public OpenTask reset(long now) {
       long late = task.expireAfter() == 0 ? 0 : now + task.expireAfter();
       return new OpenTask(id, task, 0, late, lastFailure, unknown);
@@ -51,22 +49,20 @@ public sealed interface TaskItem extends Message {
   }
 
   /**
-   * An attempt that was decided, and has not ended.
+   * A committed attempt that has not ended.
    *
-   * @param position where its task lies
-   * @param node which runs it
-   * @param session of that node
+   * @param node the node that runs it
+   * @param session the worker's session
    * @param startedAt the time at which the {@link StartLog} counts it; -1 if it is not counted
    */
   record Claim(String position, long token, int attempt, Id node, long session, long startedAt)
       implements TaskItem {}
 
   /**
-   * What became of a task.
+   * The outcome of a task.
    *
-   * @param at when, by the clock of the arc
-   * @param token of the attempt that decided it; 0: none did
-   * @param hasOutput whether there is an {@link Output} of it
+   * @param at the completion time, by the arc's clock
+   * @param token the token of the deciding attempt; 0 if there was none
    */
   record TaskOutcome(
       TaskState state,
@@ -79,25 +75,23 @@ public sealed interface TaskItem extends Message {
       boolean hasOutput)
       implements TaskItem {}
 
-  /**
-   * What a task has brought. By itself, as all {@link TaskOutcome} are read when a leader begins.
-   */
+  /** A task's result. It is separate because a new leader loads all {@link TaskOutcome}s. */
   record Output(Bytes result) implements TaskItem {}
 
-  /** A task has no attempts left, since then. It lies by itself, for the same reason. */
+  /**
+   * Records when a task died. The task itself is separate, because a new leader loads all markers.
+   */
   record DeadMarker(long at, long token) implements TaskItem {}
 
   /**
-   * What holds for the whole partition.
+   * The state of a partition as a whole.
    *
-   * @param open how many tasks have no outcome
-   * @param isPaused whether none is to begin
-   * @param limits how many may run and begin in this partition; empty: any number
-   * @param layout of the queue, in the first partition. Any partition rejects tasks that were
+   * @param open the number of tasks without an outcome
+   * @param layout the queue's layout, in the first partition. Any partition rejects tasks that were
    *     routed by an older generation
-   * @param sequence the number for the next position; it orders tasks that are due at the same time
-   * @param time of the partition at its last change, in milliseconds
-   * @param ahead by how many milliseconds that is ahead of the time of the arc
+   * @param sequence the number for the next position; orders tasks with the same due time
+   * @param time the partition's time at its last change, in milliseconds
+   * @param ahead the offset of that time from the arc's clock, in milliseconds
    */
   record Metadata(
       String queue,
@@ -110,38 +104,31 @@ public sealed interface TaskItem extends Message {
       long ahead,
       @Added UnknownFields unknown)
       implements TaskItem {
-    /** Nothing was ever there. */
     public static final Metadata NONE =
         new Metadata("", 0, false, Optional.empty(), Layout.DEFAULT, 0, 0, 0, UnknownFields.NONE);
 
-    /** The same of a queue with this name. */
     public Metadata named(String name) {
       return new Metadata(name, open, isPaused, limits, layout, sequence, time, ahead, unknown);
     }
 
-    /** As of this time. */
     public Metadata at(long now, long aheadOfArc) {
       return new Metadata(
           queue, open, isPaused, limits, layout, sequence, now, aheadOfArc, unknown);
     }
 
-    /** With more tasks. */
     public Metadata plusOpen(long tasks) {
       return new Metadata(
           queue, open + tasks, isPaused, limits, layout, sequence, time, ahead, unknown);
     }
 
-    /** Pausing, or not. */
     public Metadata withPaused(boolean pauses) {
       return new Metadata(queue, open, pauses, limits, layout, sequence, time, ahead, unknown);
     }
 
-    /** With these limits. */
     public Metadata withLimits(Optional<Limits> newLimits) {
       return new Metadata(queue, open, isPaused, newLimits, layout, sequence, time, ahead, unknown);
     }
 
-    /** Returns a copy with this layout. */
     public Metadata withLayout(Layout newLayout) {
       return new Metadata(queue, open, isPaused, limits, newLayout, sequence, time, ahead, unknown);
     }
@@ -152,7 +139,6 @@ public sealed interface TaskItem extends Message {
           "", 0, false, Optional.empty(), newLayout, sequence, time, ahead, unknown);
     }
 
-    /** Returns a copy with this sequence number. */
     public Metadata withSequence(long next) {
       return new Metadata(queue, open, isPaused, limits, layout, next, time, ahead, unknown);
     }
@@ -166,10 +152,9 @@ public sealed interface TaskItem extends Message {
    *     partition accepts a task that workers no longer tick for
    */
   record Layout(long generation, int partitions) implements TaskItem {
-    /** The layout of a queue that came to exist by being used. */
+    /** The layout of a queue that was created on first use. */
     public static final Layout DEFAULT = new Layout(0, 1);
 
-    /** Checks the range. */
     public Layout {
       checkPartitions(partitions);
     }
@@ -186,12 +171,7 @@ public sealed interface TaskItem extends Message {
     }
   }
 
-  /**
-   * The limits of a queue.
-   *
-   * @param maxRunning at a time; {@code Integer.MAX_VALUE}: any number
-   * @param maxStarts within so many milliseconds; {@code Integer.MAX_VALUE}: any number
-   */
+  /** The concurrency and rate limits of a partition; {@code Integer.MAX_VALUE} means unlimited. */
   record Limits(int maxRunning, int maxStarts, long periodMillis, @Added UnknownFields unknown)
       implements TaskItem {}
 
@@ -228,15 +208,12 @@ public sealed interface TaskItem extends Message {
 
   /** The recent starts that count against the rate limit, oldest first. */
   record StartLog(List<Starts> entries, @Added UnknownFields unknown) implements TaskItem {
-    /** No attempt has started. */
     public static final StartLog EMPTY = new StartLog(List.of(), UnknownFields.NONE);
 
-    /** Copies the list. */
     public StartLog {
       entries = List.copyOf(entries);
     }
 
-    /** Returns a copy with these entries. */
     public StartLog with(List<Starts> newEntries) {
       return new StartLog(newEntries, unknown);
     }
@@ -246,13 +223,13 @@ public sealed interface TaskItem extends Message {
   record Starts(long first, long last, int count) {}
 
   /**
-   * A task that is added again and again.
+   * A stored schedule.
    *
-   * @param times when, as a {@code Recurrence} reads it
-   * @param next when it is added next, by the clock that those times go by; 0: never
-   * @param last the time for which it was added last; 0: none yet
-   * @param lastTask the id of that; empty: none yet
-   * @param caughtUp for how many of the missed times in a row tasks were added
+   * @param times the text that {@code Recurrence} parses
+   * @param next the next occurrence, by the schedule's clock; 0 if there is none
+   * @param last the latest occurrence that got a task; 0 if there was none
+   * @param lastTask the id of that task, or empty
+   * @param caughtUp the number of consecutive missed occurrences that got a task
    */
   record ScheduleState(
       String name,
@@ -269,7 +246,7 @@ public sealed interface TaskItem extends Message {
       @Added int caughtUp,
       @Added UnknownFields unknown)
       implements TaskItem {
-    /** After it has added so many tasks, and left some times out. */
+    /** Returns a copy after some occurrences were enqueued or skipped. */
     public ScheduleState advanced(
         long nextTime, long lastTime, String task, int more, long notAdded, int nowCaughtUp) {
       return new ScheduleState(
@@ -288,7 +265,6 @@ public sealed interface TaskItem extends Message {
           unknown);
     }
 
-    /** Pausing, or going on. */
     public ScheduleState withPaused(boolean pauses, long nextTime) {
       return new ScheduleState(
           name, times, missed, overlaps, task, pauses, nextTime, last, lastTask, added, skipped,
@@ -296,38 +272,29 @@ public sealed interface TaskItem extends Message {
     }
   }
 
-  /** Where a task lies that is not at its first position, or which task has a unique key. */
+  /** Refers to the current position of a moved task, or to the task that holds a unique key. */
   record Pointer(String to) implements TaskItem {}
 
-  /**
-   * A lane with tasks.
-   *
-   * @param first the id of the one that has its turn
-   * @param next the number for the next one that followerKey behind
-   */
+  /** A lane, with the id of its head and the number for its next follower. */
   record Lane(String first, long next, @Added UnknownFields unknown) implements TaskItem {
 
-    /** A lane with this task alone. */
     public static Lane of(String task) {
       return new Lane(task, 1, UnknownFields.NONE);
     }
 
-    /** With one more task that followerKey behind. */
     public Lane longer() {
       return new Lane(first, next + 1, unknown);
     }
 
-    /** When another task has its turn. */
     public Lane turnOf(String task) {
       return new Lane(task, next, unknown);
     }
   }
 
-  /** What a node was response last of the tasks that it has added, in case it asks again. */
+  /** The last response of a producer's session, kept for a repeated request. */
   record Session(
       long number, List<TaskMessage.Accepted> accepted, long at, @Added UnknownFields unknown)
       implements TaskItem {
-    /** Copies the list. */
     public Session {
       accepted = List.copyOf(accepted);
     }

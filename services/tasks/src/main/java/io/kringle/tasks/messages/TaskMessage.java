@@ -13,23 +13,22 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What nodes ask the leader of a part of a queue, and what it replies. Each request may come
- * several times, and to several leaders.
+ * The requests to the leader of a queue partition, and its responses. A request may arrive several
+ * times, and at several leaders.
  */
 public sealed interface TaskMessage extends Message {
-  /** So many tasks are in one message at the most. */
+  /** The maximum number of tasks in one message. */
   int MAX_TASKS = 512;
 
   /**
-   * Tasks to be added.
+   * Enqueues tasks.
    *
-   * @param generation of the layout by which the tasks were routed
-   * @param session drawn by the asking node when it started
-   * @param number of this request in the session; the one before it has its reply
+   * @param generation the generation of the layout by which the tasks were routed
+   * @param session a random id of the producer
+   * @param number the number of this request in the session; the previous one has had its response
    */
   record Enqueue(String queue, long generation, long session, long number, List<NewTask> tasks)
       implements TaskMessage {
-    /** Checks the number of tasks, and copies the list. */
     public Enqueue {
       requireAtMost(MAX_TASKS, tasks.size());
       tasks = List.copyOf(tasks);
@@ -44,7 +43,6 @@ public sealed interface TaskMessage extends Message {
    * of the existing queue if there is one.
    */
   record CreateQueue(String queue, int partitions) implements TaskMessage {
-    /** Checks the range. */
     public CreateQueue {
       TaskItem.Layout.checkPartitions(partitions);
     }
@@ -56,30 +54,25 @@ public sealed interface TaskMessage extends Message {
   /** The committed layout of a queue. */
   record CurrentLayout(TaskItem.Layout layout) implements TaskMessage {}
 
-  /** They are there. */
+  /** The response to {@link Enqueue}, once the tasks are committed. */
   record Enqueued(List<Accepted> tasks) implements TaskMessage {
-    /** Copies the list. */
     public Enqueued {
       tasks = List.copyOf(tasks);
     }
   }
 
   /**
-   * Requests tasks for a worker, and renews the claims that the worker holds.
+   * Requests tasks for a worker, and renews the worker's claims.
    *
-   * @param node the id of the asking node
-   * @param session one for each time that the node began to work on the queue; in its upper half is
-   *     what the node drew when it started
+   * @param session identifies the worker; the upper half is the boot id of its node
    * @param slots the maximum number of tasks to dispatch
-   * @param waits whether the leader holds the request until a task can start; with no room, the
-   *     response then only queries the backlog
-   * @param holding the tokens of all tasks of this part that it works on, or has an outcome of that
-   *     is not acknowledged
+   * @param waits whether the leader holds the request until a task can start; without slots, the
+   *     response then only reports the backlog
+   * @param holding the tokens of the attempts that are running or have unacknowledged results
    */
   record PollRequest(
       String queue, Id node, long session, int slots, boolean waits, List<Long> holding)
       implements TaskMessage {
-    /** Checks the range, and copies the list. */
     public PollRequest {
       requireAtMost(MAX_TASKS, slots);
       holding = List.copyOf(holding);
@@ -87,16 +80,15 @@ public sealed interface TaskMessage extends Message {
   }
 
   /**
-   * Tasks to be run.
+   * The response to a {@link PollRequest}.
    *
-   * @param revoked tokens among those that the node held which stand for nothing any more
+   * @param revoked the held tokens that are no longer valid
    * @param hasBacklog whether more tasks may be able to start now
-   * @param partitions of the queue; meaningful from the first partition only
+   * @param partitions the queue's number of partitions; meaningful from the first partition only
    */
   record PollResponse(
       List<Assignment> assignments, List<Long> revoked, boolean hasBacklog, int partitions)
       implements TaskMessage {
-    /** Checks the range, and copies the lists. */
     public PollResponse {
       TaskItem.Layout.checkPartitions(partitions);
       assignments = List.copyOf(assignments);
@@ -104,28 +96,25 @@ public sealed interface TaskMessage extends Message {
     }
   }
 
-  /** What came of attempts. */
+  /** Reports the results of attempts. */
   record ReportResults(String queue, List<AttemptResult> attempts) implements TaskMessage {
-    /** Checks the number, and copies the list. */
     public ReportResults {
       requireAtMost(MAX_TASKS, attempts.size());
       attempts = List.copyOf(attempts);
     }
   }
 
-  /** It is written down; attempts that were superseded by others did not count. */
+  /** Confirms that the results are committed. Results of superseded attempts were ignored. */
   record ResultsAck() implements TaskMessage {}
 
-  /** What is known of a task? */
   record FindTask(String id) implements TaskMessage {}
 
-  /** This is. */
   record FindTaskResponse(Optional<TaskInfo> task) implements TaskMessage {}
 
-  /** A task is to be cancelled, or a dead one to begin anew. */
+  /** Cancels a task, or retries a dead one. Answered by {@link Ack}. */
   record CancelOrRetry(String id, boolean retries) implements TaskMessage {}
 
-  /** Whether there was one such. */
+  /** Confirms a change; {@code isApplied} is false if its target did not exist. */
   record Ack(boolean isApplied) implements TaskMessage {}
 
   /** Removes a dead task. Answered by {@link Ack}. */
@@ -158,17 +147,17 @@ public sealed interface TaskMessage extends Message {
    */
   record DeletePartition(String queue, long generation) implements TaskMessage {}
 
-  /** What waits in this part, and what is run? */
+  /** Requests the {@link TaskCounts} of a partition. */
   record CountTasks() implements TaskMessage {}
 
   /**
-   * This is.
+   * The statistics of a partition.
    *
-   * @param open tasks without an outcome, those that are being run among them
-   * @param nodes that work on it
-   * @param oldest for how many milliseconds the first waiting task has been due
-   * @param isLimited whether tasks wait because of the limits
-   * @param partitions of the queue, from the first partition; 1 from the others
+   * @param open the number of tasks without an outcome, including running tasks
+   * @param nodes the nodes that have workers
+   * @param oldest the milliseconds for which the oldest waiting task has been due
+   * @param isLimited whether the limits keep tasks from starting
+   * @param partitions the queue's number of partitions; 1 from all but the first partition
    */
   record TaskCounts(
       long open,
@@ -181,43 +170,31 @@ public sealed interface TaskMessage extends Message {
       boolean isLimited,
       int partitions)
       implements TaskMessage {
-    /** Copies the list. */
     public TaskCounts {
       nodes = List.copyOf(nodes);
     }
   }
 
-  /**
-   * Which tasks are there?
-   *
-   * @param after the ids behind this one; empty: the first
-   */
+  /** Requests a {@link TaskPage} of the tasks after an id, or from the start if it is empty. */
   record ListTasks(TaskFilter kind, String after, int max) implements TaskMessage {
-    /** Checks the range. */
     public ListTasks {
       requireAtMost(MAX_TASKS, max);
     }
   }
 
-  /** These. */
   record TaskPage(List<TaskInfo> tasks) implements TaskMessage {
-    /** Copies the list. */
     public TaskPage {
       tasks = List.copyOf(tasks);
     }
   }
 
-  /** No task is to begin, or tasks are again. Answered by {@link Ack}. */
+  /** Pauses or resumes a partition. Answered by {@link Ack}. */
   record SetPaused(String queue, boolean isPaused) implements TaskMessage {}
 
-  /**
-   * So many tasks of a queue may run and begin from now on. Answered by {@link Ack}.
-   *
-   * @param limits empty: any number
-   */
+  /** Sets or removes the limits of a partition. Answered by {@link Ack}. */
   record SetLimits(String queue, Optional<TaskItem.Limits> limits) implements TaskMessage {}
 
-  /** Tasks are to be added again and again. Answered by {@link SchedulePage}. */
+  /** Creates or replaces a schedule. Answered by {@link SchedulePage}. */
   record PutSchedule(
       String queue, String name, String times, int missed, boolean overlaps, NewTask task)
       implements TaskMessage {}
@@ -228,28 +205,24 @@ public sealed interface TaskMessage extends Message {
   /** Requests a page of the schedules whose names follow this one; an empty page is the last. */
   record ListSchedules(String after) implements TaskMessage {}
 
-  /** This. */
   record SchedulePage(List<ScheduleInfo> schedules) implements TaskMessage {
-    /** Copies the list. */
     public SchedulePage {
       schedules = List.copyOf(schedules);
     }
   }
 
-  /** A schedule is to end, to pause, or to go on. Answered by {@link Ack}. */
+  /** Removes, pauses or resumes a schedule. Answered by {@link Ack}. */
   record UpdateSchedule(String name, boolean ends, boolean isPaused) implements TaskMessage {}
 
-  /** Not now, and nothing was done. */
+  /** Reports that the request was rejected without any effect. */
   record Rejected(Failure.Kind kind, String reason) implements TaskMessage {}
 
   /**
-   * A task that is to be added.
+   * A task to be enqueued. All times are in milliseconds.
    *
-   * @param delay in milliseconds
-   * @param at time of day before which it does not begin, in milliseconds since 1970; 0: none
-   * @param expireAfter in milliseconds; 0: for ever
-   * @param timeout in milliseconds
-   * @param lane tasks of the same one run one after the other; empty: none
+   * @param at the earliest start, since the epoch; 0 for none
+   * @param expireAfter 0 for no expiry
+   * @param lane empty for no lane
    */
   record NewTask(
       Bytes body,
@@ -263,27 +236,26 @@ public sealed interface TaskMessage extends Message {
       long timeout,
       @Added String lane,
       @Added UnknownFields unknown) {
-    /** The same for a time of day; 0: for none. */
+    /** Returns a copy with this start time and no delay. */
     public NewTask at(long time) {
       return new NewTask(
           body, unique, tenant, priority, attempts, 0, time, expireAfter, timeout, lane, unknown);
     }
   }
 
-  /** A task that is there. */
+  /** An enqueued task; {@code isNew} is false if its unique key was taken. */
   record Accepted(String id, boolean isNew) {}
 
-  /** A task that a node is to run. */
+  /** An attempt assigned to a worker. */
   record Assignment(
       String id, long token, Bytes body, int attempt, int attempts, long at, long timeout) {}
 
   /**
-   * What came of an attempt.
+   * The result of an attempt.
    *
-   * @param reason it has failed, cut off after {@value #MAX_REASON_LENGTH} characters; empty: it
-   *     has not
-   * @param isReturned whether it was never begun
-   * @param micros how long it took
+   * @param reason the failure, truncated to {@value #MAX_REASON_LENGTH} characters; empty if none
+   * @param isReturned whether the attempt never started
+   * @param micros the run time
    */
   record AttemptResult(
       String id,
@@ -294,18 +266,17 @@ public sealed interface TaskMessage extends Message {
       long micros) {
     private static final int MAX_REASON_LENGTH = 1_024;
 
-    /** Cuts the reason off. */
     public AttemptResult {
       reason = reason.map(text -> text.substring(0, Math.min(MAX_REASON_LENGTH, text.length())));
     }
 
-    /** How much it takes in a message, roughly. */
+    /** Returns the approximate encoded size. */
     public int bytes() {
       return 3 * reason.map(String::length).orElse(0) + result.map(Bytes::size).orElse(0);
     }
   }
 
-  /** What is known of a task. */
+  /** The status of a task. */
   record TaskInfo(
       String id,
       TaskState state,
@@ -321,11 +292,11 @@ public sealed interface TaskMessage extends Message {
   }
 
   /**
-   * A schedule.
+   * The status of a schedule.
    *
-   * @param next when it adds a task next, in milliseconds since 1970; 0: never
-   * @param last the time for which it has last; 0: it has not yet
-   * @param reason it adds no task now, in words
+   * @param next the next occurrence in epoch milliseconds; 0 if there is none
+   * @param last the latest occurrence that got a task; 0 if there was none
+   * @param reason the reason why no task is being enqueued now
    */
   record ScheduleInfo(
       String name,

@@ -2,11 +2,10 @@ package io.kringle.tasks.messages;
 
 import io.kringle.ring.Schema;
 
-/** The numbers of this layer: 350 to 389, and 400 to 449. */
+/** Assigns the wire numbers of task messages and items: 350 to 389, and 400 to 449. */
 public final class TaskWireNumbers {
   private TaskWireNumbers() {}
 
-  /** Registers them all. */
   public static void register(Schema schema) {
     schema
         .addCarried(350, TaskMessage.Enqueue.class)

@@ -1,4 +1,4 @@
-/** What the nodes of a queue say to each other, and what its item collections hold. */
+/** The messages and stored items of task queues, and their wire numbers. */
 @NullMarked
 package io.kringle.tasks.messages;
 

@@ -6,13 +6,12 @@ import io.kringle.tasks.messages.TaskItem;
 import java.time.Duration;
 import java.util.Optional;
 
-/** The limits of a queue, as callers and as leaders have them. */
+/** Converts queue limits between their API form and their stored form. */
 final class QueueLimitsConverter {
   private static final int ANY = Integer.MAX_VALUE;
 
   private QueueLimitsConverter() {}
 
-  /** As leaders have them; empty: there are none. */
   static Optional<TaskItem.Limits> toItem(QueueLimits limits) {
     return limits.equals(QueueLimits.NONE)
         ? Optional.empty()
@@ -24,7 +23,6 @@ final class QueueLimitsConverter {
                 UnknownFields.NONE));
   }
 
-  /** As callers have them. */
   static QueueLimits toApi(TaskItem.Limits limits) {
     QueueLimits running =
         limits.maxRunning() == ANY

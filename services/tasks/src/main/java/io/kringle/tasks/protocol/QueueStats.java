@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the partitions of a queue say together. */
+/** Aggregates the statistics of partitions into the status of their queue. */
 final class QueueStats {
   private static final long OVERDUE_MILLIS = Duration.ofSeconds(30).toMillis();
   private static final int MAX_WARNINGS = 20;
@@ -42,7 +42,7 @@ final class QueueStats {
         reason(partitions, waiting, oldest, nodes));
   }
 
-  /** The same of partitions that are led here, of any queues. */
+  /** Aggregates the partitions that this node leads, by queue. */
   static TasksStats stats(Collection<PartitionLeader> partitions, AttemptCounts attempts) {
     Map<String, List<TaskMessage.TaskCounts>> queues = new TreeMap<>();
     Set<String> warnings = new TreeSet<>();
@@ -67,7 +67,7 @@ final class QueueStats {
         warnings.stream().limit(MAX_WARNINGS).toList());
   }
 
-  /** What the first one that has limits says; while they are changed, not all have the same. */
+  /** Returns the first limits found. Partitions can differ while the limits are being changed. */
   private static QueueLimits limits(List<TaskMessage.TaskCounts> partitions) {
     return partitions.stream()
         .flatMap(each -> each.limits().stream())

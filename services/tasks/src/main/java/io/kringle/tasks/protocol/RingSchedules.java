@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** The schedules of the ring's queues. They are kept in the first partition of their queue. */
+/** Implements {@link Schedules} by requests to a queue's first partition, which stores them. */
 final class RingSchedules implements Schedules {
   private final CollectionContext node;
   private final PartitionClient requests;

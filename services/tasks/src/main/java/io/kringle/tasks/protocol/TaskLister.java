@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Lists tasks of one partition after the other, until there are enough. */
+/** Collects one page of tasks from consecutive partitions. */
 final class TaskLister {
   private final PartitionClient requests;
   private final String queue;
@@ -33,7 +33,7 @@ final class TaskLister {
     this.done = done;
   }
 
-  /** Lists what comes behind a task; from the first on if the id is empty. */
+  /** Starts after the given task id, or at the beginning if the id is empty. */
   void start(String after) {
     requests.layout(
         queue,

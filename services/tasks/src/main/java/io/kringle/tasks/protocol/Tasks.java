@@ -40,15 +40,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * The task queues of one node: what it enqueues, what it works on, and the leaders of queues that
- * it leads. The leader of a leader's collection hands its tasks out.
+ * Implements task queues on one node: its producers, its workers, and the partitions that it leads.
  *
- * <p>Used by one thread at a time, within steps of the node.
+ * <p>Not thread-safe; called within steps of the node.
  */
 public final class Tasks implements TaskQueues {
   private static final int MAX_LISTED_QUEUES = 200;
 
-  /** For so long a node that stops tells its queues what came of their tasks. */
+  /** The maximum time that a stopping node spends on reporting its results. */
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(1);
 
   private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
@@ -60,16 +59,15 @@ public final class Tasks implements TaskQueues {
 
   private final AttemptCounts attempts = new AttemptCounts();
 
-  /** The next session of work; what this life of the node is known by is in its upper half. */
+  /** The next worker session. Its upper half is the node's boot id. */
   private long sessions;
 
-  /** What this node works on, until nothing is left of it. */
+  /** The workers of this node, including stopped ones that are still draining. */
   private final List<QueueWorker> work = new ArrayList<>();
 
-  /** The leaders that this node leads, as far as any node has asked about them. */
+  /** The partitions that this node leads, loaded on first use. */
   private final LedCollections<PartitionLeader> leaders;
 
-  /** The task queues of the node that {@code ring} speaks for. */
   public Tasks(World world, Codec codec, RingView ring, ItemCollections collections) {
     this.node = new CollectionContext(world, codec, ring, collections);
     this.requests = new PartitionClient(node);
@@ -88,7 +86,7 @@ public final class Tasks implements TaskQueues {
     leaders.evict(leader);
   }
 
-  /** Answers for the leaders that are led here. */
+  /** Handles the requests to the partitions that this node leads. */
   private final class Leader implements ItemCollections.Handler {
     @Override
     public void onRequest(Id collection, Message request, Consumer<Message> reply) {
@@ -188,10 +186,9 @@ public final class Tasks implements TaskQueues {
   }
 
   /**
-   * Ends all work, as this node is about to leave its ring: what it runs then runs elsewhere, but
-   * for the tasks that have ended here.
+   * Stops all workers before the node stops. Unfinished tasks will run elsewhere.
    *
-   * @param done called once, when the queues know of those, or the time for it is over
+   * @param done called once, when the results are acknowledged or the timeout has expired
    */
   public void stop(Runnable done) {
     work.forEach(QueueWorker::stop);
@@ -272,7 +269,7 @@ public final class Tasks implements TaskQueues {
         done);
   }
 
-  /** Asks the leader of a task; for what can be no task's id, the reply is {@code none}. */
+  /** Sends a request to a task's partition, or returns {@code none} if the id is malformed. */
   private <R extends TaskMessage, T> void ask(
       String queue,
       String id,

@@ -1,4 +1,4 @@
-/** The face of this layer. */
+/** The entry point of the layer: {@link io.kringle.tasks.protocol.Tasks}, which a node creates. */
 @NullMarked
 package io.kringle.tasks.protocol;
 

@@ -9,7 +9,10 @@ import com.fasterxml.jackson.databind.deser.BuilderBasedDeserializer;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import java.io.IOException;
 
-/** Tells {@link UnknownProperties} what a builder has built: Jackson names only the builder. */
+/**
+ * Tells {@link UnknownProperties} which object a builder has built; Jackson reports only the
+ * builder.
+ */
 final class BuilderTracking extends BeanDeserializerModifier {
   private static final long serialVersionUID = 1;
 

@@ -18,8 +18,8 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import java.io.IOException;
 
 /**
- * The mapper for the application's values. It departs from Jackson's defaults where those would
- * read back a value that is not equal to the one written.
+ * The JSON mapper for application values. It overrides those of Jackson's defaults that would break
+ * equality after a round trip.
  */
 public final class DefaultMapper {
   /** The maximum length of a number or a field name, in characters. */

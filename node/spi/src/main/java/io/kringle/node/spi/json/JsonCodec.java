@@ -16,25 +16,22 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Turns values of a type into JSON and back, without losing what the type does not know.
+ * Converts values to and from JSON, and preserves fields that the type does not declare.
  *
- * <p>{@link #merge} changes stored JSON only where the new value differs from the one that was
- * stored:
+ * <p>{@link #merge} changes stored JSON only where the new value differs from the stored one:
  *
  * <ul>
- *   <li>a field that the type does not have stays, at whatever depth of nested objects;
- *   <li>a field with the same value stays as it is stored, so numbers keep their form, lists the
- *       unknown fields of their elements, and an object of a type that could only be read as null
- *       is not lost;
- *   <li>a field with another value is replaced; if both are objects, field by field;
- *   <li>a field that the type does not write any more, such as an entry removed from a map, is
- *       removed;
- *   <li>a list that was changed is replaced as a whole, with the unknown fields of its elements.
+ *   <li>an unknown field is kept, at any depth;
+ *   <li>an unchanged field is kept verbatim, so numbers keep their format, list elements keep their
+ *       unknown fields, and an object that could only be read as null is not lost;
+ *   <li>a changed field is replaced, field by field if both values are objects;
+ *   <li>a field that the type no longer writes, such as a removed map entry, is removed;
+ *   <li>a changed list is replaced as a whole, including the unknown fields of its elements.
  * </ul>
  *
- * <p>Immutable, if the mapper is not configured any more.
+ * <p>Immutable, provided that the mapper is not reconfigured.
  *
- * @param <T> a record, or a class that Jackson can read and write
+ * @param <T> a record, or a class that Jackson can serialize and deserialize
  */
 public final class JsonCodec<T> {
   private static final byte[] NULL = "null".getBytes(StandardCharsets.US_ASCII);
@@ -46,16 +43,13 @@ public final class JsonCodec<T> {
   private final ObjectMapper mapper;
 
   /**
-   * With a mapper that supports {@code java.time} and {@code Optional}, and keeps numbers exact.
+   * Creates a codec that supports {@code java.time} and {@code Optional}, and keeps numbers exact.
    */
   public JsonCodec(Class<T> type) {
     this(type, DefaultMapper.INSTANCE);
   }
 
-  /**
-   * With a mapper that the application has configured. Unknown fields are accepted even if it would
-   * not.
-   */
+  /** Creates a codec with a custom mapper. Unknown fields are always accepted. */
   public JsonCodec(Class<T> type, ObjectMapper mapper) {
     this.type = type;
     this.mapper = mapper;
@@ -69,10 +63,9 @@ public final class JsonCodec<T> {
   }
 
   /**
-   * Reads a value.
+   * Deserializes a value.
    *
-   * @throws MalformedEntityException if {@code json} is no JSON, is {@code null}, or does not fit
-   *     the type
+   * @throws MalformedEntityException if the JSON is malformed, is null or does not match the type
    */
   public T read(Bytes json) {
     try {
@@ -86,9 +79,7 @@ public final class JsonCodec<T> {
     }
   }
 
-  /**
-   * Reads a value; empty if the JSON has a field that the type does not, or does not fit at all.
-   */
+  /** Deserializes a value; returns empty if the JSON has unknown fields or does not match. */
   Optional<T> readExactly(Bytes json) {
     try {
       return Optional.ofNullable(exactValues.readValue(json.array()));
@@ -97,10 +88,7 @@ public final class JsonCodec<T> {
     }
   }
 
-  /**
-   * Writes a value of the type, and besides the fields of {@code original} that the type does not
-   * have.
-   */
+  /** Serializes a value together with the unknown fields of {@code original}. */
   public Bytes writeWithUnknown(Bytes original, Object value) {
     UnknownProperties unknown = new UnknownProperties();
     try {
@@ -118,20 +106,20 @@ public final class JsonCodec<T> {
   }
 
   /**
-   * Writes a value.
+   * Serializes a value.
    *
-   * @throws NullPointerException if it is null
-   * @throws IllegalArgumentException if Jackson cannot write it, or writes it as {@code null}
+   * @throws NullPointerException if the value is null
+   * @throws IllegalArgumentException if Jackson cannot serialize it, or produces {@code null}
    */
   public Bytes write(T value) {
     return bytes(value);
   }
 
   /**
-   * Writes a value over the JSON that the previous one was read from.
+   * Merges a value into the JSON from which the previous value was read.
    *
-   * @throws MalformedEntityException as {@link #read} does
-   * @throws IllegalArgumentException if Jackson cannot write the value
+   * @throws MalformedEntityException as for {@link #read}
+   * @throws IllegalArgumentException if Jackson cannot serialize the value
    */
   public Bytes merge(Bytes original, T value) {
     JsonNode before = parse(bytes(read(original)));
@@ -153,7 +141,7 @@ public final class JsonCodec<T> {
         json + " are no JSON that reads as " + type.getSimpleName() + ": " + firstLine(e), e);
   }
 
-  /** Refuses JSON that {@link #read} would refuse for any type. */
+  /** Rejects JSON that {@link #read} would reject for any type. */
   private Bytes bytes(Object value) {
     Objects.requireNonNull(value, "the value is null");
     try {
@@ -178,7 +166,7 @@ public final class JsonCodec<T> {
     }
   }
 
-  /** Without Jackson's second line, which tells about the source. */
+  /** Drops Jackson's second line, which describes the source. */
   private static String firstLine(IOException e) {
     return String.valueOf(e.getMessage()).lines().findFirst().orElse("");
   }

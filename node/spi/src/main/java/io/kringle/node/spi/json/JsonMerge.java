@@ -7,20 +7,19 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * A three-way merge of JSON: what is stored, what a type makes of that, and what it makes of the
- * new value. Where the latter two are alike nothing was changed, and what is stored stays as it is,
- * with everything in it that the type does not know. Where they differ the new value is taken:
- * object by object, field by field; anything else whole.
+ * Merges three JSON trees: the stored one, the type's view of it, and the new value. Where the last
+ * two are equal, the stored JSON is kept with its unknown fields. Otherwise the new value wins:
+ * field by field for objects, and as a whole for anything else.
  */
 final class JsonMerge {
   private JsonMerge() {}
 
   /**
-   * The merged tree; missing if the field is to be removed.
+   * Returns the merged tree, or a missing node if the field should be removed.
    *
-   * @param stored the original, which may be changed by this
-   * @param before how the type writes what it read from the original
-   * @param after how the type writes the new value
+   * @param stored the original, which may be modified
+   * @param before the original after a round trip through the type
+   * @param after the serialized new value
    */
   static JsonNode merge(JsonNode stored, JsonNode before, JsonNode after) {
     if (after.equals(before)) {
@@ -43,7 +42,7 @@ final class JsonMerge {
     return original;
   }
 
-  /** Every field that the type knows of; those that it does not are not touched. */
+  /** Returns the fields that the type knows. Other fields are left untouched. */
   private static Set<String> names(JsonNode before, JsonNode after) {
     Set<String> names = new LinkedHashSet<>();
     before.fieldNames().forEachRemaining(names::add);

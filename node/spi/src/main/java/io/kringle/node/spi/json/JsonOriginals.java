@@ -5,9 +5,8 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.kringle.ring.Bytes;
 
 /**
- * Remembers the JSON of values that were read with fields which their types do not have, so that a
- * value that is passed on loses nothing. Values are known by identity, and forgotten when the
- * application lets go of them. Thread-safe.
+ * Remembers the original JSON of values that were read with unknown fields, so that forwarding a
+ * value loses nothing. Values are held weakly and by identity. Thread-safe.
  */
 public final class JsonOriginals {
   private final Cache<Object, Original> originals =
@@ -15,10 +14,9 @@ public final class JsonOriginals {
 
   private record Original(JsonCodec<?> codec, Bytes json) {}
 
-  /** Knows no value yet. */
   public JsonOriginals() {}
 
-  /** As {@link JsonCodec#read}. */
+  /** Like {@link JsonCodec#read}, but remembers unknown fields. */
   public <T> T read(JsonCodec<T> codec, Bytes json) {
     return codec
         .readExactly(json)
@@ -31,10 +29,10 @@ public final class JsonOriginals {
   }
 
   /**
-   * As {@link JsonCodec#write}, with the unknown fields that the value was read with; or else with
-   * those of {@code source}, if that is of the same class.
+   * Like {@link JsonCodec#write}, but adds the unknown fields of the value, or else those of {@code
+   * source} if it has the same class.
    *
-   * @param source what the value was made from; the value itself if nothing is known of that
+   * @param source the object from which the value was derived, or the value itself
    */
   public <T> Bytes write(JsonCodec<T> codec, T value, Object source) {
     Original original = originals.getIfPresent(value);

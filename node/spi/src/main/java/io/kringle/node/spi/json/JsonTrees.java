@@ -11,8 +11,8 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import java.io.IOException;
 
 /**
- * Reads JSON into trees in which a number is its text. Jackson's numeric nodes would not do for a
- * merge: they take {@code 1.0} and {@code 1.00} for equal, and drop the sign of {@code -0.0}.
+ * Parses JSON into trees that keep numbers as text. Jackson's numeric nodes are unsuitable for a
+ * merge: they treat {@code 1.0} and {@code 1.00} as equal, and drop the sign of {@code -0.0}.
  */
 final class JsonTrees {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;

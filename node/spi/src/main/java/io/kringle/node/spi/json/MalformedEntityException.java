@@ -1,6 +1,6 @@
 package io.kringle.node.spi.json;
 
-/** What is stored is no JSON, or does not fit the type that it is read as. */
+/** Signals that a stored value is not JSON or does not match the requested type. */
 public final class MalformedEntityException extends RuntimeException {
 
   MalformedEntityException(String message, Throwable cause) {

@@ -20,13 +20,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Hears from Jackson which properties of one document its type does not have, and copies these into
- * another. Nothing else is copied: what the type hides, cleans or fills in is as the type writes
- * it. A property belongs to the object that it was read for and not to a place in the document,
- * since a set writes its elements in another order than it read them.
+ * Collects the properties of a JSON document that its type does not declare, and copies them into
+ * another document. Known properties stay as the type writes them. A property is tied to the object
+ * that it was read for, not to a position, because a set may reorder its elements.
  */
 final class UnknownProperties extends DeserializationProblemHandler {
-  /** By identity, as weak keys are. Only looked into, so its order shows nowhere. */
+  /** Weak keys compare by identity. The map is never iterated, so its order has no effect. */
   private final Map<Object, Map<String, JsonNode>> byOwner =
       Caffeine.newBuilder()
           .weakKeys()
@@ -34,7 +33,7 @@ final class UnknownProperties extends DeserializationProblemHandler {
           .<Object, Map<String, JsonNode>>build()
           .asMap();
 
-  /** The same reader, which tells this of each unknown property. */
+  /** Returns a reader that reports unknown properties to this object. */
   ObjectReader listenTo(ObjectReader reader) {
     return reader.withHandler(this).withAttribute(UnknownProperties.class, this);
   }
@@ -52,12 +51,12 @@ final class UnknownProperties extends DeserializationProblemHandler {
     return true;
   }
 
-  /** What was read for a builder belongs to what that has built. */
+  /** Transfers the unknown properties of a builder to the object that it built. */
   void built(Object builder, Object value) {
     Optional.ofNullable(byOwner.remove(builder)).ifPresent(unknown -> byOwner.put(value, unknown));
   }
 
-  /** The same generator, which begins each object that was read with its unknown properties. */
+  /** Returns a generator that starts each object with its unknown properties. */
   JsonGenerator addingTo(JsonGenerator plain) {
     return new JsonGeneratorDelegate(plain, false) {
       @Override
@@ -72,10 +71,10 @@ final class UnknownProperties extends DeserializationProblemHandler {
   }
 
   /**
-   * Adds them to {@code after}; in an array, to the elements that have not changed.
+   * Adds the unknown properties to {@code after}; in an array, only to unchanged elements.
    *
-   * @param whole what was read, as it is written with its unknown properties
-   * @param known the same without them
+   * @param whole the original value, serialized with its unknown properties
+   * @param known the original value, serialized without them
    */
   static void copy(JsonNode whole, JsonNode known, JsonNode after) {
     if (known.isObject() && after instanceof ObjectNode into) {

@@ -40,7 +40,6 @@ public final class BulkCall {
   /** Whether a request that starts a job has been sent. */
   private boolean mayHaveEffect;
 
-  /** A call that has not started. */
   public BulkCall(
       CollectionContext node,
       PartitionClient requests,
@@ -55,7 +54,6 @@ public final class BulkCall {
     this.id = node.world().random().nextLong();
   }
 
-  /** Starts the call. */
   public void start() {
     requests.layout(
         queue,

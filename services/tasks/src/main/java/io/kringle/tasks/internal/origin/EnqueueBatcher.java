@@ -16,9 +16,8 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Tasks of this node for one partition. One request is under way at a time, and the tasks that come
- * meanwhile are the next one: so the partition knows each request by its number, and a busy node
- * pays once for many tasks.
+ * Batches this node's new tasks for one partition. One request is in flight at a time, and tasks
+ * that arrive meanwhile form the next. The leader can thus deduplicate requests by their number.
  */
 final class EnqueueBatcher {
   /** The maximum size of the tasks in one request, unless a single task is larger. */
@@ -37,7 +36,6 @@ final class EnqueueBatcher {
   private boolean isInFlight;
   private boolean isDue;
 
-  /** A new session of questions. */
   EnqueueBatcher(CollectionContext node, QueueProducer producer, String queue, int partition) {
     this.node = node;
     this.producer = producer;

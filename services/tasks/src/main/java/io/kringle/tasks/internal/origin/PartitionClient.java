@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Asks the leaders of a queue, of one partition or of all. */
+/** Sends requests to the leaders of one or all partitions of a queue. */
 public final class PartitionClient {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -22,11 +22,7 @@ public final class PartitionClient {
     this.node = node;
   }
 
-  /**
-   * Asks the leader of one partition.
-   *
-   * @param type of the reply
-   */
+  /** Sends a request to one partition, and expects a response of the given type. */
   public <R extends TaskMessage> void request(
       String queue, int partition, TaskMessage request, Class<R> type, Consumer<Result<R>> done) {
     node.collections()
@@ -57,8 +53,8 @@ public final class PartitionClient {
   }
 
   /**
-   * Asks the leaders of all partitions; fails if one of them does not reply. The layout is read
-   * after the first partition has onResponse, so a request that creates the queue has fixed it.
+   * Sends a request to all partitions, and fails if any does not respond. The layout is read after
+   * the first partition has responded, so a request that creates the queue has fixed it.
    */
   public <R extends TaskMessage> void requestAll(
       String queue, TaskMessage request, Class<R> type, Consumer<Result<List<R>>> done) {

@@ -19,14 +19,14 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/** Adds the tasks of this node to queues; at most {@value #MAX_IN_FLIGHT} at a time. */
+/** Enqueues this node's tasks, with at most {@value #MAX_IN_FLIGHT} in flight. */
 public final class Producer {
   private static final int MAX_IN_FLIGHT = 65_536;
 
   /** Above this number of producers, the idle ones are dropped. */
   private static final int MAX_IDLE_PRODUCERS = 1_024;
 
-  /** Shards count whole milliseconds, and no task may be early by a part of one. */
+  /** Partitions count whole milliseconds, and no task may start a fraction of one early. */
   private static final Duration ROUNDING_UP = Duration.ofMillis(1).minusNanos(1);
 
   private final CollectionContext node;
@@ -34,7 +34,6 @@ public final class Producer {
   private final Map<String, QueueProducer> producers = new HashMap<>();
   private int inFlight;
 
-  /** No tasks yet. */
   public Producer(CollectionContext node, PartitionClient requests) {
     this.node = node;
     this.requests = requests;
@@ -126,7 +125,7 @@ public final class Producer {
         .add(new QueueProducer.Pending(task, submission, ended));
   }
 
-  /** A task as it is response to its partition. */
+  /** Converts a task to its wire form. */
   public static TaskMessage.NewTask task(Bytes body, TaskOptions options) {
     return new TaskMessage.NewTask(
         body,

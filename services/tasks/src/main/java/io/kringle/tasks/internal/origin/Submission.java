@@ -4,8 +4,8 @@ import io.kringle.ring.Failure;
 import java.util.Optional;
 
 /**
- * The tasks of one call. After one of them has failed, no later one is sent to its partition: it
- * would overtake the retry of the failed one.
+ * Groups the tasks of one enqueue call. After one has failed, no later task is sent to its
+ * partition, because it would overtake the retry of the failed task.
  */
 final class Submission {
   private Optional<Failure> abort = Optional.empty();

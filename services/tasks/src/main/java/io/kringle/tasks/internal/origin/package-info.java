@@ -1,4 +1,4 @@
-/** Nodes that enqueue tasks, or ask about them. */
+/** The client side of task queues: enqueuing tasks and sending requests to partition leaders. */
 @NullMarked
 package io.kringle.tasks.internal.origin;
 

@@ -33,11 +33,7 @@ final class BulkJobs {
 
   /** The work of one job in one term. */
   interface Batches {
-    /**
-     * Proposes the next change, which includes the progress of the job.
-     *
-     * @return why there is no progress now; the call is repeated later
-     */
+    /** Proposes the next change with the job's progress. After a failure, the call is retried. */
     Optional<Failure> next(TaskItem.Job job);
 
     /** Returns whether work that this job waits for has responded since the last call. */

@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Removes everything from a number. The first number also has the others deleted, and finishes
+ * Removes everything from a partition. The first partition also deletes the others and finishes
  * last, so the queue cannot be created again while any of them has old tasks.
  *
  * <p>The metadata and the job remain as a tombstone. They keep the generation that fences producers

@@ -17,20 +17,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Takes new tasks in, each once: a node asks one pending after the other, and what it was accepted
- * last is remembered. So the same pending is recognised, also by the next leader.
+ * Adds new tasks to a partition exactly once. A producer sends one request at a time, and the last
+ * response of its session is stored, so any later leader also recognizes a duplicate.
  */
 final class EnqueueHandler {
-  /** After so long no copy of a pending is on its way any more. */
+  /** The time after which no copy of a request can still be in transit. */
   private static final long SESSION_MILLIS = Duration.ofMinutes(10).toMillis();
 
   private final PartitionState partition;
   private final TaskCompleter completer;
 
-  /** The items of sessions, and when each was used last; the one that was not for longest first. */
+  /** The time of last use by session key, least recently used first. */
   private final Map<String, Long> sessions = new LinkedHashMap<>(16, 0.75f, true);
 
-  /** Questions under way, by the sessions that ask them. */
+  /** The uncommitted requests, by session. */
   private final Map<Long, PendingRequest> inFlight = new HashMap<>();
 
   private record PendingRequest(long number, List<Consumer<Message>> replies) {}
@@ -47,7 +47,6 @@ final class EnqueueHandler {
         .forEach(found -> sessions.put(found.key(), found.item().at()));
   }
 
-  /** Adds tasks. */
   void add(TaskMessage.Enqueue request, Consumer<Message> reply) {
     PendingRequest current = inFlight.get(request.session());
     if (current != null && current.number() == request.number()) {
@@ -57,7 +56,7 @@ final class EnqueueHandler {
     String key = PartitionKeys.SESSION + Long.toHexString(request.session());
     Optional<TaskItem.Session> known = partition.items.find(TaskItem.Session.class, key);
     if (known.filter(last -> last.number() >= request.number()).isPresent()) {
-      // To a pending before that one a caller has its reply: this copy comes late.
+      // An older request has had its response, so this is a delayed copy.
       reply.accept(
           known
               .filter(last -> last.number() == request.number())
@@ -105,7 +104,7 @@ final class EnqueueHandler {
     }
   }
 
-  /** A task that did not begin in time keeps its unique key from no other, also without workers. */
+  /** Releases the unique key of an expired task, even if the queue has no workers. */
   private void expireRival(TaskMessage.NewTask task) {
     PartitionKeys.unique(task)
         .flatMap(key -> partition.items.find(TaskItem.Pointer.class, key))
@@ -121,9 +120,9 @@ final class EnqueueHandler {
   }
 
   /**
-   * Puts a task on the collection, unless there is one with its unique key.
+   * Adds a task to the batch unless its unique key is taken.
    *
-   * @param waiting takes it if it may wait in the lines
+   * @param waiting receives the task unless it has to wait behind another in its lane
    */
   private TaskMessage.Accepted accept(
       TaskMessage.NewTask task,

@@ -11,13 +11,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The waiting tasks of a partition, and which of them is next. While tasks of all priorities are
- * due, of fifteen that are handed out eight have priority 0, four 1, two 2 and one 3. Those of one
- * priority go by tenants, which take turns; those of one tenant by when they are due.
+ * Chooses the next task of a partition by weighted round-robin. Priorities 0 to 3 are served in the
+ * ratio 8:4:2:1, tenants of one priority take turns, and a tenant's tasks go by due time.
  *
- * <p>So with {@code c} tenants in a priority, a task that is due and the first of its tenant is
- * next after 15 · c others at the most. The tasks of a tenant that are due at times of day have
- * their own turn, and count as another tenant.
+ * <p>With {@code c} tenants in a priority, a tenant's first due task thus waits for at most 15 · c
+ * others. A tenant's tasks with wall-clock times count as a separate tenant.
  */
 final class FairQueue {
   private static final int[] SHARES = {8, 4, 2, 1};
@@ -25,13 +23,12 @@ final class FairQueue {
   private final TenantQueue.Source source;
   private final Map<String, TenantQueue> byName = new HashMap<>();
 
-  /** The queues that may have tasks, by their priorities; the one whose turn it is comes first. */
+  /** The tenant queues that may have tasks, by priority, in round-robin order. */
   private final List<Deque<TenantQueue>> turns = new ArrayList<>();
 
-  /** How many of each priority may go before the others get their shares. */
+  /** The remaining share of each priority in the current round. */
   private final int[] left = SHARES.clone();
 
-  /** No queues yet, with their tasks there. */
   FairQueue(TenantQueue.Source source) {
     this.source = source;
     for (int priority = 0; priority < SHARES.length; priority++) {
@@ -39,12 +36,12 @@ final class FairQueue {
     }
   }
 
-  /** There are tasks on the collection from this position on. */
+  /** Records that the collection has tasks from this position on. */
   void discovered(String position) {
     enter(position, Optional.of(position));
   }
 
-  /** A task waits that is on the collection, or on its way there. */
+  /** Adds a waiting task that is stored or proposed. */
   void add(String position, TaskItem.OpenTask task) {
     enter(position, Optional.empty()).add(position, task);
   }
@@ -59,7 +56,6 @@ final class FairQueue {
     left[priority] = Math.min(SHARES[priority], left[priority] + 1);
   }
 
-  /** Forgets all queues. */
   void clear() {
     byName.clear();
     turns.forEach(Deque::clear);
@@ -79,13 +75,12 @@ final class FairQueue {
         });
   }
 
-  /** A task waits no more. */
   void remove(String position) {
     Optional.ofNullable(byName.get(PartitionKeys.tenantQueue(position)))
         .ifPresent(queue -> queue.remove(position));
   }
 
-  /** Takes out the task that is next, if one is due. */
+  /** Removes and returns the next due task, if any. */
   Optional<CollectionView.Found<TaskItem.OpenTask>> next() {
     Optional<CollectionView.Found<TaskItem.OpenTask>> next = withinShares();
     if (next.isEmpty()) {
@@ -112,7 +107,7 @@ final class FairQueue {
     for (int turn = queues.size(); turn > 0; turn--) {
       TenantQueue queue = queues.removeFirst();
       boolean mayBeDue = queue.from().filter(this::isDue).isPresent();
-      // Only what may be due is read: a new leader has thousands of queues, and no time for all.
+      // Reads only queues that may be due: a new leader may have thousands of them.
       Optional<String> first = mayBeDue ? queue.first() : queue.from();
       if (first.isEmpty()) {
         byName.remove(queue.name);
@@ -130,12 +125,11 @@ final class FairQueue {
     return source.untilDue(position) <= 0;
   }
 
-  /** How many there are. */
+  /** Returns the number of tenant queues. */
   int size() {
     return byName.size();
   }
 
-  /** Returns whether a task is due. */
   boolean hasDue() {
     return byName.values().stream()
         .anyMatch(
@@ -144,7 +138,7 @@ final class FairQueue {
                     && queue.first().filter(this::isDue).isPresent());
   }
 
-  /** In how many milliseconds the next task is due at the earliest. */
+  /** Returns a lower bound on the milliseconds until the next task is due. */
   Optional<Long> untilDue() {
     return byName.values().stream()
         .flatMap(queue -> queue.from().stream())

@@ -8,14 +8,14 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Has the tasks of a lane run one after the other. Only the first of a lane waits in the lines, or
- * is run; the others stand behind it on the collection, in the order in which they came, where no
- * worker can be given them. The change that ends the first puts the next one in its position.
+ * Runs the tasks of each lane one at a time. Only a lane's head is queued or running; its followers
+ * are stored in arrival order, where no worker can get them. The change that ends the head promotes
+ * the next task.
  *
- * <p>A change ends at most one task of a lane, as only its first can end, or be cancelled alone.
+ * <p>A change ends at most one task of a lane: the head, or a follower that is cancelled alone.
  */
 final class Lanes {
-  /** So much of its hash tells a lane from others; two that had the same would be one lane. */
+  /** The number of hash digits that identify a lane. Colliding lanes would act as one. */
   private static final int NAME = 16;
 
   private final CollectionView items;
@@ -28,7 +28,7 @@ final class Lanes {
     return Id.ofKey(task.task().lane()).toString().substring(0, NAME);
   }
 
-  /** Whether a task that comes now may wait in the lines; if not, it followerKey behind another. */
+  /** Adds a task to its lane, if any. Returns false if it becomes a follower. */
   boolean enter(CollectionView.WriteBatch draft, TaskItem.OpenTask task) {
     if (task.task().lane().isEmpty()) {
       return true;
@@ -46,7 +46,7 @@ final class Lanes {
     return known.isEmpty();
   }
 
-  /** The first task of its lane has its outcome. Returns the one that has its turn now, if any. */
+  /** Removes the head of a lane, and returns the promoted task, if any. */
   Optional<TaskItem.OpenTask> leave(CollectionView.WriteBatch draft, TaskItem.OpenTask task) {
     if (task.task().lane().isEmpty()) {
       return Optional.empty();
@@ -55,9 +55,8 @@ final class Lanes {
   }
 
   /**
-   * Returns the tasks behind the first of a lane, in order.
-   *
-   * @param after a key at which to continue; ignored if it belongs to another lane
+   * Returns the followers of a lane's head in order, after {@code after} if that key is in the
+   * lane.
    */
   List<CollectionView.Found<TaskItem.OpenTask>> followers(
       TaskItem.OpenTask task, String after, int limit) {
@@ -94,7 +93,7 @@ final class Lanes {
     return Optional.of(first);
   }
 
-  /** The task with this id, if it followerKey behind another. */
+  /** Returns the task with this id if it is a follower. */
   Optional<CollectionView.Found<TaskItem.OpenTask>> behind(String id) {
     return items
         .find(TaskItem.Pointer.class, PartitionKeys.FOLLOWER_POINTER + id)
@@ -106,14 +105,14 @@ final class Lanes {
                     .map(task -> new CollectionView.Found<>(key, task)));
   }
 
-  /** A task followerKey behind others no more. */
+  /** Removes a follower. */
   static void remove(
       CollectionView.WriteBatch draft, CollectionView.Found<TaskItem.OpenTask> task) {
     draft.remove(task.key());
     draft.remove(PartitionKeys.FOLLOWER_POINTER + task.item().id());
   }
 
-  /** The id of the task that this one waits for. */
+  /** Returns the id of the head of the task's lane. */
   String first(TaskItem.OpenTask task) {
     return items
         .find(TaskItem.Lane.class, PartitionKeys.LANE + name(task))

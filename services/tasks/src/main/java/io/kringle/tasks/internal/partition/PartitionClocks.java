@@ -7,14 +7,13 @@ import io.kringle.tasks.messages.TaskItem;
 import java.util.Map;
 
 /**
- * The clocks of the partitions that this node leads or has led, the last {@value #MAX_CLOCKS}. A
- * partition counts by the clock of its arc; but merged arcs go on from the earlier time of both,
- * which may be hours back. The partition then stays ahead of its arc by as much, or its tasks would
- * be due no more.
+ * Keeps the clocks of the last {@value #MAX_CLOCKS} partitions that this node has led. A partition
+ * follows its arc's clock, but merged arcs continue from the earlier of their times, which may be
+ * hours back. The partition then keeps an offset from the arc, so that due tasks stay due.
  *
- * <p>Invariant: from one change of a partition to the next its time does not fall, and rises by no
- * more than has passed. So a new term goes on from the time of the last change, or from the time
- * that this node has counted to since that very change.
+ * <p>Invariant: between two changes, a partition's time never decreases, and advances by no more
+ * than the elapsed time. A new term therefore continues from the time of the last change, or from
+ * the time that this node has reached since that same change.
  */
 public final class PartitionClocks {
   private static final int MAX_CLOCKS = 4_096;
@@ -22,12 +21,11 @@ public final class PartitionClocks {
   private final ItemCollections collections;
   private final Map<Id, Clock> latest = new BoundedMap<>(MAX_CLOCKS);
 
-  /** No partition was led yet. */
   public PartitionClocks(ItemCollections collections) {
     this.collections = collections;
   }
 
-  /** The clock for a new term of a partition, on which this metadata lies. */
+  /** Returns the clock for a new term of a partition with this stored metadata. */
   Clock begin(Id collection, TaskItem.Metadata stored) {
     Clock before = latest.remove(collection);
     long reached = before != null && before.stored.equals(stored) ? before.reached : stored.time();
@@ -55,12 +53,12 @@ public final class PartitionClocks {
       return reached;
     }
 
-    /** A metadata as it is to go along with a change. */
+    /** Returns the metadata with the current time and offset. */
     TaskItem.Metadata stamp(TaskItem.Metadata metadata) {
       return metadata.at(now(), ahead);
     }
 
-    /** The metadata on the collection, or on its way there. */
+    /** Returns the latest stored or proposed metadata. */
     TaskItem.Metadata stored() {
       return stored;
     }

@@ -6,13 +6,13 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * Where the things of a partition lie on its collection. Tasks without an outcome lie in the order
- * in which they are due, those of each priority and tenant together:
+ * Defines the item keys of a partition. An open task's key is {@link #TASK} plus its hexadecimal
+ * <em>position</em>, which sorts by tenant queue and then by due time:
  *
- * <pre>t priority (1 digit) tenant (8) due (12) sequence (8)</pre>
+ * <pre>priority (1 digit) tenant (8) due (12) sequence (8)</pre>
  *
- * all of them hexadecimal. Those that are due at a time of day have queues of their own, with a
- * priority that is four higher. A tenant is identified by 32 bits of its hash.
+ * Tasks with wall-clock times have separate tenant queues, whose priority digit is four higher. A
+ * tenant is identified by 32 bits of its hash.
  */
 final class PartitionKeys {
   static final String TASK = "t";
@@ -32,13 +32,12 @@ final class PartitionKeys {
   static final String START_LOG = "q";
   static final String JOB = "j";
 
-  /** What is added to the priority of a task that is due at a time of day. */
+  /** The offset added to the priority of a task with a wall-clock time. */
   private static final int BY_DATE = 4;
 
-  /** The number of queues per priority that tenants share once a partition has too many queues. */
+  /** The number of shared queues per priority, used once there are too many tenant queues. */
   private static final int OVERFLOW_QUEUES = 256;
 
-  /** Of what all tasks of one queue begin with, without the {@link #TASK}. */
   private static final int QUEUE_NAME_LENGTH = 9;
 
   private static final int DUE = 12;
@@ -48,10 +47,10 @@ final class PartitionKeys {
   private PartitionKeys() {}
 
   /**
-   * Returns the name of the queue of a task. It is valid whatever another node says of the task.
+   * Returns the name of a task's tenant queue, which is valid for any input from a peer.
    *
-   * @param isByDate whether the task is due at a time of day, and not by the clock of the arc
-   * @param overflows whether to choose among the few queues that tenants share
+   * @param isByDate whether the task is due by the wall clock rather than the arc's clock
+   * @param overflows whether to choose one of the shared queues
    */
   static String tenantQueue(TaskMessage.NewTask task, boolean isByDate, boolean overflows) {
     int tenant = task.tenant().isEmpty() ? 0 : Id.ofKey(task.tenant()).hashCode();
@@ -60,12 +59,7 @@ final class PartitionKeys {
         + HexFormat.of().toHexDigits(overflows ? Math.floorMod(tenant, OVERFLOW_QUEUES) : tenant);
   }
 
-  /**
-   * Returns a position in a queue.
-   *
-   * @param due when, in milliseconds
-   * @param sequence orders the tasks that are due at the same time
-   */
+  /** Returns a position; {@code sequence} orders the tasks with the same due time. */
   static String of(String queue, long due, long sequence) {
     HexFormat hex = HexFormat.of();
     return queue
@@ -73,13 +67,13 @@ final class PartitionKeys {
         + hex.toHexDigits(sequence, SEQUENCE);
   }
 
-  /** Where it is written which task has this unique key: one of the queue, or of the lane. */
+  /** Returns the item key for a task's unique key, which is scoped to its lane, if any. */
   static Optional<String> unique(TaskMessage.NewTask task) {
     String scope = task.lane().isEmpty() ? "" : task.lane().length() + ":" + task.lane();
     return task.unique().map(key -> UNIQUE + Id.ofKey(scope + key));
   }
 
-  /** What the positions of all tasks in one queue with this one begin with. */
+  /** Returns the name of the tenant queue that contains a position. */
   static String tenantQueue(String position) {
     return position.substring(0, QUEUE_NAME_LENGTH);
   }
@@ -88,19 +82,15 @@ final class PartitionKeys {
     return Character.digit(position.charAt(0), 16) % BY_DATE;
   }
 
-  /** Whether the task at a position is due at a time of day. */
   static boolean isByDate(String position) {
     return Character.digit(position.charAt(0), 16) >= BY_DATE;
   }
 
-  /** When the task at a position is due. */
   static long due(String position) {
     return Long.parseLong(position, QUEUE_NAME_LENGTH, QUEUE_NAME_LENGTH + DUE, 16);
   }
 
-  /**
-   * Returns whether the sequence number of a position is in {@code [from, to)}; positions wrap it.
-   */
+  /** Returns whether a position's sequence number, which wraps, is in {@code [from, to)}. */
   static boolean isNumberedWithin(String position, long from, long to) {
     int sequence =
         HexFormat.fromHexDigits(

@@ -14,15 +14,15 @@ import java.util.List;
 import java.util.function.Consumer;
 
 /**
- * A part of a queue, as its leader has it for one term. All that is remembered beside the items is
- * made of them anew by the next leader.
+ * Serves one partition of a queue for one leader term: routes requests to its components and runs
+ * its timers. The next leader rebuilds all in-memory state from the stored items.
  */
 public final class PartitionLeader implements LedCollections.Led {
   private static final Duration TICK_INTERVAL = Duration.ofMillis(100);
 
   private static final Duration IDLE_TICK_INTERVAL = Duration.ofSeconds(1);
 
-  /** After which an item collection that could not be changed is tried again. */
+  /** The delay before a rejected change is retried. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(20);
 
   private static final Message DONE = new TaskMessage.Ack(true);
@@ -39,16 +39,12 @@ public final class PartitionLeader implements LedCollections.Led {
   private boolean isTickScheduled;
   private boolean isOver;
 
-  /** Hands out again before the next tick; and when, by the time of the node. */
+  /** The timer that dispatches before the next tick. */
   private Timer alarm = () -> {};
 
   private long alarmAt = Long.MAX_VALUE;
 
-  /**
-   * The partition as its items say.
-   *
-   * @param evict discards this instance when its partition has been deleted
-   */
+  /** Loads the partition; {@code evict} discards this instance once the partition is deleted. */
   public PartitionLeader(
       CollectionContext node,
       Id collection,
@@ -76,9 +72,7 @@ public final class PartitionLeader implements LedCollections.Led {
     return term;
   }
 
-  /**
-   * Whether there is nothing to be done here, nor to be response of when nodes ask how they are.
-   */
+  /** Returns whether the partition has no work to do and no status to report. */
   @Override
   public boolean isIdle() {
     return !isInUse()
@@ -100,7 +94,7 @@ public final class PartitionLeader implements LedCollections.Led {
             .isPresent();
   }
 
-  /** Answers a request, now or later. */
+  /** Responds to a request, now or later. */
   public void onRequest(TaskMessage request, Consumer<Message> reply) {
     if (conflictsWithJob(request)) {
       reply.accept(partition.busy());
@@ -132,7 +126,7 @@ public final class PartitionLeader implements LedCollections.Led {
             || request instanceof TaskMessage.CreateQueue);
   }
 
-  /** Cleans up after a deleted queue. Called now and then for each collection that has items. */
+  /** Cleans up after a deleted queue. Called periodically for each collection that has items. */
   public void cleanUp() {
     if (queue().isEmpty() && !partition.isDeleting()) {
       enqueues.removeOldSessions();
@@ -199,12 +193,11 @@ public final class PartitionLeader implements LedCollections.Led {
     dispatch();
   }
 
-  /** What waits here, and is run. */
   public TaskMessage.TaskCounts counts() {
     return queries.counts();
   }
 
-  /** The queue that this is a part of; empty if it was never used, or is deleted. */
+  /** Returns the name of the queue; empty if it was never used or is deleted. */
   public String queue() {
     return partition.metadata().queue();
   }
@@ -215,7 +208,7 @@ public final class PartitionLeader implements LedCollections.Led {
     }
     boolean mayBegin = !partition.isSuspended();
     if (mayBegin && !dispatch.dispatch(completer::expired)) {
-      // Requests stay unanswered until then, or workers would ask again without a pause.
+      // Polls stay open until then, or workers would poll again without a pause.
       dispatchAfter(RETRY_DELAY);
       return;
     }
@@ -228,7 +221,7 @@ public final class PartitionLeader implements LedCollections.Led {
     }
   }
 
-  /** There is one alarm, the earliest: whatever it hands out, it sets the next. */
+  /** Keeps only the earliest alarm, because each dispatch sets the next one. */
   private void dispatchAfter(Duration delay) {
     long at = partition.node.world().now() + delay.toNanos();
     if (at < alarmAt) {
@@ -247,12 +240,12 @@ public final class PartitionLeader implements LedCollections.Led {
     return dispatch.hasWorkers() || !schedules.isEmpty();
   }
 
-  /** There is something to tick after while nodes work here, or it may be time for a task. */
+  /** Ticks only while the partition has workers or schedules. */
   private void scheduleTick() {
     if (!isTickScheduled && !isOver && isInUse()) {
       isTickScheduled = true;
       Duration longest = dispatch.hasWorkers() ? TICK_INTERVAL : IDLE_TICK_INTERVAL;
-      // What is due already could not be decided: that is tried again soon, and not at once.
+      // A schedule that is already due could not be committed, so retry after a delay.
       long untilDue =
           schedules
               .untilDue()

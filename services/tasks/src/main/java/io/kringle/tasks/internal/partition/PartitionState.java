@@ -17,19 +17,14 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What is known of a partition in one term: its items, the tasks that wait, and those that are
- * being run. It decides nothing: {@link EnqueueHandler}, {@link TaskDispatcher} and {@link
- * TaskCompleter} do, and change it.
+ * The state of a partition in one term: its items, waiting tasks and running attempts. {@link
+ * EnqueueHandler}, {@link TaskDispatcher} and {@link TaskCompleter} make the decisions.
  *
- * <p>Invariants: a task without an outcome lies at its position; it is among the {@link #attempts},
- * or waits in a line, and never both. Only one that followerKey behind another in its lane does
- * neither.
+ * <p>Invariant: an open task is stored at its position, and is either in {@link #attempts} or in
+ * the fair queue, never both. A follower in a lane is in neither.
  */
 final class PartitionState implements TenantQueue.Source {
-  /**
-   * Beyond this number of queueCount in memory, further tenants share queueCount and so their
-   * turns.
-   */
+  /** Beyond this number of tenant queues, further tenants share queues, and so their turns. */
   private static final int MAX_TENANT_QUEUES = 16_384;
 
   final CollectionContext node;
@@ -39,12 +34,12 @@ final class PartitionState implements TenantQueue.Source {
   final RunTimeEstimate runTime = new RunTimeEstimate();
   final Lanes lanes;
 
-  /** Attempts that have not ended, by the ids of their tasks. */
+  /** The running attempts, by task id. */
   final Map<String, Attempt> attempts = new LinkedHashMap<>();
 
   private final Set<String> claimed = new TreeSet<>();
 
-  /** Counts the changes that put an existing task into a line; a {@link PurgeJob} watches it. */
+  /** Counts the changes that requeue an existing task; a {@link PurgeJob} watches it. */
   long requeues;
 
   private TaskItem.Job job = TaskItem.Job.NONE;
@@ -57,14 +52,14 @@ final class PartitionState implements TenantQueue.Source {
 
   private final PartitionClocks.Clock clock;
 
-  /** A task that is being run, and by which node. */
+  /** A running task and its claim. */
   record Attempt(TaskItem.OpenTask task, TaskItem.Claim claim) {
     String position() {
       return claim.position();
     }
   }
 
-  /** Reads what is being run, and finds the queueCount. */
+  /** Loads the running attempts and discovers the tenant queues. */
   PartitionState(CollectionContext node, Id collection, PartitionClocks clocks) {
     this.node = node;
     this.collection = collection;
@@ -132,22 +127,16 @@ final class PartitionState implements TenantQueue.Source {
     return fairQueue.size();
   }
 
-  /** What holds for all of it. */
   TaskItem.Metadata metadata() {
     return metadata;
   }
 
-  /**
-   * Changes items; {@link #metadata} goes along.
-   *
-   * @param more how many tasks without an outcome there are more; less than 0: fewer
-   * @return why it was refused
-   */
+  /** Proposes a batch that changes the number of open tasks by {@code more}. */
   Optional<Failure> change(CollectionView.WriteBatch draft, int more) {
     return change(draft, metadata.plusOpen(more));
   }
 
-  /** The same, with another metadata. */
+  /** Proposes a batch with new metadata. Returns the failure if the leader rejects it. */
   Optional<Failure> change(CollectionView.WriteBatch draft, TaskItem.Metadata changed) {
     TaskItem.Metadata next = clock.stamp(changed.withSequence(sequence));
     if (!next.equals(clock.stored())) {
@@ -161,25 +150,25 @@ final class PartitionState implements TenantQueue.Source {
     return refusal;
   }
 
-  /** A node calls the queue by its name, which an item collection does not tell. */
+  /** Records the queue's name, which only requests carry. */
   void named(String queue) {
     metadata = metadata.named(queue);
   }
 
-  /** The time of the partition, in milliseconds. */
+  /** Returns the partition's time in milliseconds. */
   long now() {
     return clock.now();
   }
 
-  /** Writes down that the clock of the arc went back, so that the next leader knows. */
+  /** Persists that the arc's clock went back, so that the next leader knows. */
   void persistClock() {
     if (!metadata.queue().isEmpty() && clock.stamp(metadata).ahead() != metadata.ahead()) {
-      // If that is refused, the next tick tries again.
+      // If the change is rejected, the next tick retries.
       change(items.draft(), 0);
     }
   }
 
-  /** A position that no other task has had, due by the clock of the arc. */
+  /** Returns an unused position that is due by the arc's clock. */
   String newPosition(TaskMessage.NewTask task, long due) {
     return position(task, false, due);
   }
@@ -197,9 +186,9 @@ final class PartitionState implements TenantQueue.Source {
   }
 
   /**
-   * The same, for the first attempt. A task for a time of day lies by that time, though it be long
-   * over: the clock that says so may be ahead, and the next leader's is not. A delay counts from
-   * the end of the present millisecond.
+   * Returns the position for a first attempt. A wall-clock time is kept even if it has passed,
+   * because this leader's clock may be ahead of the next leader's. A delay counts from the end of
+   * the current millisecond.
    */
   String firstPosition(TaskMessage.NewTask task) {
     return task.at() == 0
@@ -207,12 +196,12 @@ final class PartitionState implements TenantQueue.Source {
         : position(task, true, task.at());
   }
 
-  /** Whether a task has not begun in time, by the clock that it is due by. */
+  /** Returns whether a task has expired, by the clock that it is due by. */
   boolean isLate(String position, TaskItem.OpenTask task) {
     return untilExpiry(position, task).filter(millis -> millis <= 0).isPresent();
   }
 
-  /** Returns the milliseconds left for a task to begin; empty if there is no such limit. */
+  /** Returns the milliseconds left for a task to start; empty if it cannot expire. */
   Optional<Long> untilExpiry(String position, TaskItem.OpenTask task) {
     if (task.expires() == 0 || task.attempt() != 0) {
       return Optional.empty();
@@ -223,13 +212,12 @@ final class PartitionState implements TenantQueue.Source {
             : task.expires() - now());
   }
 
-  /** An attempt was decided, or is about to be. */
+  /** Records a proposed or committed attempt. */
   void begun(Attempt attempt) {
     attempts.put(attempt.task().id(), attempt);
     claimed.add(attempt.position());
   }
 
-  /** An attempt is over. */
   void ended(String id) {
     Attempt attempt = attempts.remove(id);
     if (attempt != null) {
@@ -237,14 +225,14 @@ final class PartitionState implements TenantQueue.Source {
     }
   }
 
-  /** The task with an id, if it has no outcome; also one that followerKey behind another. */
+  /** Returns the open task with this id, which may be a follower in a lane. */
   Optional<TaskItem.OpenTask> waiting(String id) {
     return positionOf(id)
         .flatMap(position -> items.find(TaskItem.OpenTask.class, PartitionKeys.TASK + position))
         .or(() -> lanes.behind(id).map(CollectionView.Found::item));
   }
 
-  /** Where the task with an id lies, if it has no outcome. */
+  /** Returns the position of an open task; empty for a follower. */
   Optional<String> positionOf(String id) {
     String position =
         items
@@ -258,13 +246,12 @@ final class PartitionState implements TenantQueue.Source {
     return sequence;
   }
 
-  /** Replaces the queueCount by those on the collection, after many tasks were removed. */
+  /** Rebuilds the tenant queues from the collection after a bulk removal. */
   void reloadQueues() {
     fairQueue.clear();
     discoverQueues();
   }
 
-  /** Returns the latest bulk job. */
   TaskItem.Job job() {
     return job;
   }

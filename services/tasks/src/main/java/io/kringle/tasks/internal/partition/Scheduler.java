@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Adds tasks when it is time for them. That a task is there, and that its schedule waits for the
- * next time, is decided together: so no time is lost, and none comes twice, whatever dies.
+ * Enqueues the tasks of a partition's schedules when they are due. One change adds the task and
+ * advances its schedule, so no occurrence is lost or duplicated after a crash.
  */
 final class Scheduler {
   private static final int MAX_SCHEDULES = 4_000;
@@ -31,12 +31,9 @@ final class Scheduler {
   /** A page of this many schedules with the longest names fits one message. */
   private static final int PAGE_SIZE = 200;
 
-  /** A time is missed if it was noticed so much later. */
   private static final long MISSED_AFTER_MILLIS = Duration.ofMinutes(1).toMillis();
 
-  /**
-   * So many times of day that are left out are counted one by one, and no more: that takes time.
-   */
+  /** The maximum number of skipped wall-clock occurrences that are counted, to bound the work. */
   private static final int MAX_COUNTED = 200;
 
   private final PartitionState partition;
@@ -44,7 +41,7 @@ final class Scheduler {
   private final TaskCompleter completer;
   private final NavigableMap<String, Entry> byName = new TreeMap<>();
 
-  /** The schedules that are due, and wait for their previous tasks, as of the last tick. */
+  /** The schedules that were due but waiting for their previous task at the last tick. */
   private final Set<String> held = new TreeSet<>();
 
   private record Entry(TaskItem.ScheduleState item, Recurrence times) {}
@@ -63,7 +60,7 @@ final class Scheduler {
         .forEach(found -> register(found.item()));
   }
 
-  /** One that this build cannot read is left alone. */
+  /** Ignores a schedule that this release cannot parse. */
   private void register(TaskItem.ScheduleState item) {
     if (Recurrence.parse(item.times()) instanceof Result.Ok<Recurrence> times) {
       byName.put(item.name(), new Entry(item, times.value()));
@@ -74,7 +71,7 @@ final class Scheduler {
     return byName.isEmpty();
   }
 
-  /** Whether a schedule is running by the arc's clock. */
+  /** Returns whether an active schedule follows the arc's clock. */
   boolean hasPeriod() {
     return byName.values().stream()
         .anyMatch(known -> !known.item().isPaused() && !known.times().isByDate());
@@ -84,7 +81,7 @@ final class Scheduler {
     return times.isByDate() ? partition.node.world().wallClock() : partition.now();
   }
 
-  /** In how many milliseconds the next task is to be added; empty: none is. */
+  /** Returns the milliseconds until the next occurrence, if any. */
   Optional<Long> untilDue() {
     return byName.values().stream()
         .filter(known -> !known.item().isPaused() && known.item().next() != 0)
@@ -93,7 +90,7 @@ final class Scheduler {
         .min(Long::compare);
   }
 
-  /** Adds the tasks that are due. */
+  /** Enqueues the tasks that are due. */
   void tick() {
     held.clear();
     for (Entry known : List.copyOf(byName.values())) {
@@ -106,10 +103,8 @@ final class Scheduler {
   }
 
   /**
-   * Ends a task that can no longer start. Without a worker it would stay open, and block its
-   * schedule.
-   *
-   * @return false if the change is refused; the next tick retries
+   * Expires a task that can no longer start; without a worker it would stay open and block its
+   * schedule. Returns false if the change is rejected; the next tick retries.
    */
   private boolean expireIfLate(String task) {
     return untilExpiry(task).filter(millis -> millis <= 0).isEmpty()
@@ -126,7 +121,7 @@ final class Scheduler {
                 partition.waiting(id).flatMap(task -> partition.untilExpiry(position, task)));
   }
 
-  /** What one schedule adds now; if that is more than fits a change, the next turn goes on. */
+  /** Enqueues the due tasks of one schedule, as many as fit into one change. */
   private final class Firing {
     private final TaskItem.ScheduleState item;
     private final Recurrence times;
@@ -185,8 +180,8 @@ final class Scheduler {
     }
 
     /**
-     * Whether this time waits for the previous task instead of being left out. It does while the
-     * schedule catches up, and if the previous task may expire before a later time can take over.
+     * Returns whether this occurrence waits for the previous task instead of being skipped. It does
+     * while the schedule catches up, and if that task may expire before the next occurrence.
      */
     private boolean waitsForLast() {
       long untilLater = times.next(time) - now;
@@ -195,7 +190,7 @@ final class Scheduler {
           || untilExpiry(lastTask).filter(millis -> millis < untilLater).isPresent();
     }
 
-    /** Leaves out all times up to and including the limit. Periods keep their phase. */
+    /** Skips all occurrences up to and including the limit. Intervals keep their phase. */
     private void skipThrough(long limit) {
       if (times instanceof Recurrence.Every every) {
         long count = (limit - time) / every.period() + 1;
@@ -223,7 +218,7 @@ final class Scheduler {
       time = times.next(time);
     }
 
-    /** If it is refused, the next tick tries again. */
+    /** If the change is rejected, the next tick retries. */
     private void change() {
       TaskItem.ScheduleState later =
           item.advanced(time, last, lastTask, fresh.size(), skipped, caughtUp);
@@ -240,9 +235,7 @@ final class Scheduler {
     return PartitionKeys.SCHEDULE + Id.ofKey(name);
   }
 
-  /**
-   * Defines a schedule. With the same times it goes on where it was: the request may come again.
-   */
+  /** Creates or replaces a schedule. Unchanged times keep their position, so retries are safe. */
   void put(TaskMessage.PutSchedule request, Consumer<Message> reply) {
     if (!(Recurrence.parse(request.times()) instanceof Result.Ok<Recurrence> read)) {
       reply.accept(
@@ -287,7 +280,7 @@ final class Scheduler {
     change(item, times, () -> new TaskMessage.SchedulePage(List.of(info(item, times))), reply);
   }
 
-  /** Has one end, pause or go on. */
+  /** Removes, pauses or resumes a schedule. */
   void update(TaskMessage.UpdateSchedule request, Consumer<Message> reply) {
     Optional<Entry> known = Optional.ofNullable(byName.get(request.name()));
     Message response = new TaskMessage.Ack(known.isPresent());

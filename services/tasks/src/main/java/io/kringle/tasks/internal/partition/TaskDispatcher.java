@@ -19,22 +19,20 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Hands tasks out to nodes that have freeSlots for them. An attempt is decided before its node
- * hears of it. Each node asks for tasks again and again, and names those that it has: so it is
- * known to live, and what did not arrive is handed to it again.
+ * Assigns due tasks to workers with free slots. An attempt is committed before its worker learns of
+ * it. Workers poll continuously and list the attempts that they hold, which serves as their
+ * heartbeat and lets lost assignments be resent.
  */
 final class TaskDispatcher {
-  /** A node that runs tasks gets an reply by then, so that it asks again within its lease. */
+  /** A busy worker gets a response within this time, so that it polls again within its lease. */
   private static final Duration BUSY_POLL_TIMEOUT = Duration.ofSeconds(1);
 
-  /**
-   * With more than this, an reply has no freeSlots for another task; the largest one fits besides.
-   */
+  /** A response above this size takes no further task; the largest task still fits on top. */
   private static final int MAX_BATCH_BYTES = 512 * 1024;
 
   private final PartitionState partition;
 
-  /** The nodes that work, by their sessions. */
+  /** The workers, by session. */
   private final Map<Long, Worker> workers = new LinkedHashMap<>();
 
   TaskDispatcher(PartitionState partition) {
@@ -46,16 +44,15 @@ final class TaskDispatcher {
         .forEach(attempt -> worker(attempt.claim().node(), attempt.claim().session()));
   }
 
-  /** A node that works on tasks. */
   private static final class Worker {
     final Id node;
     final long session;
     long heardAt;
 
-    /** Its request for tasks, if that is not onResponse yet. */
+    /** The worker's unanswered poll. */
     Optional<PendingPoll> poll = Optional.empty();
 
-    /** Attempts that are being decided for it, and the bytes of their tasks. */
+    /** The number and bytes of the worker's uncommitted attempts. */
     int promised;
 
     int promisedBytes;
@@ -76,15 +73,15 @@ final class TaskDispatcher {
       promisedBytes += bytes(attempt);
     }
 
-    /** They are decided, or will not be. */
+    /** Called when the attempts are committed or rejected. */
     void settle(List<PartitionState.Attempt> attempts) {
       promised -= attempts.size();
       promisedBytes -= attempts.stream().mapToInt(TaskDispatcher::bytes).sum();
     }
 
     /**
-     * Whether this is an earlier life of the same node. The upper half of a session is the node's
-     * life: one life may work on a queue several times.
+     * Returns whether this worker belongs to an earlier run of the other's node. The upper half of
+     * a session is the boot id; one run may have several workers.
      */
     boolean isBefore(Worker other) {
       return other.node.equals(node)
@@ -106,10 +103,9 @@ final class TaskDispatcher {
     return worker;
   }
 
-  /** A node asks for tasks. */
   void onPoll(TaskMessage.PollRequest request, Consumer<Message> reply) {
     Worker worker = worker(request.node(), request.session());
-    // An earlier request was given up, or this one would not have come.
+    // A new poll means that the worker has abandoned the previous one.
     worker.poll.ifPresent(this::dismiss);
     Duration hold = request.holding().isEmpty() ? CollectionContext.HOLD : BUSY_POLL_TIMEOUT;
     worker.poll =
@@ -125,10 +121,7 @@ final class TaskDispatcher {
     }
   }
 
-  /**
-   * Tells a node of attempts that it should have, and does not name. It hears of those that do not
-   * fit when it asks again.
-   */
+  /** Resends the worker's attempts that its poll does not list, as many as fit. */
   private void resendMissing(Worker worker) {
     PendingPoll poll = worker.poll.orElseThrow();
     List<TaskMessage.Assignment> missing = new ArrayList<>();
@@ -174,7 +167,7 @@ final class TaskDispatcher {
         && new DispatchLimiter(partition).available() > 0;
   }
 
-  /** Answers the requests that a round of dispatching left without tasks, unless they may wait. */
+  /** Responds to the polls that a round of dispatching left without tasks, unless they may wait. */
   void replyToRemaining() {
     for (Worker worker : workers.values()) {
       if (worker.promised == 0 && worker.poll.filter(poll -> !mayWait(poll)).isPresent()) {
@@ -201,11 +194,10 @@ final class TaskDispatcher {
   }
 
   /**
-   * Hands out what is due to those with freeSlots: one task to each in turn, or some if they are
-   * quick.
+   * Assigns due tasks to the workers with the most free slots, in batches if tasks are short.
    *
-   * @param expired takes the ids of tasks that it is too late for; tells whether they have expired
-   * @return false if it is to be tried again soon
+   * @param expired expires the given tasks, and returns whether that succeeded
+   * @return false if the call should be retried soon
    */
   boolean dispatch(Predicate<List<String>> expired) {
     Map<Worker, List<PartitionState.Attempt>> given = new LinkedHashMap<>();
@@ -294,11 +286,7 @@ final class TaskDispatcher {
         });
   }
 
-  /**
-   * Answers nodes that have waited for long, and finds those that are silent.
-   *
-   * @return attempts that will not end, as their nodes are gone
-   */
+  /** Responds to polls that have timed out, and returns the attempts of workers that are gone. */
   List<PartitionState.Attempt> tick() {
     long now = partition.node.world().now();
     Set<Long> silent = new HashSet<>();
@@ -314,34 +302,31 @@ final class TaskDispatcher {
         partition.attempts.values().stream()
             .filter(attempt -> silent.contains(attempt.claim().session()))
             .toList();
-    // A node with attempts stays until they are free, which may have to be tried again.
+    // A worker stays until its attempts are released, which may need a retry.
     lost.forEach(attempt -> silent.remove(attempt.claim().session()));
     silent.forEach(workers::remove);
     return lost;
   }
 
-  /** Silent for too long, or started anew since. */
+  /** Returns whether the worker's lease has expired or its node has restarted. */
   private boolean isGone(Worker worker, long now) {
     return now - worker.heardAt > CollectionContext.LEASE.toNanos()
         || workers.values().stream().anyMatch(worker::isBefore);
   }
 
-  /** Whether any node waits for a task, or for news of one. */
   boolean hasRequests() {
     return workers.values().stream().anyMatch(worker -> worker.poll.isPresent());
   }
 
-  /** Whether any node works on this partition. */
   boolean hasWorkers() {
     return !workers.isEmpty();
   }
 
-  /** The nodes that do. */
   List<Id> nodes() {
     return workers.values().stream().map(worker -> worker.node).distinct().toList();
   }
 
-  /** The term is over: nodes ask the next leader. */
+  /** Releases the open polls at the end of the term, so that workers poll the next leader. */
   void end() {
     workers.values().forEach(worker -> worker.poll.ifPresent(this::dismiss));
   }

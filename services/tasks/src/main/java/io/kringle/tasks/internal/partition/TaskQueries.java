@@ -14,9 +14,9 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Tells what is known of tasks, and why they wait. */
+/** Reports the status of a partition's tasks, and the reasons why they are waiting. */
 final class TaskQueries {
-  /** Follows a key at once, as no key ends so. */
+  /** Appended to a key, gives a lower bound for the keys after it. */
   private static final String NEXT = "0";
 
   private final PartitionState partition;
@@ -31,7 +31,6 @@ final class TaskQueries {
     this.completer = completer;
   }
 
-  /** What waits and is run. */
   TaskMessage.TaskCounts counts() {
     return new TaskMessage.TaskCounts(
         partition.metadata().open(),
@@ -45,7 +44,7 @@ final class TaskQueries {
         partition.metadata().layout().partitions());
   }
 
-  /** Tasks of a kind, in the order in which they lie here; none behind what is no task's id. */
+  /** Lists tasks in key order. Returns none after a malformed id. */
   List<TaskMessage.TaskInfo> list(TaskMessage.ListTasks request) {
     String after = request.after();
     if (!after.isEmpty() && !Partitions.isLocalId(after)) {
@@ -66,7 +65,7 @@ final class TaskQueries {
     return tasks.stream().map(TaskMessage.TaskInfo::withoutBody).toList();
   }
 
-  /** Those that wait or are run, and then those that stand behind others in their lanes. */
+  /** Lists the queued and running tasks, and then the followers in lanes. */
   private List<TaskMessage.TaskInfo> open(TaskMessage.ListTasks request) {
     Optional<String> behind =
         partition.lanes.behind(request.after()).map(found -> found.key().substring(1));
@@ -91,7 +90,6 @@ final class TaskQueries {
     return partition.items.from(type, prefix, from, max).stream();
   }
 
-  /** What is known of a task; empty: nothing is. */
   Optional<TaskMessage.TaskInfo> find(String id) {
     return partition
         .positionOf(id)
@@ -126,7 +124,7 @@ final class TaskQueries {
   private TaskMessage.TaskInfo open(String position, TaskItem.OpenTask task) {
     PartitionState.Attempt attempt = partition.attempts.get(task.id());
     if (attempt == null && partition.isLate(position, task)) {
-      // Without a worker that is decided only when another task wants its unique key.
+      // Without a worker, the expiry is committed only when another task needs the unique key.
       return info(task, TaskState.EXPIRED, 0, TaskCompleter.LATE).withoutBody();
     }
     return attempt == null
@@ -169,7 +167,7 @@ final class TaskQueries {
         : waits + "; the last attempt failed: " + task.lastFailure();
   }
 
-  /** Why a schedule adds no task now; its next time is in so many milliseconds. */
+  /** Returns the reason why a schedule is not enqueuing a task now. */
   String waitReason(TaskItem.ScheduleState schedule, long untilNext) {
     if (schedule.isPaused() || schedule.next() == 0) {
       return schedule.isPaused() ? "it waits to be resumed" : "its last time is over";
@@ -199,7 +197,7 @@ final class TaskQueries {
         : "all workers are busy, or their nodes lack capacity";
   }
 
-  /** Such as 3h2m1.5s, or 12 days. */
+  /** Formats a duration such as 3h2m1.5s or 12 days. */
   private static String brief(Duration time) {
     return time.toDays() > 2
         ? time.toDays() + " days"

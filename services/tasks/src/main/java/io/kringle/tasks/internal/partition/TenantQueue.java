@@ -8,18 +8,17 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Waiting tasks of one priority and tenant, in the order in which they are due. Only the next ones
- * are in memory: all queueCount of a partition share {@value #MAX_TASKS} tasks and {@value
- * #MAX_BYTES} bytes of bodies, but each has one task at least.
+ * The waiting tasks of one priority and tenant, ordered by due time. Only the head is in memory: a
+ * partition's queues share {@value #MAX_TASKS} tasks and {@value #MAX_BYTES} bytes of bodies, but
+ * each holds at least one task.
  *
- * <p>Invariant: each waiting task before {@link #beyond} is here; those from there on are on the
- * collection.
+ * <p>Invariant: every waiting task before {@link #beyond} is in memory; the rest are only stored.
  */
 final class TenantQueue {
   static final int MAX_TASKS = 4_096;
   static final int MAX_BYTES = 4 << 20;
 
-  /** With fewer than this part of its share in memory, a line reads more. */
+  /** A queue reads more when it holds less than this fraction of its share. */
   private static final int PART = 8;
 
   /** Bounds the memory that one read of the largest tasks takes. */
@@ -30,31 +29,30 @@ final class TenantQueue {
   final String name;
   private final Source source;
 
-  /** Tasks from this position on are not in memory; empty: all are. */
+  /** The position from which tasks are not in memory; empty if all are. */
   private Optional<String> beyond;
 
   private long bytes;
 
-  /** Where the tasks are that are not in memory. */
+  /** Provides the stored tasks. */
   interface Source {
-    /** Tasks of the line that has this position, from there on; so many if there are. */
+    /** Reads up to {@code max} tasks of one tenant queue, starting at a position. */
     List<CollectionView.Found<TaskItem.OpenTask>> read(String from, int max);
 
-    /** Whether the task at a position is being run: then it lies there, and does not wait. */
+    /** Returns whether the task at a position is running, and so stored but not waiting. */
     boolean isClaimed(String position);
 
-    /** In how many milliseconds the task at a position is due; less than 0 if it was before. */
+    /** Returns the milliseconds until the task at a position is due; negative if overdue. */
     long untilDue(String position);
 
-    /** How many queueCount there are. */
     int queueCount();
   }
 
   /**
-   * A line of which nothing is in memory.
+   * Creates a queue with nothing in memory.
    *
-   * @param name what the positions of its tasks begin with
-   * @param first the position from which on there may be tasks; empty: there is none
+   * @param name the common prefix of its positions
+   * @param first a lower bound on the positions of its stored tasks; empty if there are none
    */
   TenantQueue(String name, Optional<String> first, Source source) {
     this.name = name;
@@ -62,7 +60,7 @@ final class TenantQueue {
     this.source = source;
   }
 
-  /** A task waits that is on the collection, or on its way there. */
+  /** Adds a waiting task that is stored or proposed. */
   void add(String position, TaskItem.OpenTask task) {
     if (beyond.filter(first -> first.compareTo(position) <= 0).isEmpty()) {
       put(position, task);
@@ -85,18 +83,17 @@ final class TenantQueue {
     return task.task().body().size();
   }
 
-  /** A task waits no more. */
   void remove(String position) {
     TaskItem.OpenTask removed = next.remove(position);
     bytes -= removed == null ? 0 : size(removed);
   }
 
-  /** Before this position there is no task. Reads nothing; empty if there is none at all. */
+  /** Returns a lower bound on the first position, without reading; empty if there is no task. */
   Optional<String> from() {
     return next.isEmpty() ? beyond : Optional.of(next.firstKey());
   }
 
-  /** The position of the first task; empty if there is none. */
+  /** Returns the position of the first task, reading it if necessary. */
   Optional<String> first() {
     int few = Math.max(1, MAX_TASKS / source.queueCount() / PART);
     long maxBytes = Math.max(1, MAX_BYTES / source.queueCount());
@@ -120,7 +117,6 @@ final class TenantQueue {
     }
   }
 
-  /** Takes the first task out. */
   CollectionView.Found<TaskItem.OpenTask> poll() {
     Map.Entry<String, TaskItem.OpenTask> first = next.pollFirstEntry();
     bytes -= size(first.getValue());

@@ -1,4 +1,6 @@
-/** The leader of a part of a queue: it hands tasks out, and decides what becomes of them. */
+/**
+ * The leader side of a queue partition: enqueuing, dispatching, completing and scheduling tasks.
+ */
 @NullMarked
 package io.kringle.tasks.internal.partition;
 

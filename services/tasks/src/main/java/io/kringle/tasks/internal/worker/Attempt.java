@@ -5,10 +5,7 @@ import io.kringle.ring.World;
 import io.kringle.tasks.TaskQueues;
 import java.util.function.BiConsumer;
 
-/**
- * An attempt that this node was handed: it waits until there is room for it, is made, and is over.
- * Its time counts from when it begins.
- */
+/** An attempt assigned to this node. It may wait for capacity; its timeout starts when it runs. */
 final class Attempt {
   final TaskQueues.Run run;
   private final World world;
@@ -25,9 +22,10 @@ final class Attempt {
   }
 
   /**
-   * One that has not begun.
+   * Creates a waiting attempt.
    *
-   * @param ended is given what came of it and how many microseconds it took, unless it is revoked
+   * @param ended receives the outcome and the run time in microseconds, unless the attempt is
+   *     revoked
    */
   Attempt(
       World world,
@@ -40,7 +38,7 @@ final class Attempt {
     this.ended = ended;
   }
 
-  /** It is for another node, and costs no attempt. */
+  /** Returns the task to the queue without using up an attempt. */
   void giveBack() {
     end(new TaskQueues.Outcome.Returned());
   }
@@ -52,7 +50,7 @@ final class Attempt {
     work.performer.perform(run, this::end);
   }
 
-  /** It counts as failed; what it still does is its own affair. */
+  /** Fails the attempt, and ignores whatever its handler does afterwards. */
   private void timeUp() {
     work.performer.revoked(run);
     end(new TaskQueues.Outcome.Failed("it took longer than " + run.timeout().toMillis() + " ms"));
@@ -66,7 +64,7 @@ final class Attempt {
     }
   }
 
-  /** The task is no longer this attempt's. */
+  /** Ends the attempt without an outcome, because it has lost its task. */
   void revoke() {
     if (state == State.RUNNING) {
       work.performer.revoked(run);

@@ -2,7 +2,7 @@ package io.kringle.tasks.internal.worker;
 
 import io.kringle.tasks.TaskQueues.Outcome;
 
-/** What came of the attempts that this node has made, of all queues. */
+/** Counts the outcomes of this node's attempts across all queues. Timeouts count as failures. */
 public final class AttemptCounts {
   private long done;
   private long failed;
@@ -12,12 +12,10 @@ public final class AttemptCounts {
     failed += outcome instanceof Outcome.Failed ? 1 : 0;
   }
 
-  /** How many have succeeded. */
   public long done() {
     return done;
   }
 
-  /** How many have failed, or taken too long. */
   public long failed() {
     return failed;
   }

@@ -17,25 +17,23 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Takes tasks of one partition for this node, and tells it what came of them. One request of each
- * kind is under way at a time, but for the last one for tasks.
+ * Polls one partition for tasks, and reports their results. One poll and one report are in flight
+ * at a time, except for the final poll when the worker stops.
  *
- * <p>Invariant: each attempt that this node was handed is among {@link #held} until its outcome is
- * written down, or it is revoked. So the partition hands none out again that is here, and one that
- * it names twice begins once.
+ * <p>Invariant: every assigned attempt is in {@link #held} until its result is committed or it is
+ * revoked. The leader thus resends no attempt that is here, and a duplicate starts only once.
  */
 final class PartitionPoller {
   private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
-  /** After a request that came to nothing. */
   private static final Duration RETRY_DELAY = Duration.ofMillis(100);
 
   private static final Duration RESULT_BATCH_DELAY = Duration.ofMillis(1);
 
-  /** With more than this, a request has no room for another result; the largest fits besides. */
+  /** A report above this size takes no further result; the largest result still fits on top. */
   private static final int MAX_BATCH_BYTES = 512 * 1024;
 
-  /** A node without room says so often that it lives. */
+  /** The interval at which a worker without free slots renews its lease. */
   private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(1);
 
   private final CollectionContext node;
@@ -46,7 +44,6 @@ final class PartitionPoller {
   private final Map<Long, Attempt> held = new LinkedHashMap<>();
   private List<TaskMessage.AttemptResult> finished = new ArrayList<>();
 
-  /** Questions for tasks that are not onResponse yet. */
   private int pollsInFlight;
 
   /** The slots that requests in flight have offered. */
@@ -62,7 +59,7 @@ final class PartitionPoller {
   private boolean isBackingOff;
   private boolean isFinishing;
 
-  /** How many of those that are held have no outcome yet. */
+  /** The number of held attempts without an outcome. */
   private int running;
 
   private boolean isDue;
@@ -110,14 +107,13 @@ final class PartitionPoller {
     ask(0, true);
   }
 
-  /** There is no room from now on: the partition is not to reply an earlier request by tasks. */
+  /** Supersedes the open poll, so that the leader assigns no more tasks. */
   void stop() {
     if (pollsInFlight > 0) {
       ask(0, false);
     }
   }
 
-  /** Whether nothing is here that the partition counts on. */
   boolean isIdle() {
     return pollsInFlight == 0 && held.isEmpty();
   }
@@ -208,9 +204,7 @@ final class PartitionPoller {
     finishSoon();
   }
 
-  /**
-   * While others are being run, outcomes wait a moment for theirs: results together they cost less.
-   */
+  /** Delays the report briefly while other attempts run, so that results are batched. */
   private void finishSoon() {
     if (running == 0 && isWaiting) {
       due.cancel();

@@ -44,11 +44,7 @@ public final class QueueWorker implements TaskQueues.Work {
   /** Whether other work holds the capacity that a task needs; no task is requested meanwhile. */
   private boolean isReserving;
 
-  /**
-   * Starts to request tasks.
-   *
-   * @param session as of {@link TaskMessage.PollRequest}
-   */
+  /** Starts to request tasks, under a session as described in {@link TaskMessage.PollRequest}. */
   public QueueWorker(
       CollectionContext node,
       String queue,
@@ -166,7 +162,7 @@ public final class QueueWorker implements TaskQueues.Work {
     }
   }
 
-  /** Whether it was stopped, and the queue knows what came of all tasks that it has handed out. */
+  /** Returns whether the worker has stopped and all its results are acknowledged. */
   public boolean isOver() {
     return isStopped && pollers.stream().allMatch(PartitionPoller::isIdle);
   }

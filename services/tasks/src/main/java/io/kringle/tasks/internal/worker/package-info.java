@@ -1,4 +1,4 @@
-/** Nodes that work on tasks. */
+/** The worker side of task queues: polling for tasks, running attempts and reporting results. */
 @NullMarked
 package io.kringle.tasks.internal.worker;
 
