@@ -244,6 +244,8 @@ public final class NodeStack implements ProtocolStack {
       replication.received(from, replicated);
     } else if (message instanceof RingMessage maintained) {
       ring.received(from, maintained);
+    } else {
+      layers.forEach(layer -> layer.received(from, message));
     }
   }
 
