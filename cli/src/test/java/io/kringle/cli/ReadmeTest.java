@@ -175,7 +175,7 @@ class ReadmeTest {
   /** What it does is shown by {@code RecoveryOfProcessesTest}. */
   @Test
   void anArcIsRecoveredByOptionsThatExist() throws IOException {
-    List<String> commands = code("docs/store.md", "A majority is gone for good");
+    List<String> commands = code("docs/store.md", "Recovering from a lost majority");
     assertThat(commands).hasSize(2);
     commands.forEach(command -> assertThat(parsed(words(command))).isEqualTo("arc"));
   }

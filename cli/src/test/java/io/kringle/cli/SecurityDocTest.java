@@ -151,7 +151,7 @@ class SecurityDocTest {
   @Test
   void contentOfAPublicRingIsCheckedByItsReaderAsItSays() throws IOException, InterruptedException {
     Files.writeString(here.resolve("recipe.txt"), "flour, water, salt");
-    List<String> lines = new ArrayList<>(code("Content that its reader checks"));
+    List<String> lines = new ArrayList<>(code("Verifying content"));
     lines.addAll(List.of("echo sawdust >> copy.txt", "! " + lines.get(3) + " 2>&1"));
 
     try (JvmNode node = start(configure("public.conf", code("Public rings")).get(0))) {

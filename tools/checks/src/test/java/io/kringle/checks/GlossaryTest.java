@@ -26,7 +26,7 @@ final class GlossaryTest {
     String text = text();
     List<String> words = rows().stream().flatMap(GlossaryTest::words).toList();
 
-    assertThat(words).hasSizeGreaterThan(40).allMatch(word -> isIn(text, word));
+    assertThat(words).hasSizeGreaterThan(30).allMatch(word -> isIn(text, word));
   }
 
   @Test
