@@ -26,7 +26,7 @@ public interface ItemCollections {
   /** The maximum time for which a handler may hold back its reply to a {@link #longPoll}. */
   Duration LONG_POLL_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The most that a crash sets {@link #time} back while a handler has a deadline. */
+  /** The maximum that a crash sets {@link #time} back while a handler has a deadline. */
   Duration MAX_CLOCK_LOSS = Duration.ofSeconds(5);
 
   /** The maximum size of one change, including keys. */
@@ -106,7 +106,8 @@ public interface ItemCollections {
     /** Checks the range. */
     public Kind {
       if (number < 0 || number > MASK) {
-        throw new IllegalArgumentException("a kind of collection must be 0 to 255, not " + number);
+        throw new IllegalArgumentException(
+            "collection kind must be between 0 and 255, was " + number);
       }
     }
 

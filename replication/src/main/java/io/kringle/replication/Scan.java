@@ -28,7 +28,7 @@ public record Scan(Position from, String prefix, int limit) {
   public Scan {
     if (limit < 1 || limit > MAX_LIMIT) {
       throw new IllegalArgumentException(
-          "the limit of a page must be between 1 and " + MAX_LIMIT + ", was " + limit);
+          "the page limit must be between 1 and " + MAX_LIMIT + ", was " + limit);
     }
   }
 

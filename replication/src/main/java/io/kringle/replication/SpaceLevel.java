@@ -1,6 +1,6 @@
 package io.kringle.replication;
 
-/** Which writes a storage accepts, given its {@link StorageSpace}. */
+/** The level of free space in a storage, which decides the writes that it accepts. */
 public enum SpaceLevel {
   /** All writes. */
   OK,

@@ -65,7 +65,7 @@ final class LeaveTest {
     try (SimulatedRing<Kringle> ring = ring(3)) {
       assertThatThrownBy(() -> ring.get(ring.leave(1), SOON))
           .isInstanceOf(KringleException.class)
-          .hasMessageContaining("2 other nodes are there, and each arc is to have 3 copies");
+          .hasMessageContaining("2 nodes would remain, and replicas = 3");
       assertThat(ring.get(ring.node(1).leaveProgress(), SOON).state())
           .isEqualTo(LeaveProgress.State.NOT_LEAVING);
 
@@ -90,7 +90,7 @@ final class LeaveTest {
       assertThat(refused.get(0))
           .failsWithin(Duration.ZERO)
           .withThrowableThat()
-          .withMessageContaining("2 other nodes are there, and each arc is to have 3 copies");
+          .withMessageContaining("2 nodes would remain, and replicas = 3");
       ring.run(Duration.ofMinutes(1));
       assertThat(ring.get(ring.node(1).describe(), SOON).arcs())
           .allSatisfy(arc -> assertThat(arc.members()).hasSize(3));
@@ -110,7 +110,7 @@ final class LeaveTest {
 
       LeaveProgress stays = ring.get(leaver.cancelLeave(), SOON);
       assertThat(stays.state()).isEqualTo(LeaveProgress.State.STAYS);
-      assertThat(stays.detail()).contains("taken back");
+      assertThat(stays.detail()).contains("cancelled");
       assertThat(left).isCompletedExceptionally();
       ring.run(Duration.ofMinutes(2));
       assertThat(ring.isUp(3)).isTrue();

@@ -38,16 +38,17 @@ final class SimulatedEventsTest {
             .anyMatch(line -> line.startsWith("node-dead node=" + dead));
       }
       assertThat(events(ring, 0, 1, 2))
-          .anyMatch(line -> line.matches("arc-filling arc=\\p{XDigit}{16} node=.*"))
-          .anyMatch(line -> line.matches("replica-filled arc=\\p{XDigit}{16}"))
-          .anyMatch(line -> line.matches("arc-filled arc=\\S+ node=\\S+ at=\\S+ records=\\d+ .*"))
-          .anyMatch(line -> line.matches("arc-led arc=.* term=\\d+ members=.*"))
+          .anyMatch(line -> line.matches("snapshot-sending arc=\\p{XDigit}{16} node=.*"))
+          .anyMatch(line -> line.matches("snapshot-installed arc=\\p{XDigit}{16}"))
+          .anyMatch(
+              line -> line.matches("snapshot-sent arc=\\S+ node=\\S+ at=\\S+ records=\\d+ .*"))
+          .anyMatch(line -> line.matches("leader-elected arc=.* term=\\d+ members=.*"))
           .anyMatch(
               line -> line.startsWith("arc-members arc=") && !line.contains(dead.substring(0, 8)));
 
       ring.run(SOON);
       assertThat(events(ring, 0, 1, 2))
-          .filteredOn(line -> line.matches("arcs-whole led=\\d+ after=1\\ds"))
+          .filteredOn(line -> line.matches("arcs-replicated led=\\d+ after=1\\ds"))
           .isNotEmpty();
 
       ring.restart(3);
@@ -76,11 +77,13 @@ final class SimulatedEventsTest {
       ring.run(SOON);
       ring.crash(1);
       ring.run(SOON);
-      assertThat(events(ring, 0)).anyMatch(line -> line.matches("arc-unserved arc=\\S+ for=5s .*"));
+      assertThat(events(ring, 0))
+          .anyMatch(line -> line.matches("arc-unavailable arc=\\S+ for=5s .*"));
 
       ring.restart(1);
       ring.run(SOON);
-      assertThat(events(ring, 0)).anyMatch(line -> line.matches("arc-served arc=\\S+ after=\\d+s"));
+      assertThat(events(ring, 0))
+          .anyMatch(line -> line.matches("arc-available arc=\\S+ after=\\d+s"));
     }
   }
 

@@ -81,7 +81,9 @@ final class LeaveOperation {
     }
     List<String> obstacles = stack.obstaclesToLeaving();
     if (!obstacles.isEmpty() && !forced) {
-      done.accept(Result.failed(Failure.Kind.REFUSED, String.join("; ", obstacles)));
+      String message =
+          "Cannot leave: " + String.join("; ", obstacles) + ". Add a node or use --force.";
+      done.accept(Result.failed(Failure.Kind.REFUSED, message));
       return;
     }
     int arcs = stack.records().arcs().size();

@@ -20,7 +20,7 @@ final class ChangeBatch implements Batch {
 
   List<Change> take() {
     if (taken) {
-      throw new IllegalStateException("a batch is committed once");
+      throw new IllegalStateException("the batch was already committed");
     }
     taken = true;
     return changes;
@@ -28,7 +28,7 @@ final class ChangeBatch implements Batch {
 
   private void add(Change change) {
     if (taken) {
-      throw new IllegalStateException("a batch is not changed after it was committed");
+      throw new IllegalStateException("cannot change a committed batch");
     }
     changes.add(change);
   }

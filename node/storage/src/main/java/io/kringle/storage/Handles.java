@@ -16,7 +16,7 @@ final class Handles {
     try {
       handle.close();
     } catch (Exception impossible) {
-      throw new AssertionError("native handles close without exceptions", impossible);
+      throw new AssertionError("failed to close a native handle", impossible);
     }
   }
 }

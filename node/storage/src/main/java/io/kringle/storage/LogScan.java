@@ -47,7 +47,7 @@ final class LogScan {
       boolean isLast = each.equals(logs.get(logs.size() - 1));
       isTorn = bad < scan.log.limit();
       if (isTorn && (!isLast || scan.hasRecordAfter(bad))) {
-        String position = "%s cannot be read from byte %d on".formatted(each.getFileName(), bad);
+        String position = "%s is corrupt at byte %d".formatted(each.getFileName(), bad);
         return new Finding(false, Optional.of(position));
       }
     }

@@ -55,7 +55,7 @@ final class RocksTables implements AutoCloseable {
       NativeLibrary.load(directory);
     } catch (IOException e) {
       throw new IOException(
-          "storage directory " + directory + " cannot be made or written to: " + e, e);
+          "storage directory " + directory + " cannot be created or written: " + e, e);
     }
     RocksTuning tuning = new RocksTuning(options.durability(), options.rocksdb(), damage);
     try {

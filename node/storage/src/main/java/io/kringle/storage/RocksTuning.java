@@ -77,7 +77,7 @@ final class RocksTuning implements AutoCloseable {
     option.setProperty("track_and_verify_wals", "true");
     DBOptions options = DBOptions.getDBOptionsFromProps(keep(new ConfigOptions()), option);
     if (options == null) {
-      throw new IllegalStateException("RocksDB does not know " + option);
+      throw new IllegalStateException("RocksDB does not support the option " + option);
     }
     return options;
   }

@@ -41,7 +41,7 @@ public interface StorageProvider {
    */
   default ArcStorage openBeforeDamage(Path directory, StorageOptions options) throws IOException {
     throw new DamagedStorageException(
-        "storage engine " + name() + " cannot go back to before the damage in " + directory);
+        "storage engine " + name() + " cannot roll back the damaged storage in " + directory);
   }
 
   /** Returns the files that {@link #openBeforeDamage} changes; the node backs them up first. */
@@ -76,7 +76,7 @@ public interface StorageProvider {
     StorageProvider found = providers.get(name);
     if (found == null) {
       throw new IllegalArgumentException(
-          "no storage engine is named '%s'; there are: %s"
+          "unknown storage engine '%s'; available engines: %s"
               .formatted(name, String.join(", ", providers.keySet())));
     }
     return found;

@@ -94,7 +94,7 @@ final class Tables {
   private MemoryTable rows(Table table) {
     MemoryTable its = rows.get(table);
     if (its == null) {
-      throw new AssertionError("every table has rows: " + table);
+      throw new AssertionError("missing table: " + table);
     }
     return its;
   }

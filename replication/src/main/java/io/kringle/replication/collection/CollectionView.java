@@ -17,27 +17,26 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The items of an item collection as they will be when all changes under way are decided: by this
- * its leader decides, see {@link ItemCollections#change}.
+ * Reads an item collection at its leader, including the changes that are proposed but not yet
+ * committed. See {@link ItemCollections#change}.
  */
 public final class CollectionView {
   private static final int PAGE_BYTES = 128 * 1024;
 
-  /** A first page has room for as many items of this size as are wanted. */
+  /** The assumed size of an item, which determines the size of the first page. */
   private static final int DEFAULT_BYTES = 256;
 
   private final CollectionContext node;
   private final Id collection;
 
-  /** What items will be, by changes under way; empty: gone. */
+  /** The uncommitted state of items; an empty item is a removal. */
   private final NavigableMap<String, Proposed> inFlight = new TreeMap<>();
 
-  /** How many changes were proposed, and how many of these are decided. */
+  /** The number of proposed changes, and of committed ones. */
   private long changes;
 
   private long decided;
 
-  /** What waits for changes under way. */
   private final Deque<Waiting> waiting = new ArrayDeque<>();
 
   private record Waiting(long change, Runnable then) {}
@@ -47,22 +46,22 @@ public final class CollectionView {
   /** An item and its key. */
   public record Found<T>(String key, T item) {}
 
-  /** The collection as its items say. */
+  /** Creates a view without uncommitted changes. */
   public CollectionView(CollectionContext node, Id collection) {
     this.node = node;
     this.collection = collection;
   }
 
-  /** Nothing is to change yet. */
+  /** Returns an empty batch. */
   public WriteBatch draft() {
     return new WriteBatch(node.codec());
   }
 
-  /** What is to become of some items. */
+  /** An atomic batch of puts and removals. */
   public static final class WriteBatch {
     /**
-     * With more than this, a change ends. Whatever one task may add fits besides: its body, that of
-     * the next one of its lane, and its result.
+     * A batch is full above this size. One more task still fits: its body, the body of the next
+     * task of its lane, and its result.
      */
     private static final int ENOUGH_BYTES = 240 * 1024;
 
@@ -79,7 +78,7 @@ public final class CollectionView {
       this.codec = codec;
     }
 
-    /** An item is there from then on. */
+    /** Inserts or replaces an item. */
     public void put(String key, Message item) {
       set(key, new Drafted(Optional.of(item), Bytes.of(codec.encode(item))));
     }
@@ -92,7 +91,7 @@ public final class CollectionView {
       addsData = true;
     }
 
-    /** An item is not. */
+    /** Removes an item. */
     public void remove(String key) {
       set(key, Drafted.GONE);
     }
@@ -103,23 +102,23 @@ public final class CollectionView {
       bytes += drafted.value().size() - known;
     }
 
-    /** Whether another task is to be changed together with these, rather than after them. */
+    /** Whether the batch can take the changes of another task. */
     public boolean hasRoom() {
       return bytes <= ENOUGH_BYTES;
     }
 
-    /** Whether nothing is to change. */
+    /** Whether the batch has no changes. */
     public boolean isEmpty() {
       return items.isEmpty();
     }
 
-    /** Whether an item is to go. */
+    /** Whether the batch removes an item. */
     public boolean removes(String key) {
       return items.containsKey(key) && items.get(key).item().isEmpty();
     }
   }
 
-  /** An item of this type; empty if there is none. */
+  /** Returns the item of a key, if it has this type. */
   public <T extends Message> Optional<T> find(Class<T> type, String key) {
     Proposed proposed = inFlight.get(key);
     Optional<Message> item =
@@ -129,7 +128,7 @@ public final class CollectionView {
     return item.filter(type::isInstance).map(type::cast);
   }
 
-  /** The same as it will be once this draft is decided too. */
+  /** Returns the item as it will be after this batch. */
   public <T extends Message> Optional<T> find(Class<T> type, String key, WriteBatch draft) {
     WriteBatch.Drafted drafted = draft.items.get(key);
     return drafted == null
@@ -137,7 +136,7 @@ public final class CollectionView {
         : drafted.item().filter(type::isInstance).map(type::cast);
   }
 
-  /** Empty where it is of a newer build: then it is left alone. */
+  /** Returns empty for an item of a newer release, which is left alone. */
   private Optional<Message> read(Bytes item) {
     try {
       return Optional.of(node.codec().decode(item.array()));
@@ -146,13 +145,7 @@ public final class CollectionView {
     }
   }
 
-  /**
-   * Items of one type, in the order of their keys.
-   *
-   * @param prefix that their keys have
-   * @param from the first that may be among them
-   * @param max so many at the most
-   */
+  /** Returns at most {@code max} items of a type and prefix, in key order, from {@code from} on. */
   public <T extends Message> List<Found<T>> from(
       Class<T> type, String prefix, String from, int max) {
     List<Found<T>> found = new ArrayList<>();
@@ -188,17 +181,13 @@ public final class CollectionView {
     return found.size() > max ? found.subList(0, max) : found;
   }
 
-  /** A key behind which {@code key} is the next one, as keys are here. */
+  /** Returns a key that directly precedes {@code key}, among the keys in use. */
   private static String before(String key) {
     int last = key.length() - 1;
     return key.substring(0, last) + (char) (key.charAt(last) - 1) + '\uffff';
   }
 
-  /**
-   * Changes items.
-   *
-   * @return why it was refused; empty if it was not, and this view has the change already
-   */
+  /** Proposes a batch, which this view then reflects. Returns the failure if it is rejected. */
   public Optional<Failure> change(WriteBatch draft) {
     List<ItemCollections.Item> puts = new ArrayList<>();
     List<String> removed = new ArrayList<>();
@@ -244,15 +233,14 @@ public final class CollectionView {
     }
   }
 
-  /** Whether no change is under way. */
+  /** Whether all proposed changes are committed. */
   public boolean isSettled() {
     return decided == changes;
   }
 
   /**
-   * Runs something once all changes so far are decided: whatever a node is told by this view has to
-   * wait for that. Never, if one of them is not: the term is over then, and the next leader knows
-   * nothing of it.
+   * Runs an action once all changes so far are committed; any reply based on this view must wait
+   * for that. If a change fails, the term has ended, and the action never runs.
    */
   public void whenDecided(Runnable then) {
     if (decided == changes) {

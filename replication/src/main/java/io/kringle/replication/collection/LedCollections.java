@@ -12,13 +12,13 @@ import java.util.function.BiFunction;
 import java.util.function.Predicate;
 
 /**
- * What this node has in memory of the item collections that it leads, one object for each
+ * Caches the in-memory state of the item collections that this node leads, one object per
  * collection and term.
  *
- * @param <T> what it has of one of them
+ * @param <T> the state of one collection
  */
 public final class LedCollections<T extends LedCollections.Led> {
-  /** With more than this, those that are idle go. Any client can ask about any name. */
+  /** Idle states are evicted above this size, as any client can request any name. */
   private static final int MANY = 4_096;
 
   private final CollectionContext node;
@@ -26,36 +26,32 @@ public final class LedCollections<T extends LedCollections.Led> {
   private final Map<Id, T> all = new LinkedHashMap<>();
   private int many = MANY;
 
-  /** What is known of one collection in one term. */
+  /** The state of one collection in one term. */
   public interface Led {
-    /** Which collection it is of. */
+    /** Returns the id of the collection. */
     Id collection();
 
-    /** The term for which this is good. */
+    /** Returns the term in which this state is valid. */
     ItemCollections.LeaderTerm term();
 
-    /** Whether it can be made of the items again when it is needed, and has nothing to do. */
+    /** Whether the state has no pending work, and can be rebuilt from the items. */
     boolean isIdle();
 
     /** Whether anything on the collection is waiting for the arc's clock. */
     boolean hasDeadline();
 
-    /** The term is over, or this is not kept any more. */
+    /** Called when the term ends, or the state is evicted. */
     void end();
   }
 
-  /**
-   * Nothing yet.
-   *
-   * @param beginning makes what there is to know of an item collection, for a term
-   */
+  /** Creates an empty cache; {@code beginning} builds the state of a collection for a term. */
   public LedCollections(
       CollectionContext node, BiFunction<Id, ItemCollections.LeaderTerm, T> beginning) {
     this.node = node;
     this.beginning = beginning;
   }
 
-  /** What is known of an item collection in this term, which is the present one. */
+  /** Returns the state of a collection in the current term, and builds it if necessary. */
   public T of(Id collection, ItemCollections.LeaderTerm term) {
     T known = all.get(collection);
     if (known != null && known.term().equals(term)) {
@@ -70,7 +66,7 @@ public final class LedCollections<T extends LedCollections.Led> {
     return begun;
   }
 
-  /** Some item collections are led here from now on, or no more. */
+  /** Drops the states of ended terms. Call it when the leadership has changed. */
   public void changed() {
     remove(led -> node.collections().term(led.collection()).filter(led.term()::equals).isEmpty());
   }
@@ -100,7 +96,7 @@ public final class LedCollections<T extends LedCollections.Led> {
         .anyMatch(led -> range.contains(led.collection()) && led.hasDeadline());
   }
 
-  /** All of them. */
+  /** Returns a live view of all states. */
   public Collection<T> all() {
     return Collections.unmodifiableCollection(all.values());
   }

@@ -89,8 +89,7 @@ public interface ClientMessage extends Message {
     public NeighboursReply {
       nodes = List.copyOf(nodes);
       if (nodes.isEmpty()) {
-        throw new IllegalArgumentException(
-            "the answering node is not among the nodes that it names");
+        throw new IllegalArgumentException("the list of nodes must include the sender");
       }
     }
 

@@ -58,7 +58,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       implements ElectionMessage, Promise {
     public VoteReply {
       FieldRanges.sameLineage(generation, term);
-      FieldRanges.notNegative("the term asked about", asked);
+      FieldRanges.notNegative("the requested term", asked);
     }
 
     /** Creates a reply without a disk state, which is added when it is sent. */

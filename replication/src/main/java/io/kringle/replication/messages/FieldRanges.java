@@ -51,7 +51,7 @@ public final class FieldRanges {
     notNegative("a term", term);
     if (generation != 0 && RecoveryFence.lineage(generation) != RecoveryFence.lineage(term)) {
       throw new IllegalArgumentException(
-          "term " + term + " is of another lineage than generation " + generation);
+          "term " + term + " has a different lineage than generation " + generation);
     }
   }
 
@@ -70,7 +70,7 @@ public final class FieldRanges {
     atMost(Records.MAX_BATCH, "the number of items", ops.size());
     if (ops.size() != payloads.size()) {
       throw new IllegalArgumentException(
-          ops.size() + " operations append " + payloads.size() + " payloads");
+          ops.size() + " operation ids do not match " + payloads.size() + " payloads");
     }
   }
 

@@ -23,7 +23,7 @@ public sealed interface LedgerMessage extends ClientMessage {
     public static final long ANYWHERE = 0;
 
     public Add {
-      FieldRanges.notNegative("a number of an item", at);
+      FieldRanges.notNegative("an item number", at);
       FieldRanges.notNegative("an index", born);
       ops = List.copyOf(ops);
       payloads = List.copyOf(payloads);
@@ -39,8 +39,8 @@ public sealed interface LedgerMessage extends ClientMessage {
   /** Confirms an append, with the item's number of subscribers and the current log index. */
   record Added(long sequence, int audience, long applied) implements LedgerMessage, MutationReply {
     public Added {
-      FieldRanges.item("a number of an item", sequence);
-      FieldRanges.notNegative("an audience", audience);
+      FieldRanges.item("an item number", sequence);
+      FieldRanges.notNegative("a subscriber count", audience);
       FieldRanges.notNegative("an index", applied);
     }
 
@@ -51,7 +51,7 @@ public sealed interface LedgerMessage extends ClientMessage {
 
   record ReadLedger(Id ledger, long after) implements LedgerMessage, SentOnce {
     public ReadLedger {
-      FieldRanges.notNegative("a number of an item", after);
+      FieldRanges.notNegative("an item number", after);
     }
   }
 
@@ -71,7 +71,7 @@ public sealed interface LedgerMessage extends ClientMessage {
     public LedgerPage {
       FieldRanges.atLeast(1, "the number of the oldest item", first);
       FieldRanges.item("the number of the oldest item", first);
-      FieldRanges.item("a number of an item", last);
+      FieldRanges.item("an item number", last);
       payloads = List.copyOf(payloads);
     }
 

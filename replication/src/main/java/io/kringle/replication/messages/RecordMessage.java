@@ -79,7 +79,7 @@ public sealed interface RecordMessage extends ClientMessage {
       FieldRanges.require(FieldRanges.validateTtl(write.timeToLive()));
       FieldRanges.notNegative("an index", born);
       FieldRanges.notNegative("a counter", endedBefore);
-      FieldRanges.atMost(op.counter(), "the counter below which all has ended", endedBefore);
+      FieldRanges.atMost(op.counter(), "the counter of ended operations", endedBefore);
     }
 
     @Override
@@ -140,7 +140,7 @@ public sealed interface RecordMessage extends ClientMessage {
     /** The record of the key at a position of the request, counted from 0. */
     public record At(int position, ReadReply found) implements Message {
       public At {
-        FieldRanges.notNegative("a place", position);
+        FieldRanges.notNegative("a position", position);
       }
     }
 

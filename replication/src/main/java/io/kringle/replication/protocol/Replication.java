@@ -176,7 +176,8 @@ public final class Replication {
    */
   public void bootstrap() {
     if (hasReplicas()) {
-      throw new IllegalStateException("a node that keeps arcs does not begin a new ring");
+      throw new IllegalStateException(
+          "cannot bootstrap a new ring: this node already has replicas");
     }
     Configuration alone = Configuration.first(Arc.CIRCLE, node.self());
     ArcMeta meta = ArcMeta.startingAt(alone, 0, 0, TombstoneWatermark.NONE, 0);
@@ -288,7 +289,7 @@ public final class Replication {
    */
   public void leave(boolean forced, Duration within, Consumer<Result<Integer>> done) {
     if (decommission.isInFlight()) {
-      done.accept(Result.failed(Failure.Kind.OVERLOADED, "the node is leaving already"));
+      done.accept(Result.failed(Failure.Kind.OVERLOADED, "the node is already leaving"));
     } else {
       decommission.begin(forced, within, done);
     }

@@ -166,7 +166,7 @@ final class ItemCollectionsTest {
         .get()
         .extracting(Failure::message)
         .asString()
-        .contains("does not know of item collections");
+        .contains("does not support item collections");
   }
 
   private Cluster.Answer<Message> ask(Cluster.Node at, long request) {

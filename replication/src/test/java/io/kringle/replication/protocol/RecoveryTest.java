@@ -126,7 +126,7 @@ class RecoveryTest {
     assertThat(look.obstacles()).isEmpty();
     assertThat(look.arc().health().state()).isEqualTo(ArcHealth.State.UNAVAILABLE);
     assertThat(look.members()).hasSize(3);
-    assertThat(look.members().stream().filter(each -> each.state().equals("does not answer")))
+    assertThat(look.members().stream().filter(each -> each.state().equals("does not respond")))
         .hasSize(2);
     assertThat(last.groups()).contains(group);
     assertThat(last.get("key 1").isOk()).isFalse();
@@ -167,7 +167,9 @@ class RecoveryTest {
 
     assertThat(refused.recovered()).isFalse();
     assertThat(refused.obstacles())
-        .anyMatch(each -> each.contains(five.node(0).peer.toString()) && each.contains("farther"));
+        .anyMatch(
+            each ->
+                each.contains(five.node(0).peer.toString()) && each.contains("more up to date"));
     assertThat(found(five.node(0).recover(arc, RecoveryConsent.LOSE_WRITES)).recovered()).isTrue();
     assertThat(five.node(0).get("key"))
         .isEqualTo(Result.ok(new Versioned(1, Optional.of(Bytes.utf8("late")))));

@@ -102,7 +102,7 @@ final class DamagedLogTest {
     assertThatThrownBy(() -> open(directory))
         .isInstanceOf(DamagedStorageException.class)
         .hasMessageContaining("storage directory " + directory + " is damaged")
-        .hasMessageContaining(log.getFileName() + " cannot be read from byte");
+        .hasMessageContaining(log.getFileName() + " is corrupt at byte");
   }
 
   @Test

@@ -38,6 +38,6 @@ final class StorageProviderTest {
   void anUnknownNameIsAnsweredWithTheNamesThatThereAre() {
     assertThatThrownBy(() -> StorageProvider.named("floppy"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("no storage engine is named 'floppy'; there are: memory, rocksdb");
+        .hasMessage("unknown storage engine 'floppy'; available engines: memory, rocksdb");
   }
 }

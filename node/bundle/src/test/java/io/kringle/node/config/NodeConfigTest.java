@@ -67,7 +67,7 @@ class NodeConfigTest {
     assertThat(withEngine("memory", "/data").remembersRecords()).isFalse();
     assertThatThrownBy(() -> withEngine("floppy", "/data"))
         .hasMessageContaining("kringle.store.engine")
-        .hasMessageContaining("there are: memory, rocksdb");
+        .hasMessageContaining("available engines: memory, rocksdb");
     assertThatThrownBy(() -> withEngine("rocksdb", "")).hasMessageContaining("set kringle.data");
   }
 

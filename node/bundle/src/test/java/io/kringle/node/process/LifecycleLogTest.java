@@ -48,7 +48,7 @@ final class LifecycleLogTest {
     "node-dead, WARN",
     "disk-full, WARN",
     "memory-full, WARN",
-    "arc-unserved, WARN",
+    "arc-unavailable, WARN",
     "node-back, INFO"
   })
   void faultsAreWarnings(String event, String level) {

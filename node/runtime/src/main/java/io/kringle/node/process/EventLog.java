@@ -30,11 +30,11 @@ final class EventLog {
       Set.of(
           "node-dead",
           "node-failed",
-          "arc-unserved",
+          "arc-unavailable",
           "arc-recovered",
           "replica-failed",
-          "replica-mended",
-          "replica-half-given-up",
+          "replica-repaired",
+          "replica-half-discarded",
           "disk-full",
           "memory-full",
           "connection-refused");

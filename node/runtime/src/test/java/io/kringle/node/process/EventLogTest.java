@@ -45,34 +45,34 @@ final class EventLogTest {
 
   @Test
   void eachKindHasALineASecondAndWhatWaitsSaysSo() {
-    log.add(Event.of("arc-led").with("arc", 1));
-    log.add(Event.of("arc-led").with("arc", 2));
-    log.add(Event.of("arc-led").with("arc", 3));
+    log.add(Event.of("leader-elected").with("arc", 1));
+    log.add(Event.of("leader-elected").with("arc", 2));
+    log.add(Event.of("leader-elected").with("arc", 3));
     log.add(Event.of("node-dead").with("node", "a"));
-    assertThat(lines).containsExactly("arc-led arc=1", "node-dead node=a");
+    assertThat(lines).containsExactly("leader-elected arc=1", "node-dead node=a");
 
     simulation.run(Duration.ofMillis(999));
     assertThat(lines).hasSize(2);
     simulation.run(Duration.ofMillis(2));
-    assertThat(lines).hasSize(3).last().isEqualTo("arc-led arc=2 late=1.0s");
+    assertThat(lines).hasSize(3).last().isEqualTo("leader-elected arc=2 late=1.0s");
     simulation.run(Duration.ofSeconds(1));
-    assertThat(lines).hasSize(4).last().isEqualTo("arc-led arc=3 late=2.0s");
+    assertThat(lines).hasSize(4).last().isEqualTo("leader-elected arc=3 late=2.0s");
     simulation.run(Duration.ofSeconds(1));
-    log.add(Event.of("arc-led").with("arc", 4));
-    assertThat(lines).hasSize(5).last().isEqualTo("arc-led arc=4");
+    log.add(Event.of("leader-elected").with("arc", 4));
+    assertThat(lines).hasSize(5).last().isEqualTo("leader-elected arc=4");
   }
 
   @Test
   void whatIsSaidOfOneArcIsReadInTheOrderInWhichItHappened() {
-    log.add(Event.of("arc-unserved").with("arc", 1));
-    log.add(Event.of("arc-unserved").with("arc", 2));
-    log.add(Event.of("arc-served").with("arc", 2));
-    log.add(Event.of("arc-served").with("arc", 1));
-    assertThat(lines).containsExactly("arc-unserved arc=1", "arc-served arc=1");
+    log.add(Event.of("arc-unavailable").with("arc", 1));
+    log.add(Event.of("arc-unavailable").with("arc", 2));
+    log.add(Event.of("arc-available").with("arc", 2));
+    log.add(Event.of("arc-available").with("arc", 1));
+    assertThat(lines).containsExactly("arc-unavailable arc=1", "arc-available arc=1");
 
     simulation.run(Duration.ofMillis(1_001));
     assertThat(lines.subList(2, lines.size()))
-        .containsExactly("arc-unserved arc=2 late=1.0s", "arc-served arc=2 late=1.0s");
+        .containsExactly("arc-unavailable arc=2 late=1.0s", "arc-available arc=2 late=1.0s");
   }
 
   @Test
@@ -89,11 +89,11 @@ final class EventLogTest {
 
   @Test
   void theLastWordsDoNotWait() {
-    log.add(Event.of("arc-lead-ended").with("arc", 1));
-    log.add(Event.of("arc-lead-ended").with("arc", 2));
+    log.add(Event.of("leader-stepped-down").with("arc", 1));
+    log.add(Event.of("leader-stepped-down").with("arc", 2));
     log.flush();
 
-    assertThat(lines).containsExactly("arc-lead-ended arc=1", "arc-lead-ended arc=2");
+    assertThat(lines).containsExactly("leader-stepped-down arc=1", "leader-stepped-down arc=2");
   }
 
   @Test

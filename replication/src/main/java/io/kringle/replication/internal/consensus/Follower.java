@@ -54,7 +54,7 @@ public final class Follower {
   private void append(Peer from, LogMessage.Append append) {
     Optional<List<Entry>> entries = read(append);
     if (entries.isEmpty()) {
-      LOG.warn("{} sends entries for {} that this node cannot read", from, replica);
+      LOG.warn("Ignoring entries from {} for {}: they cannot be decoded", from, replica);
       return;
     }
     if (!acceptsLeader(from, append)) {
@@ -73,7 +73,8 @@ public final class Follower {
       return;
     }
     if (!arePossible(append.previous(), entries.get())) {
-      LOG.warn("{} sends entries for {} that cannot follow its log", from, replica);
+      LOG.warn(
+          "Ignoring entries from {} for {}: they are not valid after the local log", from, replica);
       return;
     }
     List<Entry> taken = withinSpace(entries.get());
@@ -93,7 +94,7 @@ public final class Follower {
     boolean leadsItself = message.term() == replica.term() && replica.isLeader();
     if (leadsItself) {
       LOG.warn(
-          "{} says that it leads {} in term {}, which this node does",
+          "Ignoring {}: it claims to lead {} in term {}, but this node is the leader",
           from,
           replica,
           replica.term());

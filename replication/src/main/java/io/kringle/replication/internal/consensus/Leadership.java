@@ -173,7 +173,7 @@ public final class Leadership {
         settledAt = node.world.now();
         node.world.report(
             replica
-                .event("arc-led")
+                .event("leader-elected")
                 .with("from", replica.range().from())
                 .with("to", replica.range().to())
                 .with("term", replica.term())
@@ -409,7 +409,7 @@ public final class Leadership {
   /** Steps down. */
   public void end() {
     if (isSettled()) {
-      node.world.report(replica.event("arc-lead-ended").with("term", ownTerm));
+      node.world.report(replica.event("leader-stepped-down").with("term", ownTerm));
     }
     over = true;
     members.end();

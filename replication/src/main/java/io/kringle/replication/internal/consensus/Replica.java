@@ -184,7 +184,7 @@ public final class Replica implements Journal.Writer {
 
   void truncateFrom(long index) {
     if (index <= commit) {
-      throw new IllegalStateException(this + " is asked to take back committed entry " + index);
+      throw new IllegalStateException(this + " cannot truncate committed entry " + index);
     }
     log.truncateFrom(index);
     configurations.truncatedFrom(index);
@@ -391,7 +391,7 @@ public final class Replica implements Journal.Writer {
     log.checkInvariants(applied, commit);
     configurations.latest().checkInvariants();
     if (isLeader() && installing) {
-      throw new IllegalStateException(this + " leads without its records");
+      throw new IllegalStateException(this + " leads while installing a snapshot");
     }
   }
 

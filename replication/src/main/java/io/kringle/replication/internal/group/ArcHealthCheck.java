@@ -83,9 +83,9 @@ public final class ArcHealthCheck {
     if (group.replica.isBroken()) {
       problems.add("the disk of " + self.brief() + " has failed");
     } else if (group.replica.isInstalling()) {
-      problems.add(self.brief() + " is being filled");
+      problems.add(self.brief() + " is catching up");
     } else if (group.replica.isRepairing()) {
-      problems.add("damaged records are being mended at " + self.brief());
+      problems.add(self.brief() + " is repairing corrupt records");
     }
     if (node.spaceLevel() != SpaceLevel.OK) {
       problems.add(self.brief() + " is out of space");
@@ -98,7 +98,7 @@ public final class ArcHealthCheck {
       if (node.hasLostDisk(voter)) {
         problems.add(voter.id().brief() + " has lost its disk");
       } else if (node.isAwaited(voter)) {
-        problems.add(voter.id().brief() + " is away, and expected back");
+        problems.add(voter.id().brief() + " is stopped and expected back");
       } else if (!availability.isReachable(voter)) {
         problems.add(voter.id().brief() + " is dead");
       } else if (availability.isBarred(voter)) {
@@ -108,20 +108,20 @@ public final class ArcHealthCheck {
     long live = availability.countReachable();
     if (live < now.majority()) {
       isServed = false;
-      problems.add("no majority: %d of %d members live".formatted(live, now.voters().size()));
+      problems.add("no majority: %d of %d members are alive".formatted(live, now.voters().size()));
       if (now.voters().stream().anyMatch(availability::isBarred)) {
         problems.add(UnavailableArc.remedy(group.replica.arc));
       }
     } else if (!availability.isLed()) {
       isServed = group.replica.isBroken();
-      problems.add("no settled leader is known at " + node.self().id().brief());
+      problems.add(node.self().id().brief() + " knows no established leader");
     }
   }
 
   private void checkProgress(Leadership lead) {
     int wanted = Math.min(node.config.replicas(), node.ring.leafSet().peers().size() + 1);
     if (now.voters().size() < wanted) {
-      problems.add("%d members, not %d".formatted(now.voters().size(), wanted));
+      problems.add("under-replicated: %d of %d members".formatted(now.voters().size(), wanted));
     }
     for (Peer peer : now.members()) {
       lead.progress(peer).ifPresent(progress -> checkMember(peer, progress));
@@ -131,7 +131,7 @@ public final class ArcHealthCheck {
   private void checkMember(Peer peer, MemberProgress progress) {
     long lag = group.replica.log.last() - progress.match();
     if (progress.isInstallingSnapshot() || now.learns(peer)) {
-      problems.add(peer.id().brief() + " is being filled");
+      problems.add(peer.id().brief() + " is catching up");
     } else if (lag >= NOTABLE_LAG && !node.isGone(peer)) {
       problems.add("%s is %d entries behind".formatted(peer.id().brief(), lag));
     }

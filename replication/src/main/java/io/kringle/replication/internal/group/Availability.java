@@ -44,7 +44,7 @@ public final class Availability {
     }
     if (served && reported) {
       reported = false;
-      node.world.report(group.replica.event("arc-served").with("after", seconds()));
+      node.world.report(group.replica.event("arc-available").with("after", seconds()));
     }
     unavailable = !served;
     if (unavailable
@@ -57,7 +57,7 @@ public final class Availability {
       node.world.report(
           group
               .replica
-              .event("arc-unserved")
+              .event("arc-unavailable")
               .with("for", seconds())
               .with("members", group.replica.configuration().voters())
               .with("reached", there));

@@ -63,7 +63,7 @@ public final class Decommission {
 
   /** Cancels the decommission, as the node stays or stops in another way. */
   public void cancel() {
-    end(Result.failed(Failure.Kind.CLOSED, "leaving was taken back"));
+    end(Result.failed(Failure.Kind.CLOSED, "leaving was cancelled"));
   }
 
   private void end(Result<Integer> result) {
@@ -85,14 +85,17 @@ public final class Decommission {
     if (groups.isEmpty()) {
       end(Result.ok(0));
     } else if (tooFew.isPresent()) {
-      end(Result.failed(Failure.Kind.REFUSED, tooFew.get()));
+      end(
+          Result.failed(
+              Failure.Kind.REFUSED,
+              "Cannot leave: " + tooFew.get() + ". Add a node or use --force."));
     } else if (alone) {
       end(Result.ok(groups.size()));
     } else if (node.world.now() >= deadline) {
       end(
           Result.failed(
               Failure.Kind.TIMEOUT,
-              "others have not taken over " + groups.size() + " of the arcs within the time"));
+              "Timed out: " + groups.size() + " arcs were not handed over yet."));
     } else {
       node.leavingPeers.add(node.self(), node.world.now());
       for (RaftGroup group : List.copyOf(groups.values())) {
@@ -121,7 +124,7 @@ public final class Decommission {
     tooFew(this::stays).ifPresent(obstacles::add);
     long torn = groups.values().stream().filter(this::lacksQuorum).count();
     if (torn > 0) {
-      obstacles.add("%d of the arcs kept here have no majority of their members".formatted(torn));
+      obstacles.add("%d arcs on this node have no majority".formatted(torn));
     }
     return obstacles;
   }
@@ -133,9 +136,9 @@ public final class Decommission {
     }
     return Optional.of(
         others == 0
-            ? "this node is the only one of its ring: all records would be lost"
-            : "%d other nodes are there, and each arc is to have %d copies"
-                .formatted(others, node.config.replicas()));
+            ? "this is the only node, so all records would be lost"
+            : "%d %s would remain, and replicas = %d"
+                .formatted(others, others == 1 ? "node" : "nodes", node.config.replicas()));
   }
 
   private boolean stays(Peer leaf) {

@@ -267,7 +267,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   }
 
   private String reason() {
-    return "the disk is an old copy, or has lost something: it is as of change %d, others know of %d"
+    return "the disk is an old copy or has lost writes: it ends at change %d, but peers have seen %d"
         .formatted(start, known);
   }
 
@@ -456,7 +456,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   /** Continues with this disk, as too few nodes have more; for example after a power cut of all. */
   private void acceptLoss() {
     LOG.warn(
-        "{}: {}; the node goes on with what it has, as too few others have everything",
+        "{}: {}; continuing with this disk, because too few other nodes have complete data",
         node.self(),
         reason());
     lossAccepted = true;

@@ -91,13 +91,13 @@ public final class PlannedAbsence {
             .toList();
     if (!shared.isEmpty()) {
       LOG.warn(
-          "{} of the arcs kept here have no majority until this node or another member is back: {}",
+          "{} arcs will have no majority until this node or another member is back, such as {}",
           shared.size(),
           shared.get(0));
     }
     if (!left.isEmpty()) {
       LOG.warn(
-          "{} of the arcs kept here were not ready to do without this node: {}",
+          "Stopping although {} arcs are not ready to run without this node, such as {}",
           left.size(),
           left.get(0));
     }

@@ -359,8 +359,7 @@ public final class RaftGroup implements RoleTransitions {
   public void checkInvariants() {
     replica.checkInvariants();
     if (replica.isLeader() != term.isPresent()) {
-      throw new IllegalStateException(
-          this + " is the leader without a term, or has a term without being the leader");
+      throw new IllegalStateException(this + " has a role that contradicts its leadership state");
     }
   }
 

@@ -57,9 +57,10 @@ public final class Recoveries {
     if (group == null) {
       done.accept(
           Result.failed(
-              Failure.Kind.INVALID, "this node keeps no replica of arc %016x".formatted(arc)));
+              Failure.Kind.INVALID, "this node has no replica of arc %016x".formatted(arc)));
     } else if (inFlight.isPresent()) {
-      done.accept(Result.failed(Failure.Kind.OVERLOADED, "another arc is being looked at"));
+      done.accept(
+          Result.failed(Failure.Kind.OVERLOADED, "another recovery is in progress; retry later"));
     } else {
       Survey survey =
           new Survey(node.world.random().nextLong(), group, consent, done, new TreeMap<>());
@@ -122,7 +123,9 @@ public final class Recoveries {
     if (groups.get(group.replica.arc) != group) {
       survey
           .done()
-          .accept(Result.failed(Failure.Kind.UNAVAILABLE, "the replica was removed meanwhile"));
+          .accept(
+              Result.failed(
+                  Failure.Kind.UNAVAILABLE, "the replica was removed during the recovery"));
       return;
     }
     Recovery found = new RecoverySurvey(group, List.copyOf(survey.answers().values())).result();
@@ -139,8 +142,8 @@ public final class Recoveries {
   /** Treats the whole log as committed: no majority is left that could decide otherwise. */
   private void forceRecovery(RaftGroup group, Recovery found, Consumer<Result<Recovery>> done) {
     LOG.warn(
-        "{} is recovered without a majority, as of entry {} of term {}: what others have decided"
-            + " beyond that is lost; it was {}",
+        "Recovering {} without a majority, at entry {} of term {}. Later entries of other members"
+            + " are lost. Previous configuration: {}",
         group,
         found.lastIndex(),
         found.lastTerm(),
@@ -150,7 +153,7 @@ public final class Recoveries {
       done.accept(
           Result.failed(
               Failure.Kind.UNAVAILABLE,
-              "the rest of the log cannot be applied, or ends with this replica's removal"));
+              "the rest of the log cannot be applied, or removes this replica"));
       return;
     }
     Configuration alone =

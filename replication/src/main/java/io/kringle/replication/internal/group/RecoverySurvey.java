@@ -88,10 +88,10 @@ public final class RecoverySurvey {
           + describe(held.get());
     }
     if (answer(member).isPresent()) {
-      return "lives, and has no replica of this arc";
+      return "is alive, but has no replica of this arc";
     }
     boolean returned = answers.stream().anyMatch(each -> each.from().id().equals(member.id()));
-    return returned || node.hasLostDisk(member) ? "has lost its disk" : "does not answer";
+    return returned || node.hasLostDisk(member) ? "has lost its disk" : "does not respond";
   }
 
   private static String describe(RecoveryMessage.ReplicaInfo held) {
@@ -100,7 +100,7 @@ public final class RecoverySurvey {
     if (held.broken()) {
       return "its disk has failed; " + log;
     }
-    return held.complete() ? log : "its records are not complete; " + log;
+    return held.complete() ? log : "its records are incomplete; " + log;
   }
 
   // Obstacles.
@@ -111,10 +111,10 @@ public final class RecoverySurvey {
       obstacles.add("the disk of this node has failed");
     }
     if (!RecoveryFence.mayFollow(own.generation())) {
-      obstacles.add("the arc was recovered as often as it can be");
+      obstacles.add("the arc has reached the maximum number of recoveries");
     }
     if (group.replica.isRepairing()) {
-      obstacles.add("some records of this node are damaged");
+      obstacles.add("this node has corrupt records");
     }
     answers.forEach(answer -> newer(answer, own).ifPresent(obstacles::add));
     majority().ifPresent(obstacles::add);
@@ -122,7 +122,11 @@ public final class RecoverySurvey {
         .filter(answer -> now.includes(answer.from()))
         .filter(
             answer -> answer.of(group.replica.arc).filter(held -> isFarther(held, own)).isPresent())
-        .map(answer -> "the replica of " + answer.from() + " is farther: recover it there")
+        .map(
+            answer ->
+                "the replica of "
+                    + answer.from()
+                    + " is more up to date; recover the arc on that node")
         .forEach(obstacles::add);
     return obstacles;
   }
@@ -134,9 +138,8 @@ public final class RecoverySurvey {
         .findFirst()
         .map(
             held ->
-                "%s keeps arc %016x by a newer configuration, in which this replica may count for"
-                        .formatted(answer.from(), held.arc())
-                    + " nothing");
+                "%s has a newer configuration of arc %016x, which may exclude this replica"
+                    .formatted(answer.from(), held.arc()));
   }
 
   /** A majority with one complete replica can hold a normal election, as long as terms are left. */
@@ -152,7 +155,7 @@ public final class RecoverySurvey {
     return there.size() >= now.majority()
             && anyFilled
             && RecoveryFence.hasNext(group.replica.term())
-        ? Optional.of("a majority of the members is there: " + there)
+        ? Optional.of("a majority of the members is available: " + there)
         : Optional.empty();
   }
 

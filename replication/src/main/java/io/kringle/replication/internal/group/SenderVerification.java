@@ -230,7 +230,10 @@ public final class SenderVerification {
     List<PastSplit> splits =
         report.arc() == group.replica.arc ? report.reply().splits() : List.of();
     if (fence.isPresent()) {
-      LOG.warn("{} was recovered without this replica, which is given up: {}", group, report.by());
+      LOG.warn(
+          "Discarding {}: the arc was recovered without this replica, as reported by {}",
+          group,
+          report.by());
       group.discard(splits, fence.get().generation());
     } else if (successor.isPresent()) {
       node.replicas.merged(successor.get(), group.replica.arc, splits);

@@ -51,7 +51,7 @@ public final class SpaceMonitor {
           .with("limit", size(memory.limitBytes()));
     }
     StorageSpace.Disk disk = (StorageSpace.Disk) space;
-    return Event.of(isFull ? "disk-full" : "disk-has-room")
+    return Event.of(isFull ? "disk-full" : "disk-available")
         .with("free", size(disk.freeBytes()))
         .with("reserve", size(disk.reserveBytes()));
   }

@@ -44,7 +44,7 @@ public final class UnderReplication {
       if (now - whole.get() >= STABLE_TIME.toNanos()) {
         Duration lasted = Duration.ofNanos(whole.get() - since.get());
         node.world.report(
-            Event.of("arcs-whole").with("led", led).with("after", lasted.toSeconds() + "s"));
+            Event.of("arcs-replicated").with("led", led).with("after", lasted.toSeconds() + "s"));
         since = Optional.empty();
         whole = Optional.empty();
       }

@@ -124,7 +124,11 @@ final class Auditor implements Audit.Judge {
     reports.forEach(
         (id, digests) -> {
           if (digests.get(part) != own) {
-            LOG.warn("{} has other records of {} than {}", id, parts.part(part), replica);
+            LOG.warn(
+                "The records of {} in {} differ from those of {}; requesting a repair",
+                id,
+                parts.part(part),
+                replica);
             replica
                 .configuration()
                 .find(id)

@@ -97,11 +97,11 @@ final class CollectionService {
     if (change.bytes() > ItemCollections.MAX_CHANGE_BYTES) {
       return refused(
           Failure.Kind.TOO_LARGE,
-          "a change has more than " + ItemCollections.MAX_CHANGE_BYTES + " bytes");
+          "the change exceeds the maximum of " + ItemCollections.MAX_CHANGE_BYTES + " bytes");
     }
     if (!members.knowCollections()) {
       return refused(
-          Failure.Kind.UNAVAILABLE, "a member of the arc does not know of item collections yet");
+          Failure.Kind.UNAVAILABLE, "a replica does not support item collections; upgrade it");
     }
     // Without any space, even bookkeeping is rejected unless it removes something.
     boolean addsData =
@@ -118,12 +118,13 @@ final class CollectionService {
     Optional<ClientMessage.Reply> refusal = proposals.refusal(entry);
     if (refusal.isPresent()) {
       return refusal.get() instanceof ClientMessage.Busy
-          ? refused(Failure.Kind.OVERLOADED, "too many changes of the arc are under way")
+          ? refused(
+              Failure.Kind.OVERLOADED, "too many changes are pending at the leader; retry later")
           : refused(
               Failure.Kind.UNAVAILABLE,
               refusal.get() instanceof ClientMessage.OutOfSpace outOfSpace
                   ? outOfSpace.message()
-                  : "no majority of the arc is there");
+                  : "a majority of the replicas is unreachable");
     }
     proposals.propose(op, entry, reply -> done.accept(reply instanceof RecordMessage.WriteReply));
     return Optional.empty();

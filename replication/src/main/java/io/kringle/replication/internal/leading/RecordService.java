@@ -137,7 +137,9 @@ public final class RecordService {
     return leadership.mayPropose()
         ? collectionService.change(op, collection, change, done)
         : Optional.of(
-            Failure.of(Failure.Kind.UNAVAILABLE, "another leader or arc is about to take over"));
+            Failure.of(
+                Failure.Kind.UNAVAILABLE,
+                "a leadership transfer or merge is in progress; retry later"));
   }
 
   private void admit(Id id, Runnable write, Consumer<ClientMessage.Reply> done) {

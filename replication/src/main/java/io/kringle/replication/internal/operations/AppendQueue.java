@@ -45,7 +45,9 @@ final class AppendQueue {
       Consumer<Result<ClientMessage.Reply>> done) {
     if (size >= CAPACITY) {
       client.later(
-          done, Result.failed(Failure.Kind.OVERLOADED, "too many items are to be appended here"));
+          done,
+          Result.failed(
+              Failure.Kind.OVERLOADED, "too many appends are pending on this node; retry later"));
       return;
     }
     size++;

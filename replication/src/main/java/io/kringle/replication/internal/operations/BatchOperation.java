@@ -187,7 +187,7 @@ final class BatchOperation {
         item,
         Result.failed(
             Failure.Kind.TOO_LARGE,
-            "the values of one call have more than " + Records.MAX_BATCH_BYTES + " bytes"));
+            "the values of this call exceed the maximum of " + Records.MAX_BATCH_BYTES + " bytes"));
   }
 
   /** Records the result of an item. */

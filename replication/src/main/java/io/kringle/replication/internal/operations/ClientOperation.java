@@ -169,7 +169,7 @@ final class ClientOperation extends Deadline {
     } else if (reply instanceof RecordMessage.Forgotten forgotten) {
       restart(forgotten.applied());
     } else if (reply instanceof ClientMessage.Busy) {
-      refusal = Failure.of(Failure.Kind.OVERLOADED, "the queue of the leader is full");
+      refusal = Failure.of(Failure.Kind.OVERLOADED, "the leader's queue is full");
       backOff();
     } else if (reply instanceof ClientMessage.OutOfSpace outOfSpace) {
       refusal = Failure.of(Failure.Kind.UNAVAILABLE, outOfSpace.message());
@@ -204,7 +204,9 @@ final class ClientOperation extends Deadline {
       finish(
           Result.failed(
               Failure.Kind.OUTCOME_UNKNOWN,
-              "too many writes since the first try at " + id.brief()));
+              "too many writes to "
+                  + id.brief()
+                  + " since the first attempt to tell whether it took effect"));
     } else {
       sending(applied);
       sent = false;
@@ -285,10 +287,10 @@ final class ClientOperation extends Deadline {
     if (mutation && (maybeAppended || sent)) {
       finish(
           Result.failed(
-              Failure.Kind.OUTCOME_UNKNOWN, "no answer from the leader of " + id.brief()));
+              Failure.Kind.OUTCOME_UNKNOWN, "no response from the leader of " + id.brief()));
     } else {
       Failure reason = mutation ? refusal : NO_LEADER;
-      finish(Result.failed(reason.kind(), reason.message() + ", for " + id.brief()));
+      finish(Result.failed(reason.kind(), reason.message() + " (key id " + id.brief() + ")"));
     }
   }
 

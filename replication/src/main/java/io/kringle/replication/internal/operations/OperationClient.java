@@ -61,7 +61,11 @@ public final class OperationClient {
   void execute(
       Id id, ClientMessage request, long deadline, Consumer<Result<ClientMessage.Reply>> done) {
     if (inFlight.size() >= MAX_OPERATIONS) {
-      later(done, Result.failed(Failure.Kind.OVERLOADED, "too many operations under way here"));
+      later(
+          done,
+          Result.failed(
+              Failure.Kind.OVERLOADED,
+              "too many operations are pending on this node; retry later"));
       return;
     }
     begin(id, request, deadline, done).begin();
@@ -87,7 +91,9 @@ public final class OperationClient {
     if (batched + count > MAX_OPERATIONS) {
       later(
           done,
-          Result.failed(Failure.Kind.OVERLOADED, "too many operations in batches under way here"));
+          Result.failed(
+              Failure.Kind.OVERLOADED,
+              "too many batched operations are pending on this node; retry later"));
       return;
     }
     batched += count;
@@ -169,6 +175,7 @@ public final class OperationClient {
     return type.isInstance(reply)
         ? Result.ok(value.apply(type.cast(reply)))
         : Result.failed(
-            Failure.Kind.REFUSED, "the leader answered by " + reply.getClass().getSimpleName());
+            Failure.Kind.REFUSED,
+            "unexpected reply from the leader: " + reply.getClass().getSimpleName());
   }
 }

@@ -72,7 +72,7 @@ public final class RingCollections implements ItemCollections {
           reply);
     } catch (MalformedMessageException unreadable) {
       return Result.failed(
-          Failure.Kind.INVALID, "the handler's answer cannot be read: " + unreadable.getMessage());
+          Failure.Kind.INVALID, "cannot decode the handler's reply: " + unreadable.getMessage());
     }
   }
 

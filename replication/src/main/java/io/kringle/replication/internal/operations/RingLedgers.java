@@ -80,7 +80,7 @@ public final class RingLedgers implements Ledgers {
           done,
           Result.failed(
               Failure.Kind.TOO_LARGE,
-              "an item has " + payload.size() + " bytes, more than " + max));
+              "the item has " + payload.size() + " bytes; the maximum is " + max));
     }
     return fits;
   }
@@ -93,7 +93,7 @@ public final class RingLedgers implements Ledgers {
 
   private static Result<Appended> appended(long at, ClientMessage.Reply reply) {
     return reply instanceof LedgerMessage.NotNext
-        ? Result.failed(Failure.Kind.REFUSED, "item " + at + " is not the one that comes next")
+        ? Result.failed(Failure.Kind.REFUSED, "item " + at + " is not the next item of the ledger")
         : OperationClient.as(
             LedgerMessage.Added.class,
             added -> new Appended(added.sequence(), added.audience()),

@@ -221,7 +221,7 @@ public final class RingRecords implements Records {
             : Optional.of(
                 Failure.of(
                     Failure.Kind.TOO_LARGE,
-                    "key and value have " + bytes + " bytes, more than " + max));
+                    "key and value have " + bytes + " bytes; the maximum is " + max));
     return ofKey(write.key())
         .or(() -> tooLarge)
         .or(() -> FieldRanges.validateTtl(write.timeToLive()).map(RingRecords::invalid));
@@ -230,7 +230,7 @@ public final class RingRecords implements Records {
   private static Optional<Failure> ofCount(int count) {
     return count <= MAX_BATCH
         ? Optional.empty()
-        : Optional.of(invalid("a call must have at most " + MAX_BATCH + " keys, had " + count));
+        : Optional.of(invalid("the call has " + count + " keys; the maximum is " + MAX_BATCH));
   }
 
   private static Optional<Failure> ofBytes(List<RecordMessage.ByKey> requests) {
@@ -240,7 +240,7 @@ public final class RingRecords implements Records {
         : Optional.of(
             Failure.of(
                 Failure.Kind.TOO_LARGE,
-                "keys and values have " + bytes + " bytes, more than " + MAX_BATCH_BYTES));
+                "keys and values have " + bytes + " bytes; the maximum is " + MAX_BATCH_BYTES));
   }
 
   private static Failure invalid(String message) {

@@ -42,7 +42,10 @@ final class StaleReads {
   void read(String key, Duration timeout, Consumer<Result<Versioned>> done) {
     if (inFlight >= MAX_IN_FLIGHT) {
       client.later(
-          done, Result.failed(Failure.Kind.OVERLOADED, "too many stale reads under way here"));
+          done,
+          Result.failed(
+              Failure.Kind.OVERLOADED,
+              "too many stale reads are pending on this node; retry later"));
       return;
     }
     inFlight++;
@@ -101,7 +104,9 @@ final class StaleReads {
     private void next() {
       Optional<Peer> hint = nextHint();
       if (node.world.now() >= deadline) {
-        finish(Result.failed(Failure.Kind.UNAVAILABLE, "no replica answered, for " + id.brief()));
+        finish(
+            Result.failed(
+                Failure.Kind.UNAVAILABLE, "no replica responded (key id " + id.brief() + ")"));
       } else if (hint.isPresent()) {
         asked.add(hint.get().id());
         node.routing.ask(hint.get(), request, attemptOptions(), this::onReply);

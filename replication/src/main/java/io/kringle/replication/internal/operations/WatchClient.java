@@ -29,7 +29,8 @@ public final class WatchClient {
     if (open >= MAX_WATCHES || (what.isPrefix() && openPrefixes >= MAX_PREFIXES)) {
       return Result.failed(
           Failure.Kind.OVERLOADED,
-          open + " watches are open here, " + openPrefixes + " of them of prefixes");
+          "too many watches on this node: %d are open, %d of them on prefixes"
+              .formatted(open, openPrefixes));
     }
     count(what, 1);
     OpenWatch watcher = new OpenWatch(node, client, what, listener, () -> count(what, -1));

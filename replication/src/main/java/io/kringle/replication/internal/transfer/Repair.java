@@ -75,8 +75,7 @@ public final class Repair {
   /** Starts repairing a part. If a repair is running, the next audit finds this part again. */
   public void begin(Arc part) {
     if (damaged.isEmpty() && replica.isAlive() && !replica.isInstalling()) {
-      LOG.warn(
-          "{} has damaged records in {}: they are fetched from the other members", replica, part);
+      LOG.warn("{} has corrupt records in {}; fetching them from other members", replica, part);
       damaged = Optional.of(part);
       repaired = Optional.empty();
       replica.repairing(true);
@@ -142,7 +141,7 @@ public final class Repair {
       turnTo(first.get(), half.arc());
     } else {
       end();
-      node.world.report(replica.event("replica-half-given-up").with("from", half.arc().from()));
+      node.world.report(replica.event("replica-half-discarded").with("from", half.arc().from()));
       consistency.lost();
       applier.resumeWithout(half);
       election.checkLeader();
@@ -231,7 +230,7 @@ public final class Repair {
       onTimeout();
     } else if (reply.isLast()) {
       end();
-      node.world.report(replica.event("replica-mended"));
+      node.world.report(replica.event("replica-repaired"));
       consistency.lost();
       applier.resume();
       election.checkLeader();

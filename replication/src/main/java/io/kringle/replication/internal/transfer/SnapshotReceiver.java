@@ -61,7 +61,10 @@ public final class SnapshotReceiver {
   private void offered(Peer from, SnapshotMessage.InstallSnapshot offer) {
     if (!offer.configuration().isValid()) {
       LOG.warn(
-          "{} offers {} with members that cannot be: {}", from, replica, offer.configuration());
+          "Ignoring a snapshot from {} for {}: invalid configuration {}",
+          from,
+          replica,
+          offer.configuration());
       return;
     }
     if (!follower.acceptsLeader(from, offer)) {
@@ -125,7 +128,7 @@ public final class SnapshotReceiver {
     batch.removeRecords(offer.configuration().arc());
     List<SkippedArc> missed = SkippedArc.of(replica, offer.splits());
     missed.forEach(half -> half.store(node, batch));
-    node.world.report(replica.event("replica-filling").with(from));
+    node.world.report(replica.event("snapshot-installing").with(from));
     replica.reset(offer);
     consistency.lost();
     repair.end();
@@ -140,7 +143,7 @@ public final class SnapshotReceiver {
     chunk.records().forEach(item -> batch.putRecord(item.id(), item.key(), item.record()));
     if (chunk.last()) {
       replica.installed();
-      node.world.report(replica.event("replica-filled"));
+      node.world.report(replica.event("snapshot-installed"));
     } else {
       replica.installedTo(chunk.records().get(chunk.records().size() - 1).key());
     }

@@ -91,7 +91,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
   public void end() {
     if (announced) {
       announced = false;
-      node.world.report(event("arc-filling-given-up"));
+      node.world.report(event("snapshot-aborted"));
     }
     over = true;
     transfers.end(this);
@@ -201,7 +201,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
       announced = false;
       Duration time = Duration.ofNanos(node.world.now() - begunAt);
       node.world.report(
-          event("arc-filled")
+          event("snapshot-sent")
               .with("records", records)
               .with("bytes", bytes)
               .with("millis", time.toMillis()));
@@ -219,7 +219,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
     if (!announced) {
       announced = true;
       begunAt = node.world.now();
-      node.world.report(event("arc-filling"));
+      node.world.report(event("snapshot-sending"));
     }
     after = cursor;
     offer = Optional.empty();

@@ -71,7 +71,7 @@ class DamagedDiskOfProcessTest {
           .contains(
               "ERROR",
               ring.data("b").resolve("records") + " is damaged",
-              ".log cannot be read from byte",
+              ".log is corrupt at byte",
               "starts as a new member",
               "records.aside-1");
       assertThat(ring.data("b").resolve("records.aside-1").resolve("CURRENT")).exists();

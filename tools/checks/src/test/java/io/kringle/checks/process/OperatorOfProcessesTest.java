@@ -35,10 +35,10 @@ final class OperatorOfProcessesTest {
       ring.node(victim).kill();
 
       awaitLine(ring, read, "node-dead node=" + dead + " at=\\S+ reason=.*");
-      awaitLine(ring, read, "arc-led arc=\\p{XDigit}{16} from=.* term=\\d+ members=.*");
-      awaitLine(ring, read, "arc-filling arc=\\p{XDigit}{16} node=\\p{XDigit}{40} at=.*");
-      awaitLine(ring, read, "arc-filled arc=.* records=\\d+ bytes=\\d+ millis=\\d+.*");
-      awaitLine(ring, read, "arcs-whole led=\\d+ after=\\d+s.*");
+      awaitLine(ring, read, "leader-elected arc=\\p{XDigit}{16} from=.* term=\\d+ members=.*");
+      awaitLine(ring, read, "snapshot-sending arc=\\p{XDigit}{16} node=\\p{XDigit}{40} at=.*");
+      awaitLine(ring, read, "snapshot-sent arc=.* records=\\d+ bytes=\\d+ millis=\\d+.*");
+      awaitLine(ring, read, "arcs-replicated led=\\d+ after=\\d+s.*");
       Await.await().until(() -> ring.web(survivors.get(0)).get("/readyz").statusCode() == 200);
 
       ring.node(survivors.get(1)).kill();

@@ -95,11 +95,11 @@ class RecoveryOfProcessesTest {
       Processes.Ended look = processes.run("arc", "recover", some, "--node", last.base());
       assertThat(look.exit()).as(look.out() + look.err()).isEqualTo(2);
       assertThat(look.out())
-          .contains(some, b.id(), c.id(), "does not answer", "--accept-data-loss");
+          .contains(some, b.id(), c.id(), "does not respond", "--accept-data-loss");
       assertThat(last.get("/v1/kv/key-1").statusCode()).isEqualTo(503);
       Processes.Ended list = processes.run("arc", "list", "--node", last.base());
       assertThat(list.out().replaceAll("\\s+", " "))
-          .contains(some, "unavailable: ", "no majority: 1 of 3 members live");
+          .contains(some, "unavailable: ", "no majority: 1 of 3 members are alive");
 
       for (String arc : arcs(last, "unavailable")) {
         assertThat(

@@ -93,7 +93,7 @@ final class StopAndLeaveTest {
 
     Processes.Ended refused = processes.run("leave", "--node", "http://" + ring.node("c").http());
     assertThat(refused.exit()).isEqualTo(1);
-    assertThat(refused.err()).contains("2 other nodes are there");
+    assertThat(refused.err()).contains("2 nodes would remain");
     assertThat(
             processes.run("leave", "--force", "--node", "http://" + ring.node("c").http()).exit())
         .isZero();
