@@ -123,5 +123,11 @@ public interface ArcStorage {
   record RecordKey(Id id, String key) {}
 
   /** A record with its storage key. */
-  record StoredRecord(Id id, String key, Bytes record) {}
+  record StoredRecord(Id id, String key, Bytes record) {
+    /** Returns the storage key of the last record of a non-empty chunk, to resume a scan. */
+    public static RecordKey lastKey(List<StoredRecord> chunk) {
+      StoredRecord last = chunk.get(chunk.size() - 1);
+      return new RecordKey(last.id, last.key);
+    }
+  }
 }

@@ -102,10 +102,7 @@ public record ReplicationConfig(
    * @param concurrency the maximum number of concurrent transfers; others wait in a queue
    */
   public record Transfer(long bytesPerSecond, int chunkBytes, int concurrency) {
-    /**
-     * As in {@code reference.conf}. With two at once, the round trips of small arcs would be what a
-     * ring that grows fast waits for.
-     */
+    /** The defaults. A concurrency of two would make a fast-growing ring wait for round trips. */
     public static final Transfer DEFAULT = new Transfer(4L * 1024 * 1024, 64 * 1024, 16);
 
     /** Checks the ranges. */

@@ -48,9 +48,7 @@ public record Scan(Position from, String prefix, int limit) {
     }
   }
 
-  /**
-   * A page of records, and the position of the next page; {@code next} is empty on the last page.
-   */
+  /** A page of records; {@code next} is the position of the next page, or empty. */
   public record Page(List<Listed> records, Optional<Position> next) {
     /** Copies the list. */
     public Page {

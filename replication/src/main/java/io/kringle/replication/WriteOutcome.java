@@ -3,12 +3,7 @@ package io.kringle.replication;
 /** The outcome of a committed write. */
 public sealed interface WriteOutcome {
 
-  /**
-   * The write took effect.
-   *
-   * @param version the new version
-   * @param created whether the record had no value before
-   */
+  /** The write took effect as {@code version}; {@code created} if there was no value before. */
   record Written(long version, boolean created) implements WriteOutcome {}
 
   /**

@@ -19,12 +19,7 @@ final class GroupSync {
   /** Written batches that no started sync covers. Adding the first one schedules the next sync. */
   private List<Consumer<Result<Void>>> waiting = new ArrayList<>();
 
-  /**
-   * Creates an empty queue.
-   *
-   * @param worker runs one sync at a time, in order
-   * @param step runs callbacks in a step of the node, in order
-   */
+  /** {@code worker} runs the syncs, and {@code step} the callbacks; both keep their order. */
   GroupSync(Executor worker, Executor step, Supplier<Result<Void>> sync) {
     this.worker = worker;
     this.step = step;

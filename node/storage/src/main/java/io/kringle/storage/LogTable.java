@@ -30,9 +30,7 @@ final class LogTable implements MemoryTable {
       return new Position(Keys.arcOf(key), Keys.indexOf(key));
     }
 
-    /**
-     * Returns the first position at or after a bound, which may come from {@link Keys#justAfter}.
-     */
+    /** Returns the first position at or after a bound, even one from {@code justAfter}. */
     static Position from(Bytes bound) {
       Position position = of(bound);
       return bound.size() > Keys.LOG_BYTES

@@ -72,9 +72,7 @@ final class RocksReclaimer implements AutoCloseable {
     }
   }
 
-  /**
-   * Starts a compaction if space is or was low, unless one ran recently or cannot gain anything.
-   */
+  /** Starts a compaction if space is or was low, unless one just ran or would gain nothing. */
   void check(boolean isLow) {
     long now = System.nanoTime();
     if (isLow) {

@@ -43,11 +43,7 @@ final class RocksTables implements AutoCloseable {
     this.families = families;
   }
 
-  /**
-   * Opens or creates the database in a directory.
-   *
-   * @throws DamagedStorageException if the recovery mode does not tolerate the damage found
-   */
+  /** Opens or creates the database. Throws if the recovery mode does not tolerate damage. */
   static RocksTables open(Path directory, StorageOptions options, WALRecoveryMode damage)
       throws IOException {
     try {

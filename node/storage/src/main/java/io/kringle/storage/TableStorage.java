@@ -8,10 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * Lays out metadata, logs and records in sorted tables, for the built-in engines. A subclass
- * implements reads and commits.
- */
+/** Lays out metadata, logs and records in sorted tables, for the built-in engines. */
 abstract class TableStorage implements ArcStorage {
 
   abstract Optional<Bytes> get(Table table, Bytes key);

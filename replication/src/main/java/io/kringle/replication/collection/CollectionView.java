@@ -83,10 +83,7 @@ public final class CollectionView {
       set(key, new Drafted(Optional.of(item), Bytes.of(codec.encode(item))));
     }
 
-    /**
-     * Marks the change as one that is rejected when space is low: see {@link
-     * ItemCollections.Change}.
-     */
+    /** Marks the batch as new data, which is rejected when space is low. */
     public void markAddsData() {
       addsData = true;
     }

@@ -20,9 +20,7 @@ public final class CollectionHandlers {
     }
   }
 
-  /**
-   * Returns the handler of an item collection; empty if its kind is not registered on this node.
-   */
+  /** Returns the handler of a collection; empty if its kind is not registered here. */
   public Optional<ItemCollections.Handler> of(Id collection) {
     return Optional.ofNullable(byKind.get(ItemCollections.Kind.of(collection)));
   }

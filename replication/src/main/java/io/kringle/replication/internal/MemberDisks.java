@@ -43,10 +43,7 @@ public final class MemberDisks {
     }
   }
 
-  /**
-   * A member's progress; {@code firstHand} if the member itself reported it since this node
-   * started.
-   */
+  /** A member's progress; first-hand if the member reported it since this node started. */
   private record Known(long bootId, long sequence, boolean firstHand) {}
 
   MemberDisks(Codec codec, BiPredicate<Id, Long> isGroupMember) {

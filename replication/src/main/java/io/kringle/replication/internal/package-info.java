@@ -1,7 +1,4 @@
-/**
- * The state that all parts of a node's replication share: the context, the journal, and the
- * liveness of peers.
- */
+/** The shared state of a node's replication: its context, journal and peer liveness. */
 @NullMarked
 package io.kringle.replication.internal;
 

@@ -28,14 +28,10 @@ public interface ClientMessage extends Message {
   /** Requests the leaf set of an arc's owner, and tells the owner who leads the arc. */
   record NeighboursRequest(Arc arc, Peer leader) implements ClientMessage {}
 
-  /**
-   * Requests the configuration of the arc that starts at {@code at}, to verify an unknown sender.
-   */
+  /** Requests an arc's configuration, to verify an unknown sender; {@code at} is its start. */
   record ConfigurationRequest(long arc, Id at) implements ClientMessage {}
 
-  /**
-   * A request that changes state. Without a reply, it may have taken effect, or may still do so.
-   */
+  /** A request that changes state. Without a reply, its outcome is unknown. */
   interface Mutation extends ClientMessage {
     /** Returns a copy whose start index is at least {@code applied}. */
     Mutation bornAt(long applied);
@@ -82,9 +78,7 @@ public interface ClientMessage extends Message {
     }
   }
 
-  /**
-   * The sender and its neighbours in clockwise order; {@code closed} if they are the whole ring.
-   */
+  /** The sender and its neighbours, clockwise; {@code closed} if they are the whole ring. */
   record NeighboursReply(List<Peer> nodes, boolean closed) implements Reply {
     public NeighboursReply {
       nodes = List.copyOf(nodes);

@@ -6,9 +6,7 @@ import io.kringle.routing.SentOnce;
 
 /** A request to, or reply from, the handler of an item collection. */
 public sealed interface CollectionMessage extends ClientMessage {
-  /**
-   * Carries an encoded request, which the handler must deduplicate; {@code held} marks a long poll.
-   */
+  /** Carries a request, which the handler must deduplicate; {@code held} marks a long poll. */
   record CollectionRequest(Id collection, Bytes request, boolean held)
       implements CollectionMessage, Mutation, SentOnce {
     @Override

@@ -69,10 +69,7 @@ public sealed interface Entry extends Message {
   /** Persists the arc's clock and changes nothing else. */
   record Tick(long term, long time) implements Entry {}
 
-  /**
-   * A write, whose condition is evaluated when it is applied: see {@link
-   * RecordMessage.WriteRequest}.
-   */
+  /** A {@link RecordMessage.WriteRequest}, whose condition is evaluated when it is applied. */
   record Put(long term, OpId op, Write write, long time, @Added long endedBefore)
       implements Entry {}
 
@@ -92,10 +89,7 @@ public sealed interface Entry extends Message {
   /** A tombstone, with its version and the index of its last change. */
   record Tombstone(String key, long version, long index) {}
 
-  /**
-   * Makes every replica send the leader its digests as of this entry; {@code round} names the
-   * audit.
-   */
+  /** Makes every replica send the leader its digests as of this entry. */
   record Audit(long term, long round) implements Entry {}
 
   /**

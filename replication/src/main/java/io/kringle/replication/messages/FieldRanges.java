@@ -25,11 +25,6 @@ public final class FieldRanges {
     atLeast(0, what, value);
   }
 
-  /** Checks an item number, so that counting on from it cannot overflow. */
-  static void item(String what, long number) {
-    io.kringle.ring.Ranges.number(what, number);
-  }
-
   static void atLeast(long min, String what, long value) {
     if (value < min) {
       throw new IllegalArgumentException(what + " must be at least " + min + ", was " + value);

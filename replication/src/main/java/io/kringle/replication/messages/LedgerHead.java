@@ -31,10 +31,7 @@ public record LedgerHead(
         retention);
   }
 
-  /**
-   * Returns the head after trimming up to {@code newFirst}; {@code lastGone} is the last trimmed
-   * log index.
-   */
+  /** Returns the head after a trim; {@code lastGone} is the last trimmed item's log index. */
   public LedgerHead trimmed(long entry, long newFirst, long lastGone) {
     return new LedgerHead(entry, newFirst, last, total, Math.max(forgotten, lastGone), retention);
   }

@@ -4,6 +4,7 @@ import io.kringle.Retention;
 import io.kringle.replication.Ledgers;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
+import io.kringle.ring.Ranges;
 import io.kringle.routing.SentOnce;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +40,7 @@ public sealed interface LedgerMessage extends ClientMessage {
   /** Confirms an append, with the item's number of subscribers and the current log index. */
   record Added(long sequence, int audience, long applied) implements LedgerMessage, MutationReply {
     public Added {
-      FieldRanges.item("an item number", sequence);
+      Ranges.number("an item number", sequence);
       FieldRanges.notNegative("a subscriber count", audience);
       FieldRanges.notNegative("an index", applied);
     }
@@ -70,8 +71,8 @@ public sealed interface LedgerMessage extends ClientMessage {
   record LedgerPage(long first, long last, List<Bytes> payloads) implements LedgerMessage, Reply {
     public LedgerPage {
       FieldRanges.atLeast(1, "the number of the oldest item", first);
-      FieldRanges.item("the number of the oldest item", first);
-      FieldRanges.item("an item number", last);
+      Ranges.number("the number of the oldest item", first);
+      Ranges.number("an item number", last);
       payloads = List.copyOf(payloads);
     }
 

@@ -17,10 +17,7 @@ public sealed interface MemberMessage extends ReplicationMessage {
     }
   }
 
-  /**
-   * Tells the receiver that a committed generation excludes it, or that the arc ended in {@code
-   * merge}.
-   */
+  /** Reports a committed generation without the receiver, or the merge that ended the arc. */
   record Removed(
       long arc,
       long generation,

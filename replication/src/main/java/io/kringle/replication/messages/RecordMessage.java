@@ -157,10 +157,7 @@ public sealed interface RecordMessage extends ClientMessage {
     }
   }
 
-  /**
-   * A page of a scan, which continues after {@code next} and {@code nextKey}; {@code next} is empty
-   * at the end.
-   */
+  /** A page of a scan, with the position to continue after; {@code next} is empty at the end. */
   record ScanReply(List<Scan.Listed> records, Optional<Id> next, String nextKey)
       implements RecordMessage, Reply {
     public ScanReply {

@@ -5,10 +5,7 @@ import java.util.List;
 
 /** A message of the forced recovery of an arc without a majority. */
 public sealed interface RecoveryMessage extends ReplicationMessage {
-  /**
-   * Requests the receiver's replicas in a range, before a recovery; {@code number} names the
-   * survey.
-   */
+  /** Requests the receiver's replicas in a range, before a recovery. */
   record Survey(long arc, long generation, long term, long number, Id from, Id to)
       implements RecoveryMessage {
     public Survey {

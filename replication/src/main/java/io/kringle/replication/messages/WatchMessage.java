@@ -69,10 +69,7 @@ public sealed interface WatchMessage extends ClientMessage {
     }
   }
 
-  /**
-   * A changed record. {@code value} and {@code contentType} are also empty if values were not
-   * requested.
-   */
+  /** A changed record; value and content type are also empty if they were not requested. */
   record Change(
       String key,
       long version,

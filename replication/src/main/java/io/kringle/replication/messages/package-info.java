@@ -1,7 +1,4 @@
-/**
- * The types that replicas send and store, with their wire numbers: protocol messages, log entries,
- * configurations and persistent state.
- */
+/** The messages, log entries and persistent state of replication, with their wire numbers. */
 @NullMarked
 package io.kringle.replication.messages;
 

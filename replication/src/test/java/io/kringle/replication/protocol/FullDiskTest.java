@@ -163,6 +163,6 @@ final class FullDiskTest {
                 group.replica.node.self().equals(among.node(1).peer)
                     && group.replica.log.base() > 0)
         .flatMap(group -> group.leadership().orElseThrow().progress(follower.peer).stream())
-        .anyMatch(progress -> !progress.hasSpace && progress.match == 0);
+        .anyMatch(progress -> !progress.hasSpace() && progress.match() == 0);
   }
 }

@@ -72,8 +72,7 @@ public record DamagedSplitHalf(long split, Arc arc) {
       if (!chunk.stream().allMatch(each -> RecordChecksum.isIntact(each.record()))) {
         return true;
       }
-      ArcStorage.StoredRecord last = chunk.get(chunk.size() - 1);
-      after = Optional.of(new ArcStorage.RecordKey(last.id(), last.key()));
+      after = Optional.of(ArcStorage.StoredRecord.lastKey(chunk));
       chunk = storage.scan(position, after, CHUNK_BYTES);
     }
     return false;

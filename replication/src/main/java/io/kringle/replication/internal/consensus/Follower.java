@@ -87,9 +87,7 @@ public final class Follower {
     saved();
   }
 
-  /**
-   * Follows the sender if it leads in this term or a later one; otherwise replies with this term.
-   */
+  /** Follows a leader of this term or a later one; otherwise replies with this term. */
   public boolean acceptsLeader(Peer from, ReplicationMessage message) {
     boolean leadsItself = message.term() == replica.term() && replica.isLeader();
     if (leadsItself) {

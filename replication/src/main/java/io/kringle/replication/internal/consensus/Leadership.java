@@ -332,10 +332,6 @@ public final class Leadership {
             });
   }
 
-  public void transferTo(Peer peer) {
-    transfer.begin(peer);
-  }
-
   /** Returns the index after which members that are catching up need the log. */
   public long needed(long inherited) {
     return members.needed(inherited);

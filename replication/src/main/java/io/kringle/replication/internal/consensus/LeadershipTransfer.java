@@ -42,16 +42,13 @@ public final class LeadershipTransfer {
     return successor.isPresent();
   }
 
-  void begin(Peer peer) {
+  public void begin(Peer peer) {
     successor = Optional.of(peer);
     since = replica.node.world.now();
     replica.touch();
   }
 
-  /**
-   * Holds a write during a transfer or merge; {@code goOn} resumes it if this node stays the
-   * leader.
-   */
+  /** Holds a write during a transfer or merge, to be resumed or redirected. */
   public void hold(Runnable goOn, Consumer<ClientMessage.Reply> caller) {
     if (held.size() < MAX_HELD) {
       held.add(new Held(goOn, caller));

@@ -113,6 +113,11 @@ public final class Log {
     return index >= cachedFrom ? slot(index).term : entry(index).term();
   }
 
+  /** Whether the log has, or is based on, the entry of this index and term. */
+  public boolean matches(long index, long term) {
+    return index >= base && index <= last() && termAt(index) == term;
+  }
+
   public Entry entry(long index) {
     if (index < cachedFrom) {
       return decode(stored(index));

@@ -77,11 +77,7 @@ public final class LogApplier {
     compaction.keep(index);
   }
 
-  /**
-   * Truncates the log early if space is low.
-   *
-   * @param members present if this node leads the arc
-   */
+  /** Truncates the log early if space is low; {@code members} is present at the leader. */
   public void trimLog(Optional<Quorum> members) {
     trimmer.run(members);
   }
@@ -100,12 +96,7 @@ public final class LogApplier {
 
   /** Applies the log up to an entry that is known to be committed, if the log has it. */
   public void applyKnown(long index, long term) {
-    boolean isInLog =
-        !replica.isInstalling()
-            && index > replica.log.base()
-            && index <= replica.log.last()
-            && replica.log.termAt(index) == term;
-    if (isInLog) {
+    if (!replica.isInstalling() && index > replica.log.base() && replica.log.matches(index, term)) {
       commitTo(index);
     }
   }

@@ -21,10 +21,7 @@ final class LogTrimmer {
 
   private final Replica replica;
 
-  /**
-   * Index of the last applied entry that holds keys or values. Later entries are not worth
-   * removing.
-   */
+  /** The last applied entry with keys or values; later entries are not worth removing. */
   private long lastData;
 
   /** Index of the last applied entry that may have freed space. */
@@ -54,11 +51,7 @@ final class LogTrimmer {
     }
   }
 
-  /**
-   * Truncates the log if that is due.
-   *
-   * @param members present if this node leads the arc
-   */
+  /** Truncates the log if that is due; {@code members} is present at the leader. */
   void run(Optional<Quorum> members) {
     long now = replica.node.world.now();
     lastData = Math.min(lastData, replica.applied());

@@ -26,7 +26,7 @@ public final class MemberProgress {
   final Peer peer;
 
   /** The highest index that is known to be durable at the member. */
-  public long match;
+  long match;
 
   /** The next index to send. */
   long next;
@@ -51,7 +51,7 @@ public final class MemberProgress {
   /** The number of probes since the member's last message. */
   private int probes;
 
-  public boolean hasSpace = true;
+  boolean hasSpace = true;
 
   /** Whether its storage rejects even values that the leader has accepted. */
   boolean exhausted;
@@ -150,9 +150,7 @@ public final class MemberProgress {
     snapshot = Optional.empty();
   }
 
-  /**
-   * Returns the index after which the member needs the log; {@code inherited} if that is unknown.
-   */
+  /** Returns the index after which the member needs the log, or else {@code inherited}. */
   long needed(long inherited) {
     if (snapshot.isPresent()) {
       return snapshot.get().needed(inherited);

@@ -32,9 +32,7 @@ public final class RecordConsistency {
 
   /** Records the commit index of the current leader. */
   void committed(long index) {
-    Log log = replica.log;
-    boolean isInLog = index >= log.base() && index <= log.last();
-    if (from == UNKNOWN && isInLog && log.termAt(index) == replica.term()) {
+    if (from == UNKNOWN && replica.log.matches(index, replica.term())) {
       from = Math.max(index, atLeast);
     }
   }

@@ -65,11 +65,6 @@ public record SkippedArc(long arc, ArcMeta meta) {
     batch.putMeta(arc, Bytes.of(node.codec.encode(meta)));
   }
 
-  /** Starts the replica, after that batch is committed. */
-  public void begin(ReplicationContext node) {
-    begin(node, false);
-  }
-
   /** Starts the replica, which may campaign immediately. */
   public void begin(ReplicationContext node, boolean campaigns) {
     node.replicas.begin(arc, meta, campaigns);

@@ -21,9 +21,7 @@ public interface SnapshotTransfer {
   /** Whether a split or a log compaction has invalidated the transfer. */
   boolean isOutdated();
 
-  /**
-   * Returns the index after which the log is needed; {@code inherited} is from an earlier leader.
-   */
+  /** Returns the index after which this or an earlier leader's transfer needs the log. */
   long needed(long inherited);
 
   /** Handles the receiver's status; returns whether the transfer is complete. */

@@ -1,7 +1,4 @@
-/**
- * Raft consensus on the log of one arc: elections, log replication, membership changes, splits, and
- * applying committed entries.
- */
+/** Raft consensus for one arc: elections, log replication, membership changes and splits. */
 @NullMarked
 package io.kringle.replication.internal.consensus;
 

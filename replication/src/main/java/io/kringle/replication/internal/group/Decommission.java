@@ -145,10 +145,7 @@ public final class Decommission {
     return !node.isGone(leaf) && !node.isDeparting(leaf);
   }
 
-  /**
-   * Breaks the tie between nodes that start to leave simultaneously: if not all can leave, those
-   * with lower ids do.
-   */
+  /** Breaks ties: if not all simultaneously leaving nodes can go, the lower ids do. */
   private boolean staysLonger(Peer leaf) {
     return stays(leaf)
         || (!node.isGone(leaf)

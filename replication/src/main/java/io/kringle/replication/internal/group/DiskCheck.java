@@ -107,10 +107,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
 
   private record Held(Peer member, ReplicationMessage.Promise promise) {}
 
-  /**
-   * A queried voter or leader, the state of its own disk, and the arcs that it leads and that can
-   * spare this node's records.
-   */
+  /** A queried peer, its disk's state, and the arcs it leads that can spare this node. */
   private record Witness(
       Peer peer, long sentAt, Optional<DiskIntegrity> answer, List<Long> sparing) {
     boolean hasAnswered() {

@@ -353,7 +353,7 @@ public final class RaftGroup implements RoleTransitions {
     missed.forEach(half -> half.store(node, batch));
     node.storage.commit(batch, result -> {});
     node.replicas.forget(replica.arc);
-    missed.forEach(half -> half.begin(node));
+    missed.forEach(half -> half.begin(node, false));
   }
 
   public void checkInvariants() {

@@ -182,9 +182,7 @@ public final class SenderVerification {
         report -> confirm(about, report, again));
   }
 
-  /**
-   * Verifies a snapshot offer; runs {@code accept} if the members confirm this node's membership.
-   */
+  /** Runs {@code accept} if the members of an offered arc confirm this node's membership. */
   void invited(Peer from, SnapshotMessage.InstallSnapshot offer, Runnable accept) {
     lookUp(
         new Sender(offer.arc(), from.id()),

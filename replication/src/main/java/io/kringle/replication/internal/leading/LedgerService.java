@@ -39,9 +39,7 @@ final class LedgerService {
   /** The recently used ledgers, in access order. */
   private final Map<Id, OpenLedger> open = new LinkedHashMap<>(16, 0.75f, true);
 
-  /**
-   * The latest {@link OpenLedger#expiresAt} of the ledgers that were evicted from {@link #open}.
-   */
+  /** The latest expiry time of the ledgers that were evicted from the cache. */
   private long evictedExpireAt;
 
   LedgerService(Replica replica, Proposals proposals) {
@@ -50,9 +48,7 @@ final class LedgerService {
     this.reader = new LedgerReader(replica);
   }
 
-  /**
-   * Appends the items that are not duplicates in one entry; replies as {@link AppendReplies} does.
-   */
+  /** Appends the new items in one entry; replies as {@link AppendReplies} does. */
   void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) {
     int bytes = add.payloads().stream().mapToInt(Bytes::size).sum();
     int envelopes = ENVELOPE * (add.ops().size() - 1);

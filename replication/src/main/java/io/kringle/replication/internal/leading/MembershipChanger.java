@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 /**
  * Moves an arc's group towards the placement that the ring prescribes: the owner as leader, and its
@@ -106,7 +107,7 @@ public final class MembershipChanger implements Leadership.Placement {
   private boolean changeMembers(Configuration now, List<Peer> desired) {
     return dropLearner(now, desired)
         || promote(now)
-        || removeVoter(now, voter -> node.hasLostDisk(voter))
+        || removeVoter(now, node::hasLostDisk)
         || addLearner(now, desired)
         || (now.learners().isEmpty()
             && removeVoter(now, voter -> isSuperfluous(voter, now, desired)));
@@ -171,13 +172,9 @@ public final class MembershipChanger implements Leadership.Placement {
     return false;
   }
 
-  private interface Test {
-    boolean holds(Peer voter);
-  }
-
-  private boolean removeVoter(Configuration now, Test test) {
+  private boolean removeVoter(Configuration now, Predicate<Peer> condition) {
     for (Peer voter : now.voters()) {
-      if (!node.isSelf(voter) && test.holds(voter)) {
+      if (!node.isSelf(voter) && condition.test(voter)) {
         return propose(without(now.voters(), voter), now.learners());
       }
     }
@@ -268,13 +265,13 @@ public final class MembershipChanger implements Leadership.Placement {
     now.voters().stream()
         .filter(voter -> !node.isSelf(voter) && isReady(now, voter))
         .reduce((one, other) -> from.isCloserTo(one.id(), other.id()) ? one : other)
-        .ifPresent(leadership::transferTo);
+        .ifPresent(leadership.transfer()::begin);
   }
 
   private void handOver(Peer successor) {
     rested = false;
     handedOverAt = node.world.now();
-    leadership.transferTo(successor);
+    leadership.transfer().begin(successor);
   }
 
   private boolean isCoolingDown() {

@@ -34,10 +34,7 @@ final class NeighbourhoodLookup {
     this.freshUntil = node.world.now();
   }
 
-  /**
-   * Returns the neighbourhood; if it is unknown, the {@link MembershipChanger} reruns after the
-   * reply.
-   */
+  /** Returns the neighbourhood, or starts a lookup after which the placement reruns. */
   Optional<Neighbourhood> around(Configuration now) {
     Neighbourhood near = Neighbourhood.of(node, now.members());
     Id from = now.arc().from();

@@ -103,10 +103,7 @@ final class OpenLedger {
     return forgotten > born;
   }
 
-  /**
-   * Records the items proposed at {@code index}; the same entry trims the items before {@code
-   * first}.
-   */
+  /** Records a proposed append, which also trims the items before {@code first}. */
   void proposed(long index, int items, int bytes, long first) {
     leaving = Math.max(leaving, first);
     inFlight.add(new InFlight(index, items, bytes));

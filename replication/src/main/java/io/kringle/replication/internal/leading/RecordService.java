@@ -98,8 +98,8 @@ public final class RecordService {
   // Writes.
 
   /** Admits a write to the key with this id, and replies when its entry is applied. */
-  public void write(Id id, RecordMessage.WriteRequest operate, Consumer<ClientMessage.Reply> done) {
-    admit(id, () -> proposals.write(id, operate, done), done);
+  public void write(Id id, RecordMessage.WriteRequest request, Consumer<ClientMessage.Reply> done) {
+    admit(id, () -> proposals.write(id, request, done), done);
   }
 
   public void add(LedgerMessage.Add add, Consumer<ClientMessage.Reply> done) {

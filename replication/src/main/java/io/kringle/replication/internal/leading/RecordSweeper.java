@@ -41,9 +41,7 @@ final class RecordSweeper {
    */
   private static final Duration LOW_SPACE_DELAY = Duration.ofSeconds(5);
 
-  /**
-   * Space counts as low for this much longer, so that collection does not stop at the threshold.
-   */
+  /** Space counts as low for this much longer, so collection passes the threshold. */
   private static final Duration LOW_SPACE_LINGER = Duration.ofMinutes(1);
 
   private final Replica replica;
@@ -111,9 +109,7 @@ final class RecordSweeper {
     sweep(chunk);
     isInFirstPass &= !chunk.isEmpty();
     cursor =
-        chunk.stream()
-            .reduce((one, next) -> next)
-            .map(last -> new ArcStorage.RecordKey(last.id(), last.key()));
+        chunk.isEmpty() ? Optional.empty() : Optional.of(ArcStorage.StoredRecord.lastKey(chunk));
     if (replica.isLeader()) {
       idleSince = chunk.isEmpty() ? OptionalLong.of(node.world.now()) : OptionalLong.empty();
       timer = node.world.after(chunk.isEmpty() ? pause() : BETWEEN_CHUNKS, this::step);

@@ -65,10 +65,7 @@ public final class WatchHub {
     this.range = replica.range();
   }
 
-  /**
-   * Handles a request. Leadership was confirmed after it arrived, so no earlier reply of any leader
-   * knew more.
-   */
+  /** Handles a request that arrived before leadership was confirmed, so no reply knew more. */
   void handle(WatchMessage.WatchRequest request, Consumer<ClientMessage.Reply> done) {
     if (changes.isEmpty()) {
       changes = Optional.of(new RecordChanges(replica));

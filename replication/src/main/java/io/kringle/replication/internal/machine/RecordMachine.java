@@ -72,10 +72,7 @@ public final class RecordMachine {
     return buffer.stored(StoredState.class, id, key).or(absent);
   }
 
-  /**
-   * As {@link #read}, but caches the record until its write is applied, or {@link
-   * #forgetReadAhead}.
-   */
+  /** As {@link #read}, but caches the record until its write is applied. */
   public Optional<StoredState> readAhead(Id id, String key) {
     return buffer.readAhead(StoredState.class, id, key).or(absent);
   }

@@ -1,7 +1,4 @@
-/**
- * The state machine to which committed entries are applied: the records and the ledgers of an arc,
- * and their digests.
- */
+/** The state machine of an arc: it applies committed entries to records and ledgers. */
 @NullMarked
 package io.kringle.replication.internal.machine;
 

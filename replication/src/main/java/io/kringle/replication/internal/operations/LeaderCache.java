@@ -35,10 +35,7 @@ final class LeaderCache {
     known(id).ifPresent(each -> byStart.remove(each.getKey()));
   }
 
-  /**
-   * Finds the last arc that starts at or before {@code id}, wrapping around, if it contains {@code
-   * id}.
-   */
+  /** Finds the cached arc that contains an id, wrapping around. */
   private Optional<Map.Entry<Id, Known>> known(Id id) {
     Map.Entry<Id, Known> before = byStart.floorEntry(id);
     Map.Entry<Id, Known> nearest = before != null ? before : byStart.lastEntry();

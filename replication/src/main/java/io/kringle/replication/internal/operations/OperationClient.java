@@ -76,9 +76,7 @@ public final class OperationClient {
     answers.add(() -> done.accept(answer));
   }
 
-  /**
-   * Executes a batch of only reads or only writes; {@code done} runs once, by about the timeout.
-   */
+  /** Executes only reads or only writes; {@code done} runs once, by about the timeout. */
   void executeAll(
       List<? extends RecordMessage.ByKey> requests,
       Duration timeout,
@@ -124,6 +122,17 @@ public final class OperationClient {
     begin(id, request, deadline, done).resume(maybeAppended, unreachable);
   }
 
+  /** Executes a request, and extracts the value of its reply. */
+  <R extends ClientMessage.Reply, T> void call(
+      Id id,
+      ClientMessage request,
+      Duration timeout,
+      Class<R> type,
+      Function<R, T> value,
+      Consumer<Result<T>> done) {
+    execute(id, request, timeout, result -> done.accept(result.then(r -> as(type, value, r))));
+  }
+
   private ClientOperation begin(
       Id id, ClientMessage request, long deadline, Consumer<Result<ClientMessage.Reply>> done) {
     ClientOperation operation = new ClientOperation(this, id, request, deadline, done);
@@ -163,7 +172,7 @@ public final class OperationClient {
     return attemptOptions(deadline, isHeld ? LONG_POLL_ATTEMPT_TIMEOUT : ATTEMPT_TIMEOUT);
   }
 
-  private AskOptions attemptOptions(long deadline, Duration perTry) {
+  AskOptions attemptOptions(long deadline, Duration perTry) {
     long left = Math.max(1, deadline - node.world.now());
     Duration once = Duration.ofNanos(Math.min(left, perTry.toNanos()));
     return new AskOptions(once, once);

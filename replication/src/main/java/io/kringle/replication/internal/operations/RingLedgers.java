@@ -18,7 +18,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /** Implements {@link Ledgers} for one node. */
 public final class RingLedgers implements Ledgers {
@@ -102,7 +101,7 @@ public final class RingLedgers implements Ledgers {
 
   @Override
   public void read(Id ledger, long after, Duration timeout, Consumer<Result<Page>> done) {
-    ask(
+    client.call(
         ledger,
         new LedgerMessage.ReadLedger(ledger, after),
         timeout,
@@ -114,27 +113,13 @@ public final class RingLedgers implements Ledgers {
   @Override
   public void retain(
       Id ledger, Retention retention, Duration timeout, Consumer<Result<Retention>> done) {
-    ask(
+    client.call(
         ledger,
         new LedgerMessage.Retain(nextOperation(), ledger, retention),
         timeout,
         LedgerMessage.Retained.class,
         LedgerMessage.Retained::retention,
         done);
-  }
-
-  private <R extends ClientMessage.Reply, T> void ask(
-      Id ledger,
-      ClientMessage request,
-      Duration timeout,
-      Class<R> type,
-      Function<R, T> value,
-      Consumer<Result<T>> done) {
-    client.execute(
-        ledger,
-        request,
-        timeout,
-        result -> done.accept(result.then(reply -> OperationClient.as(type, value, reply))));
   }
 
   @Override

@@ -54,11 +54,13 @@ public final class RingRecords implements Records {
   @Override
   public void read(String key, Duration timeout, Consumer<Result<Versioned>> done) {
     if (passes(ofKey(key), done)) {
-      client.execute(
+      client.call(
           Id.ofKey(key),
           new RecordMessage.Read(key),
           timeout,
-          expect(RecordMessage.ReadReply.class, RecordMessage.ReadReply::versioned, done));
+          RecordMessage.ReadReply.class,
+          RecordMessage.ReadReply::versioned,
+          done);
     }
   }
 
@@ -73,17 +75,16 @@ public final class RingRecords implements Records {
   public void write(Write write, Duration timeout, Consumer<Result<WriteOutcome>> done) {
     if (passes(ofWrite(write), done)) {
       RecordMessage.WriteRequest pending = session.begin(write);
-      client.execute(
+      client.call(
           Id.ofKey(write.key()),
           pending,
           timeout,
-          expect(
-              RecordMessage.WriteReply.class,
-              RecordMessage.WriteReply::outcome,
-              result -> {
-                session.end(pending);
-                done.accept(result);
-              }));
+          RecordMessage.WriteReply.class,
+          RecordMessage.WriteReply::outcome,
+          result -> {
+            session.end(pending);
+            done.accept(result);
+          });
     }
   }
 
@@ -182,22 +183,19 @@ public final class RingRecords implements Records {
   public void locate(String key, Duration timeout, Consumer<Result<ArcStatus>> done) {
     if (passes(ofKey(key), done)) {
       Id id = Id.ofKey(key);
-      client.execute(
+      client.call(
           id,
           new ClientMessage.Locate(id, Optional.empty()),
           timeout,
-          expect(ClientMessage.Located.class, ClientMessage.Located::status, done));
+          ClientMessage.Located.class,
+          ClientMessage.Located::status,
+          done);
     }
   }
 
   @Override
   public List<ArcStatus> arcs() {
     return groups.stream().map(ArcHealthCheck::status).toList();
-  }
-
-  private static <R extends ClientMessage.Reply, T> Consumer<Result<ClientMessage.Reply>> expect(
-      Class<R> type, Function<R, T> value, Consumer<Result<T>> done) {
-    return result -> done.accept(result.then(reply -> OperationClient.as(type, value, reply)));
   }
 
   // Validation.
@@ -214,16 +212,8 @@ public final class RingRecords implements Records {
 
   private Optional<Failure> ofWrite(Write write) {
     int bytes = FieldRanges.bytes(write);
-    int max = ReplicationConfig.MAX_RECORD_BYTES;
-    Optional<Failure> tooLarge =
-        bytes <= max
-            ? Optional.empty()
-            : Optional.of(
-                Failure.of(
-                    Failure.Kind.TOO_LARGE,
-                    "key and value have " + bytes + " bytes; the maximum is " + max));
     return ofKey(write.key())
-        .or(() -> tooLarge)
+        .or(() -> ofSize("key and value", bytes, ReplicationConfig.MAX_RECORD_BYTES))
         .or(() -> FieldRanges.validateTtl(write.timeToLive()).map(RingRecords::invalid));
   }
 
@@ -235,12 +225,15 @@ public final class RingRecords implements Records {
 
   private static Optional<Failure> ofBytes(List<RecordMessage.ByKey> requests) {
     long bytes = requests.stream().mapToLong(RecordMessage.ByKey::bytes).sum();
-    return bytes <= MAX_BATCH_BYTES
-        ? Optional.empty()
-        : Optional.of(
-            Failure.of(
-                Failure.Kind.TOO_LARGE,
-                "keys and values have " + bytes + " bytes; the maximum is " + MAX_BATCH_BYTES));
+    return ofSize("keys and values", bytes, MAX_BATCH_BYTES);
+  }
+
+  private static Optional<Failure> ofSize(String what, long bytes, long max) {
+    if (bytes <= max) {
+      return Optional.empty();
+    }
+    String message = what + " have " + bytes + " bytes; the maximum is " + max;
+    return Optional.of(Failure.of(Failure.Kind.TOO_LARGE, message));
   }
 
   private static Failure invalid(String message) {

@@ -18,10 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Executes stale reads, which any replica may answer: the local one, the owner's, or that of a
- * member named in a hint.
- */
+/** Executes stale reads at any replica: the local one, the owner's, or one from a hint. */
 final class StaleReads {
   private static final int MAX_IN_FLIGHT = 16_384;
   private static final Duration ATTEMPT_TIMEOUT = Duration.ofMillis(500);
@@ -76,9 +73,7 @@ final class StaleReads {
     }
 
     private AskOptions attemptOptions() {
-      long left = Math.max(1, deadline - node.world.now());
-      Duration once = Duration.ofNanos(Math.min(left, ATTEMPT_TIMEOUT.toNanos()));
-      return new AskOptions(once, once);
+      return client.attemptOptions(deadline, ATTEMPT_TIMEOUT);
     }
 
     private void sendToOwner() {

@@ -7,10 +7,7 @@ import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 
-/**
- * Opens the watches of this node, and limits them to {@value #MAX_WATCHES}, of which {@value
- * #MAX_PREFIXES} may watch prefixes.
- */
+/** Opens the watches of this node, and limits their number. */
 public final class WatchClient {
   public static final int MAX_WATCHES = 1_024;
   public static final int MAX_PREFIXES = 64;

@@ -19,10 +19,7 @@ final class WriteReplies {
     this.open = count;
   }
 
-  /**
-   * Records one reply. {@code NotLeader} carries no hint, as the caller must look up several
-   * leaders.
-   */
+  /** Records one reply. It drops leader hints, as the caller must look up several leaders. */
   void take(int position, ClientMessage.Reply reply) {
     replies.set(
         position,

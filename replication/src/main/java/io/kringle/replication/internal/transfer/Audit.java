@@ -93,8 +93,7 @@ public final class Audit {
       if (chunk.isEmpty()) {
         finished(round, digests.sums());
       } else {
-        ArcStorage.StoredRecord last = chunk.get(chunk.size() - 1);
-        cursor = Optional.of(new ArcStorage.RecordKey(last.id(), last.key()));
+        cursor = Optional.of(ArcStorage.StoredRecord.lastKey(chunk));
         timer = replica.node.world.after(BETWEEN_CHUNKS, this::next);
       }
     }

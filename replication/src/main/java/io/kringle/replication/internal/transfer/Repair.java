@@ -192,12 +192,9 @@ public final class Repair {
 
   private boolean isLast(Arc wanted, List<ArcStorage.StoredRecord> records) {
     return records.isEmpty()
-        || node.storage.scan(wanted, Optional.of(lastKey(records)), 1).isEmpty();
-  }
-
-  private static ArcStorage.RecordKey lastKey(List<ArcStorage.StoredRecord> records) {
-    ArcStorage.StoredRecord last = records.get(records.size() - 1);
-    return new ArcStorage.RecordKey(last.id(), last.key());
+        || node.storage
+            .scan(wanted, Optional.of(ArcStorage.StoredRecord.lastKey(records)), 1)
+            .isEmpty();
   }
 
   // The receiver of records.
@@ -256,7 +253,7 @@ public final class Repair {
         }
         batch.removeRecord(each.id(), each.key());
       }
-      at = Optional.of(lastKey(own));
+      at = Optional.of(ArcStorage.StoredRecord.lastKey(own));
       own = node.storage.scan(part, at, CHUNK_BYTES);
     }
   }

@@ -4,7 +4,6 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.internal.ReplicationContext;
 import io.kringle.replication.internal.consensus.Follower;
-import io.kringle.replication.internal.consensus.Log;
 import io.kringle.replication.internal.consensus.LogApplier;
 import io.kringle.replication.internal.consensus.MessageDispatcher;
 import io.kringle.replication.internal.consensus.RecordConsistency;
@@ -100,13 +99,10 @@ public final class SnapshotReceiver {
     return replica.log.base() == index && replica.log.baseTerm() == indexTerm;
   }
 
-  /**
-   * Whether the log has the snapshot's last entry; it then needs no snapshot, and loses nothing.
-   */
+  /** Whether the log has the snapshot's last entry, so that no snapshot is needed. */
   private boolean isKnown(long index, long indexTerm) {
-    Log log = replica.log;
     return !replica.isInstalling()
-        && (index <= replica.commit() || (index <= log.last() && log.termAt(index) == indexTerm));
+        && (index <= replica.commit() || replica.log.matches(index, indexTerm));
   }
 
   private static boolean isIntact(SnapshotMessage.Chunk chunk) {
@@ -134,7 +130,7 @@ public final class SnapshotReceiver {
     repair.end();
     replica.write(batch);
     if (replica.isAlive()) {
-      missed.forEach(half -> half.begin(node));
+      missed.forEach(half -> half.begin(node, false));
     }
   }
 

@@ -2,7 +2,6 @@ package io.kringle.replication.internal.transfer;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.internal.ReplicationContext;
-import io.kringle.replication.internal.consensus.Log;
 import io.kringle.replication.internal.consensus.LogApplier;
 import io.kringle.replication.internal.consensus.MemberProgress;
 import io.kringle.replication.internal.consensus.Replica;
@@ -232,11 +231,7 @@ public final class SnapshotSender implements SnapshotTransfer, Transfers.Sender 
    * receiver that knows of a split rejects earlier offers, and may be needed for a majority.
    */
   private boolean isWithinReach(SnapshotMessage.SnapshotStatus reply) {
-    Log log = replica.log;
-    boolean isInLog =
-        reply.index() >= log.base()
-            && reply.index() <= log.last()
-            && log.termAt(reply.index()) == reply.indexTerm();
+    boolean isInLog = replica.log.matches(reply.index(), reply.indexTerm());
     if (isInLog) {
       applier.commitTo(reply.index());
     }

@@ -118,7 +118,7 @@ final class LeadershipTest {
   void aWriteThatWaitedForAHandOverInVainIsBegunHere() {
     here.save();
     accept(A, 3, 0);
-    leadership.transferTo(B);
+    leadership.transfer().begin(B);
     List<String> begun = new ArrayList<>();
     List<ClientMessage.Reply> turnedAway = new ArrayList<>();
     leadership.transfer().hold(() -> begun.add("write"), turnedAway::add);
@@ -127,7 +127,7 @@ final class LeadershipTest {
     here.world.run(Duration.ofMillis(1_100));
     leadership.turnEnded();
     assertThat(begun).hasSize(1);
-    leadership.transferTo(B);
+    leadership.transfer().begin(B);
     leadership.transfer().hold(() -> begun.add("write"), turnedAway::add);
     leadership.end();
     assertThat(begun).hasSize(1);
@@ -191,7 +191,7 @@ final class LeadershipTest {
   void aLeaderThatHasAskedAnotherToStandHasNoLeaseAgain() {
     lease();
     here.world.run(Duration.ofMillis(5));
-    leadership.transferTo(A);
+    leadership.transfer().begin(A);
     leadership.appended(A, new LogMessage.AppendReply(ARC, 1, 2, true, 3, 3, 1, true, true));
     here.world.run(Duration.ZERO);
     assertThat(here.world.take(ElectionMessage.TimeoutNow.class, A)).isNotEmpty();
@@ -266,7 +266,7 @@ final class LeadershipTest {
   @Test
   void aSuccessorGetsEverythingAtOnce() {
     settle(A, B);
-    leadership.transferTo(B);
+    leadership.transfer().begin(B);
     here.replica.append(new Entry.Noop(2));
     here.world.run(Duration.ZERO);
     assertThat(entriesFor(B)).isEqualTo(1);
