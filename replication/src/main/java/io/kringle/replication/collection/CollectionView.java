@@ -100,7 +100,7 @@ public final class CollectionView {
     }
 
     /** Whether the batch can take the changes of another task. */
-    public boolean hasRoom() {
+    public boolean hasCapacity() {
       return bytes <= ENOUGH_BYTES;
     }
 

@@ -19,12 +19,12 @@ import java.util.function.Predicate;
  */
 public final class LedCollections<T extends LedCollections.Led> {
   /** Idle states are evicted above this size, as any client can request any name. */
-  private static final int MANY = 4_096;
+  private static final int EVICTION_THRESHOLD = 4_096;
 
   private final CollectionContext node;
   private final BiFunction<Id, ItemCollections.LeaderTerm, T> beginning;
   private final Map<Id, T> all = new LinkedHashMap<>();
-  private int many = MANY;
+  private int threshold = EVICTION_THRESHOLD;
 
   /** The state of one collection in one term. */
   public interface Led {
@@ -57,9 +57,9 @@ public final class LedCollections<T extends LedCollections.Led> {
     if (known != null && known.term().equals(term)) {
       return known;
     }
-    if (all.size() >= many) {
+    if (all.size() >= threshold) {
       remove(T::isIdle);
-      many = Math.max(MANY, 2 * all.size());
+      threshold = Math.max(EVICTION_THRESHOLD, 2 * all.size());
     }
     T begun = beginning.apply(collection, term);
     Optional.ofNullable(all.put(collection, begun)).ifPresent(Led::end);

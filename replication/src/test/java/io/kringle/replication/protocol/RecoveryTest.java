@@ -215,7 +215,7 @@ class RecoveryTest {
         new RecoveryMessage.ReplicaInfo(99, group.replica.generation() + 1, 1, 1, 1, true, false);
 
     Recovery found =
-        new RecoverySurvey(group, List.of(new RecoverySurvey.Answer(other, List.of(newer))))
+        new RecoverySurvey(group, List.of(new RecoverySurvey.Response(other, List.of(newer))))
             .result();
 
     assertThat(found.obstacles())

@@ -30,7 +30,7 @@ public final class LeadershipTransfer {
   private long since;
 
   /** A waiting write, which is either resumed here or redirected. */
-  private record Held(Runnable goOn, Consumer<ClientMessage.Reply> caller) {}
+  private record Held(Runnable resume, Consumer<ClientMessage.Reply> caller) {}
 
   LeadershipTransfer(Replica replica, Quorum members, LeaderLease lease) {
     this.replica = replica;
@@ -49,9 +49,9 @@ public final class LeadershipTransfer {
   }
 
   /** Holds a write during a transfer or merge, to be resumed or redirected. */
-  public void hold(Runnable goOn, Consumer<ClientMessage.Reply> caller) {
+  public void hold(Runnable resume, Consumer<ClientMessage.Reply> caller) {
     if (held.size() < MAX_HELD) {
-      held.add(new Held(goOn, caller));
+      held.add(new Held(resume, caller));
     } else {
       caller.accept(ClientMessage.NotLeader.UNKNOWN);
     }
@@ -65,7 +65,7 @@ public final class LeadershipTransfer {
 
   /** Resumes the waiting writes, as this node stays the leader. */
   private void abort() {
-    takeHeld().forEach(write -> write.goOn().run());
+    takeHeld().forEach(write -> write.resume().run());
   }
 
   private List<Held> takeHeld() {

@@ -122,9 +122,9 @@ public final class Decommission {
   public List<String> obstacles() {
     List<String> obstacles = new ArrayList<>();
     tooFew(this::stays).ifPresent(obstacles::add);
-    long torn = groups.values().stream().filter(this::lacksQuorum).count();
-    if (torn > 0) {
-      obstacles.add("%d arcs on this node have no majority".formatted(torn));
+    long withoutQuorum = groups.values().stream().filter(this::lacksQuorum).count();
+    if (withoutQuorum > 0) {
+      obstacles.add("%d arcs on this node have no majority".formatted(withoutQuorum));
     }
     return obstacles;
   }

@@ -110,7 +110,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   /** A queried peer, its disk's state, and the arcs it leads that can spare this node. */
   private record Witness(
       Peer peer, long sentAt, Optional<DiskIntegrity> answer, List<Long> sparing) {
-    boolean hasAnswered() {
+    boolean hasReplied() {
       return answer.isPresent();
     }
 
@@ -167,7 +167,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
       voting().map(this::leaderOf).filter(peer -> !node.isSelf(peer)).forEach(this::witness);
     }
     for (Witness each : List.copyOf(witnesses.values())) {
-      if (!each.hasAnswered() || isInDoubt()) {
+      if (!each.hasReplied() || isInDoubt()) {
         query(each);
       }
     }
@@ -273,7 +273,7 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
   /** Asks a peer that has just restarted again, unless it has replied. */
   void queryAgain(Peer peer) {
     Witness witness = witnesses.get(Incarnation.of(peer));
-    if (witness != null && !witness.hasAnswered()) {
+    if (witness != null && !witness.hasReplied()) {
       query(witness);
     }
   }
@@ -330,7 +330,8 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
       }
     }
     boolean isOpened = closed.retainAll(still);
-    isOpened |= offered.entrySet().removeIf(each -> isAnswered(each.getKey(), each.getValue()));
+    isOpened |=
+        offered.entrySet().removeIf(each -> isReplyComplete(each.getKey(), each.getValue()));
     if (isOpened) {
       List<Held> waiting = List.copyOf(held);
       held.clear();
@@ -338,11 +339,11 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
     }
   }
 
-  private boolean isAnswered(long arc, long until) {
+  private boolean isReplyComplete(long arc, long until) {
     return node.world.now() >= until
         || groups.stream()
             .filter(group -> group.replica.arc == arc)
-            .allMatch(group -> haveAllAnswered(group.replica.configuration()));
+            .allMatch(group -> haveAllReplied(group.replica.configuration()));
   }
 
   /**
@@ -354,23 +355,23 @@ public final class DiskCheck implements ReplicationContext.PromiseGate {
         hasMajority(group.replica.configuration())
             || ChangeRollback.ofCandidate(group.replica).filter(this::hasMajority).isPresent();
     return (isEnough || later.apply(group).stream().anyMatch(this::isHeard))
-        && (isLate || haveAllAnswered(group.replica.configuration()));
+        && (isLate || haveAllReplied(group.replica.configuration()));
   }
 
   /** Whether a majority has replied, and the rest have timed out. */
   private boolean isHeard(Configuration group) {
     long askedBy = node.world.now() - GRACE_PERIOD.toNanos();
     return hasMajority(group)
-        && others(group).stream().allMatch(each -> each.hasAnswered() || each.sentAt() <= askedBy);
+        && others(group).stream().allMatch(each -> each.hasReplied() || each.sentAt() <= askedBy);
   }
 
-  private boolean haveAllAnswered(Configuration group) {
-    return others(group).stream().allMatch(Witness::hasAnswered);
+  private boolean haveAllReplied(Configuration group) {
+    return others(group).stream().allMatch(Witness::hasReplied);
   }
 
   private boolean hasMajority(Configuration group) {
     int own = group.votes(node.self()) ? 1 : 0;
-    return others(group).stream().filter(Witness::hasAnswered).count() + own >= group.majority();
+    return others(group).stream().filter(Witness::hasReplied).count() + own >= group.majority();
   }
 
   private void decide() {

@@ -12,9 +12,10 @@ import java.util.Optional;
  * Defines the lookup that verifies a message for a local replica.
  *
  * @param sender a node that the replica does not know
- * @param isInQuestion whether the replica's members have not replied for a while
+ * @param isUnconfirmed whether the replica's members have not replied for a while
  */
-record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, boolean isInQuestion)
+record MessageChecks(
+    RaftGroup group, Peer sender, ReplicationMessage message, boolean isUnconfirmed)
     implements ConfigurationLookup.Checks {
 
   @Override
@@ -67,7 +68,7 @@ record MessageChecks(RaftGroup group, Peer sender, ReplicationMessage message, b
    */
   @Override
   public boolean isEquallyStale(ConfigurationReport report) {
-    return isInQuestion
+    return isUnconfirmed
         && (allegedSuccessor().isPresent() || message.generation() > report.generation())
         && group.replica.leader().isEmpty()
         && report.arc() == group.replica.arc

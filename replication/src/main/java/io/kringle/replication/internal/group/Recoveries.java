@@ -43,7 +43,7 @@ public final class Recoveries {
       RaftGroup group,
       RecoveryConsent consent,
       Consumer<Result<Recovery>> done,
-      Map<Id, RecoverySurvey.Answer> answers) {}
+      Map<Id, RecoverySurvey.Response> answers) {}
 
   public Recoveries(
       ReplicationContext node, Map<Long, RaftGroup> groups, RaftGroup.Adoption adoption) {
@@ -115,7 +115,7 @@ public final class Recoveries {
             survey ->
                 survey
                     .answers()
-                    .put(from.id(), new RecoverySurvey.Answer(from, surveyed.replicas())));
+                    .put(from.id(), new RecoverySurvey.Response(from, surveyed.replicas())));
   }
 
   private void decide(Survey survey) {

@@ -19,15 +19,15 @@ public final class RecoverySurvey {
   private final RaftGroup group;
   private final ReplicationContext node;
   private final Configuration now;
-  private final List<Answer> answers;
+  private final List<Response> answers;
 
-  public record Answer(Peer from, List<RecoveryMessage.ReplicaInfo> replicas) {
+  public record Response(Peer from, List<RecoveryMessage.ReplicaInfo> replicas) {
     Optional<RecoveryMessage.ReplicaInfo> of(long arc) {
       return replicas.stream().filter(each -> each.arc() == arc).findFirst();
     }
   }
 
-  public RecoverySurvey(RaftGroup group, List<Answer> answers) {
+  public RecoverySurvey(RaftGroup group, List<Response> answers) {
     this.group = group;
     this.node = group.replica.node;
     this.now = group.replica.configuration();
@@ -77,7 +77,7 @@ public final class RecoverySurvey {
         : answer(member).flatMap(answer -> answer.of(group.replica.arc));
   }
 
-  private Optional<Answer> answer(Peer member) {
+  private Optional<Response> answer(Peer member) {
     return answers.stream().filter(each -> Configuration.same(each.from(), member)).findFirst();
   }
 
@@ -132,7 +132,7 @@ public final class RecoverySurvey {
   }
 
   /** Reports a newer configuration that this replica has missed. */
-  private static Optional<String> newer(Answer answer, RecoveryMessage.ReplicaInfo own) {
+  private static Optional<String> newer(Response answer, RecoveryMessage.ReplicaInfo own) {
     return answer.replicas().stream()
         .filter(held -> held.generation() > own.generation())
         .findFirst()
@@ -145,15 +145,15 @@ public final class RecoverySurvey {
   /** A majority with one complete replica can hold a normal election, as long as terms are left. */
   private Optional<String> majority() {
     List<Peer> there = new ArrayList<>();
-    boolean anyFilled = false;
+    boolean anyComplete = false;
     for (Peer voter : now.voters()) {
       Optional<RecoveryMessage.ReplicaInfo> held =
           held(voter).filter(each -> !each.broken() && !group.availability.isBarred(voter));
       held.ifPresent(each -> there.add(voter));
-      anyFilled |= held.filter(RecoveryMessage.ReplicaInfo::complete).isPresent();
+      anyComplete |= held.filter(RecoveryMessage.ReplicaInfo::complete).isPresent();
     }
     return there.size() >= now.majority()
-            && anyFilled
+            && anyComplete
             && RecoveryFence.hasNext(group.replica.term())
         ? Optional.of("a majority of the members is available: " + there)
         : Optional.empty();

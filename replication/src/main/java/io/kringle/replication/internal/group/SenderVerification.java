@@ -174,7 +174,7 @@ public final class SenderVerification {
     List<Peer> members = new ArrayList<>(group.replica.configurations.members());
     members.add(from);
     MessageChecks about =
-        new MessageChecks(group, from, message, staleReplicas.isInQuestion(group));
+        new MessageChecks(group, from, message, staleReplicas.isUnconfirmed(group));
     lookUp(
         new Sender(about.arc(), from.id()),
         about,

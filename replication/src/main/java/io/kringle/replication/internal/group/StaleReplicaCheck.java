@@ -52,7 +52,7 @@ public final class StaleReplicaCheck {
     gaps.keySet().retainAll(groups.keySet());
     for (RaftGroup group : List.copyOf(groups.values())) {
       if (!group.replica.isLeader() && (group.replica.leader().isEmpty() || !isWanted(group))) {
-        check(group, isInQuestion(group) ? SHORT_INTERVAL : INTERVAL);
+        check(group, isUnconfirmed(group) ? SHORT_INTERVAL : INTERVAL);
       }
     }
   }
@@ -68,7 +68,7 @@ public final class StaleReplicaCheck {
   }
 
   /** Whether a replica's members have not replied, or its arc is known to have ended. */
-  boolean isInQuestion(RaftGroup group) {
+  boolean isUnconfirmed(RaftGroup group) {
     return gaps.containsKey(group.replica.arc)
         || checks.getOrDefault(group.replica.arc, NEVER).count() >= MAX_UNANSWERED;
   }

@@ -25,7 +25,7 @@ public final class LedgerReader {
 
   /** Returns the head of a ledger; empty if it is corrupt. */
   Optional<LedgerHead> head(Id ledger) {
-    return sound(
+    return reportIfCorrupt(
         ledger,
         new WriteBuffer(replica.node.storage, replica.node.codec)
             .stored(LedgerHead.class, ledger, StorageKeys.ofLedger(ledger))
@@ -47,10 +47,10 @@ public final class LedgerReader {
       isDamaged = here.isDamaged();
       found = here.value();
     }
-    return sound(ledger, found.filter(items -> items.last() >= sequence));
+    return reportIfCorrupt(ledger, found.filter(items -> items.last() >= sequence));
   }
 
-  private <T> Optional<T> sound(Id ledger, Optional<T> found) {
+  private <T> Optional<T> reportIfCorrupt(Id ledger, Optional<T> found) {
     if (found.isEmpty()) {
       replica.damaged(ledger);
     }

@@ -64,12 +64,12 @@ final class LedgerService {
     for (int i = 0; i < add.ops().size(); i++) {
       int position = i;
       OpId op = add.ops().get(i);
-      Consumer<ClientMessage.Reply> told = reply -> replies.take(position, reply);
+      Consumer<ClientMessage.Reply> callback = reply -> replies.take(position, reply);
       if (operations.containsKey(op)) {
-        operations.merge(op, told, Consumer::andThen);
-      } else if (!proposals.takeOver(op, told)
-          && isNew(op, add.ledger(), found.get(), add.born(), told)) {
-        operations.put(op, told);
+        operations.merge(op, callback, Consumer::andThen);
+      } else if (!proposals.takeOver(op, callback)
+          && isNew(op, add.ledger(), found.get(), add.born(), callback)) {
+        operations.put(op, callback);
         payloads.add(add.payloads().get(i));
       }
     }
@@ -139,22 +139,22 @@ final class LedgerService {
     byLedger.forEach(
         (ledger, all) -> {
           Optional.ofNullable(open.get(ledger)).ifPresent(known -> all.forEach(known::added));
-          int audience = replica.node.desk().appended(ledger, told(all));
+          int audience = replica.node.desk().appended(ledger, flatten(all));
           all.forEach(items -> audiences.put(items.index(), audience));
         });
     return audiences;
   }
 
-  private static List<Ledgers.Item> told(List<LedgerItems> all) {
-    List<Ledgers.Item> told = new ArrayList<>();
+  private static List<Ledgers.Item> flatten(List<LedgerItems> all) {
+    List<Ledgers.Item> flat = new ArrayList<>();
     for (LedgerItems items : all) {
       long sequence = items.first();
       for (Bytes payload : items.payloads()) {
-        told.add(new Ledgers.Item(sequence, payload));
+        flat.add(new Ledgers.Item(sequence, payload));
         sequence++;
       }
     }
-    return told;
+    return flat;
   }
 
   /** Trims the oldest items, after a change of retention or during a sweep. */

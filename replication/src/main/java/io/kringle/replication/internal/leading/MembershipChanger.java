@@ -201,7 +201,8 @@ public final class MembershipChanger implements Leadership.Placement {
     if (!hasLiveMajority(voters)) {
       return false;
     }
-    if (voters.equals(replica.configuration().voters()) || livenessCheck.isAnswered(voters)) {
+    if (voters.equals(replica.configuration().voters())
+        || livenessCheck.hasMajorityReplied(voters)) {
       change(voters, learners);
     }
     return true;

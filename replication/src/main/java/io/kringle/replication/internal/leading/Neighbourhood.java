@@ -34,15 +34,15 @@ public final class Neighbourhood {
   public static Neighbourhood of(
       ReplicationContext node, ClientMessage.NeighboursReply reply, List<Peer> members) {
     Arc reach = reply.reach();
-    TreeMap<Id, Peer> byPlace = new TreeMap<>();
-    reply.nodes().forEach(each -> byPlace.put(each.id().minus(reach.from()), each));
+    TreeMap<Id, Peer> byOffset = new TreeMap<>();
+    reply.nodes().forEach(each -> byOffset.put(each.id().minus(reach.from()), each));
     for (Peer member : members) {
       if (reach.contains(member.id()) && node.isExpectedBack(member)) {
-        byPlace.putIfAbsent(member.id().minus(reach.from()), member);
+        byOffset.putIfAbsent(member.id().minus(reach.from()), member);
       }
     }
-    byPlace.values().removeIf(node::isLeaving);
-    return new Neighbourhood(List.copyOf(byPlace.values()), reach);
+    byOffset.values().removeIf(node::isLeaving);
+    return new Neighbourhood(List.copyOf(byOffset.values()), reach);
   }
 
   /** Whether it includes the {@code count} desired replicas of an arc that starts at {@code id}. */

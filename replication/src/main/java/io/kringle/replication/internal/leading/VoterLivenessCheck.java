@@ -33,7 +33,7 @@ public final class VoterLivenessCheck {
    * Whether a majority of {@code voters} has replied since the check of this set began. If not,
    * they are probed, and the {@link MembershipChanger} reruns later.
    */
-  boolean isAnswered(List<Peer> voters) {
+  boolean hasMajorityReplied(List<Peer> voters) {
     if (!called.equals(voters)) {
       end();
       called = voters;

@@ -125,10 +125,10 @@ public final class RingRecords implements Records {
   }
 
   private static Result<RecordMessage.ByKey> request(
-      Optional<Failure> violation, Supplier<RecordMessage.ByKey> sound) {
+      Optional<Failure> violation, Supplier<RecordMessage.ByKey> valid) {
     return violation
         .<Result<RecordMessage.ByKey>>map(Result::failed)
-        .orElseGet(() -> Result.ok(sound.get()));
+        .orElseGet(() -> Result.ok(valid.get()));
   }
 
   /** Executes the valid requests, and returns all results in input order. */
@@ -142,13 +142,13 @@ public final class RingRecords implements Records {
       return;
     }
     List<Result<RecordMessage.ByKey>> requests = inputs.stream().map(request).toList();
-    List<RecordMessage.ByKey> sound = new ArrayList<>();
-    requests.forEach(each -> each.map(sound::add));
-    if (!passes(ofBytes(sound), done)) {
+    List<RecordMessage.ByKey> valid = new ArrayList<>();
+    requests.forEach(each -> each.map(valid::add));
+    if (!passes(ofBytes(valid), done)) {
       return;
     }
     client.executeAll(
-        sound,
+        valid,
         timeout,
         all ->
             done.accept(

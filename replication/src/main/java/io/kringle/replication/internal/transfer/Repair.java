@@ -55,7 +55,7 @@ public final class Repair {
   private Optional<Arc> next = Optional.empty();
 
   private Timer timer = () -> {};
-  private int asked;
+  private int nextSource;
 
   public Repair(
       Replica replica, LogApplier applier, RecordConsistency consistency, Election election) {
@@ -68,7 +68,7 @@ public final class Repair {
 
   public void listen(MessageDispatcher inbox) {
     inbox.on(RepairMessage.DigestMismatch.class, (from, differs) -> onMismatch(differs));
-    inbox.on(RepairMessage.RepairRequest.class, this::asked);
+    inbox.on(RepairMessage.RepairRequest.class, this::onRequest);
     inbox.on(RepairMessage.RepairReply.class, (from, reply) -> received(reply));
   }
 
@@ -108,7 +108,7 @@ public final class Repair {
         replica.configuration().members().stream().filter(each -> !node.isGone(each)).toList();
     damaged.ifPresent(
         part -> {
-          Peer next = others.get(asked++ % others.size());
+          Peer next = others.get(nextSource++ % others.size());
           if (!node.isSelf(next)) {
             node.send(
                 next,
@@ -158,7 +158,7 @@ public final class Repair {
 
   // The sender of records.
 
-  private void asked(Peer from, RepairMessage.RepairRequest request) {
+  private void onRequest(Peer from, RepairMessage.RepairRequest request) {
     Arc wanted = new Arc(request.from(), request.to());
     boolean canHelp =
         !replica.isRepairing()
@@ -233,7 +233,7 @@ public final class Repair {
       election.checkLeader();
     } else {
       repaired = Optional.of(reply.records().get(reply.records().size() - 1).key());
-      asked--;
+      nextSource--;
       sendRequest();
     }
   }

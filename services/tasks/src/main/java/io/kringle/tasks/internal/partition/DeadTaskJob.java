@@ -27,7 +27,7 @@ final class DeadTaskJob implements BulkJobs.Batches {
     TaskCompleter.DeadBatch batch = completer.new DeadBatch();
     int end = position;
     int count = 0;
-    while (end < Math.min(ids.size(), position + BATCH_SIZE) && batch.draft().hasRoom()) {
+    while (end < Math.min(ids.size(), position + BATCH_SIZE) && batch.draft().hasCapacity()) {
       String id = ids.get(end++);
       count += (job.action() == BulkAction.RETRY_DEAD ? batch.retry(id) : batch.remove(id)) ? 1 : 0;
     }

@@ -95,7 +95,7 @@ final class PurgeJob implements BulkJobs.Batches {
     }
 
     private boolean isFull() {
-      return tasksRead >= MAX_BATCH_TASKS || bytesRead >= MAX_BATCH_BYTES || !draft.hasRoom();
+      return tasksRead >= MAX_BATCH_TASKS || bytesRead >= MAX_BATCH_BYTES || !draft.hasCapacity();
     }
 
     private void read(TaskItem.OpenTask task) {

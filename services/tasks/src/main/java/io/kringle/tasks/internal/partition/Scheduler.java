@@ -147,7 +147,7 @@ final class Scheduler {
     }
 
     void make() {
-      while (isDue() && draft.hasRoom() && !held.contains(item.name())) {
+      while (isDue() && draft.hasCapacity() && !held.contains(item.name())) {
         long expireAfter = item.task().expireAfter();
         if (times.isByDate() && expireAfter != 0 && now - time >= expireAfter) {
           skipThrough(now - expireAfter);

@@ -228,7 +228,7 @@ final class TaskCompleter {
       int tooMany = kept.size() + more.size() - MAX_KEPT;
       for (Kept oldest : kept) {
         boolean isOld = now - oldest.at() > KEPT_FOR.toMillis();
-        if (tooMany <= 0 && !(isOld && draft.hasRoom())) {
+        if (tooMany <= 0 && !(isOld && draft.hasCapacity())) {
           return;
         }
         draft.remove(oldest.key());
@@ -258,7 +258,7 @@ final class TaskCompleter {
   private <T> Optional<Failure> decide(List<T> all, BiConsumer<Decision, T> each) {
     Decision decision = new Decision();
     for (T next : all) {
-      if (!decision.draft.hasRoom()) {
+      if (!decision.draft.hasCapacity()) {
         Optional<Failure> refusal = decision.make();
         if (refusal.isPresent()) {
           return refusal;
