@@ -28,10 +28,11 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-testkit</artifactId>
-      <scope>test</scope>
+      <artifactId>kringle-sim</artifactId>
+      <optional>true</optional>
     </dependency>
   </dependencies>
 </project>

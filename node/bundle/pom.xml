@@ -59,6 +59,11 @@
       <artifactId>logback-classic</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-sim</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

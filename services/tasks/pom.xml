@@ -28,20 +28,27 @@
     </dependency>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-calls</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
       <artifactId>kringle-node-spi</artifactId>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- For the package sim only. -->
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-testkit</artifactId>
+      <artifactId>kringle-sim</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-calls</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <!-- Its layers draw random numbers: with it, a seed is the same run in tests as in kringle sim. -->
+    <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-pubsub</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -24,22 +24,6 @@
   <dependencies>
     <dependency>
       <groupId>io.kringle</groupId>
-      <artifactId>kringle-occ-store</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-pubsub</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-calls</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
-      <artifactId>kringle-tasks</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.kringle</groupId>
       <artifactId>kringle-testing</artifactId>
     </dependency>
     <dependency>

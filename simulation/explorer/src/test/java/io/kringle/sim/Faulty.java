@@ -4,7 +4,6 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Timer;
-import io.kringle.ring.World;
 import io.kringle.ring.membership.RingMessage;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.testkit.ForwardingWorld;
@@ -13,18 +12,16 @@ import java.util.List;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
-/** A world through which a node has a bug. */
-public class Faulty extends ForwardingWorld {
+/** Filters that plant bugs in membership and routing. */
+public final class Faulty {
   private static final Id ONE = Id.ZERO.next();
 
-  public Faulty(World world) {
-    super(world);
-  }
+  private Faulty() {}
 
   /** A bug: a message is never sent. */
   public static WorldFilter unsent(BiPredicate<Peer, Message> which) {
     return (self, world, node) ->
-        new Faulty(world) {
+        new ForwardingWorld(world) {
           @Override
           public boolean send(Peer to, Message message) {
             return which.test(to, message) || super.send(to, message);
@@ -35,7 +32,7 @@ public class Faulty extends ForwardingWorld {
   /** A bug: what is to happen after such a delay never does. */
   public static WorldFilter withoutTimers(Predicate<Duration> which) {
     return (self, world, node) ->
-        new Faulty(world) {
+        new ForwardingWorld(world) {
           @Override
           public Timer after(Duration delay, Runnable task) {
             return which.test(delay) ? () -> {} : super.after(delay, task);
@@ -50,7 +47,7 @@ public class Faulty extends ForwardingWorld {
    */
   public static WorldFilter borderOffByOne() {
     return (self, world, node) ->
-        new Faulty(world) {
+        new ForwardingWorld(world) {
           @Override
           public boolean send(Peer to, Message message) {
             return super.send(
@@ -76,7 +73,7 @@ public class Faulty extends ForwardingWorld {
    */
   public static WorldFilter activeBeforeItIsAnnounced() {
     return (self, world, node) ->
-        new Faulty(world) {
+        new ForwardingWorld(world) {
           @Override
           public boolean send(Peer to, Message message) {
             if (message instanceof RingMessage.Probe probe && !probe.active()) {

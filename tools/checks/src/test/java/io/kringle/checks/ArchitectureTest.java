@@ -1,5 +1,7 @@
 package io.kringle.checks;
 
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -44,6 +46,9 @@ final class ArchitectureTest {
   /** More classes of one package than this, each of which needs each other, are a knot. */
   private static final int MAX_IN_A_CYCLE = 5;
 
+  /** The workloads of the features, and the commands that run them. */
+  private static final String WORKLOADS = "io.kringle.*.sim..";
+
   private static final ArchRule DOWNWARDS = downwards();
 
   private static Map<String, List<String>> layers() {
@@ -65,7 +70,7 @@ final class ArchitectureTest {
     layers.put("node", List.of("api", "ring", "routing", "replication", "storage", "node.spi"));
     layers.put(
         "testing", List.of("api", "ring", "testkit", "replication", "storage", "node.spi", "node"));
-    layers.put("sim", allBut(layers, "http"));
+    layers.put("sim", allBut(layers, "auth", "http", "store", "pubsub", "calls", "tasks"));
     layers.put("cli", List.of("api", "ring", "http", "node.spi", "node", "sim", "testkit"));
     layers.put("bench", allBut(layers, "sim", "cli"));
     layers.put("samples", List.of("api"));
@@ -91,7 +96,17 @@ final class ArchitectureTest {
               ? rule.whereLayer(layer.getKey()).mayNotAccessAnyLayer()
               : rule.whereLayer(layer.getKey()).mayOnlyAccessLayers(known);
     }
-    return rule;
+    // Workloads also know the simulator, and the layers that they drive.
+    return rule.ignoreDependency(
+        resideInAPackage(WORKLOADS),
+        resideInAnyPackage(
+            WORKLOADS,
+            "io.kringle.sim..",
+            "io.kringle.testing",
+            "io.kringle.testkit..",
+            "io.kringle.node",
+            "io.kringle.node.config",
+            "io.kringle.calls.."));
   }
 
   private static String[] packages(String layer) {
@@ -150,6 +165,17 @@ final class ArchitectureTest {
   @Test
   void layersDependDownwardsOnly() {
     DOWNWARDS.check(KRINGLE);
+  }
+
+  @Test
+  void onlyWorkloadsKnowWorkloads() {
+    noClasses()
+        .that()
+        .resideOutsideOfPackages(WORKLOADS, "io.kringle.cli")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage(WORKLOADS)
+        .check(KRINGLE);
   }
 
   @Test

@@ -1,14 +1,9 @@
 package io.kringle.sim.stack;
 
 import io.kringle.RecoveryConsent;
-import io.kringle.calls.IdempotencyStore;
-import io.kringle.calls.runtime.CallsLayer;
 import io.kringle.node.NodeStack;
 import io.kringle.node.config.StackConfig;
-import io.kringle.pubsub.BroadcastOperations;
-import io.kringle.pubsub.TopicOperations;
-import io.kringle.pubsub.TopicsStats;
-import io.kringle.pubsub.runtime.TopicsLayer;
+import io.kringle.node.spi.Layer;
 import io.kringle.replication.ArcStatus;
 import io.kringle.replication.ArcStorage;
 import io.kringle.replication.Records;
@@ -28,10 +23,6 @@ import io.kringle.ring.World;
 import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.sim.NodeUnderTest;
 import io.kringle.sim.WorldFilter;
-import io.kringle.store.KeyValues;
-import io.kringle.store.runtime.StoreLayer;
-import io.kringle.tasks.TaskQueues;
-import io.kringle.tasks.runtime.TasksLayer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -71,39 +62,14 @@ public final class StackNode implements NodeUnderTest {
             collections -> filter.around(world, collections));
   }
 
-  /** Its topics. */
-  public TopicOperations topics() {
-    return TopicsLayer.topics(stack);
-  }
-
-  /** Its messages to all nodes. */
-  public BroadcastOperations broadcasts() {
-    return TopicsLayer.broadcasts(stack);
-  }
-
-  /** How deep in trees it is, and how many children it has in one of them, at the most. */
-  public TopicsStats topicsStats() {
-    return stack.layer(TopicsLayer.class).topics().stats();
-  }
-
-  /** Its key-value store. */
-  public KeyValues store() {
-    return StoreLayer.store(stack);
+  /** Returns the layer of a feature. */
+  public <L extends Layer> L layer(Class<L> type) {
+    return stack.layer(type);
   }
 
   /** The replicated records below the store and the topics. */
   public Records records() {
     return stack.records();
-  }
-
-  /** Its task queues. */
-  public TaskQueues tasks() {
-    return TasksLayer.tasks(stack);
-  }
-
-  /** What it handles once. */
-  public IdempotencyStore replies() {
-    return CallsLayer.replies(stack);
   }
 
   /** Has a step of this node do something after a while. */

@@ -1,0 +1,34 @@
+package io.kringle.pubsub.sim;
+
+import io.kringle.sim.DistortedMessages;
+import io.kringle.sim.FuzzedRun;
+import io.kringle.sim.HostileReplies;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.WorkloadOption;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Nodes that serve topics, and are told what no sound node says. */
+class FuzzedTopicsTest {
+  private static FuzzedRun run() {
+    return (seed, filter) ->
+        new TopicsRun(
+                RunConfig.of(seed, Set.of())
+                    .with(filter)
+                    .with(WorkloadOption.NODES, 4)
+                    .with(WorkloadOption.SECONDS, 60)
+                    .with(TopicsRun.MESSAGES, 600))
+            .run()
+            .violation();
+  }
+
+  @Test
+  void noStepThrowsForADistortedMessage() {
+    DistortedMessages.distort(run());
+  }
+
+  @Test
+  void noStepThrowsForAHostileReply() {
+    HostileReplies.answerAtRandom(run());
+  }
+}

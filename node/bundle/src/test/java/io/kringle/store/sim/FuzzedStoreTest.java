@@ -1,0 +1,36 @@
+package io.kringle.store.sim;
+
+import io.kringle.sim.DistortedMessages;
+import io.kringle.sim.FuzzedRun;
+import io.kringle.sim.HostileReplies;
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.WorkloadOption;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+
+/** Nodes that serve the store, and are told what no sound node says. */
+class FuzzedStoreTest {
+  private static FuzzedRun run(int nodes, Set<FaultKind> faults) {
+    return (seed, filter) ->
+        new StoreRun(
+                RunConfig.of(seed, faults)
+                    .with(filter)
+                    .with(WorkloadOption.NODES, nodes)
+                    .with(WorkloadOption.SECONDS, 60)
+                    .with(StoreRun.CLIENTS, 8)
+                    .with(StoreRun.KEYS, 4))
+            .run()
+            .violation();
+  }
+
+  @Test
+  void noStepThrowsForADistortedMessage() {
+    DistortedMessages.distort(run(5, Set.of(FaultKind.CRASH)));
+  }
+
+  @Test
+  void noStepThrowsForAHostileReply() {
+    HostileReplies.answerAtRandom(run(4, Set.of()));
+  }
+}

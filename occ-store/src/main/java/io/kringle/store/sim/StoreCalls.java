@@ -1,0 +1,248 @@
+package io.kringle.store.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.kringle.WriteCondition;
+import io.kringle.replication.WriteOutcome;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackNode;
+import io.kringle.store.KeyValues;
+import io.kringle.store.UpdateOptions;
+import io.kringle.store.runtime.StoreLayer;
+import io.kringle.store.sim.StoreHistory.Answer;
+import io.kringle.store.sim.StoreHistory.Observation;
+import io.kringle.store.sim.StoreHistory.Request;
+import io.kringle.testkit.history.Operation.Always;
+import io.kringle.testkit.history.Operation.Call;
+import io.kringle.testkit.history.Operation.Condition;
+import io.kringle.testkit.history.Operation.Conflict;
+import io.kringle.testkit.history.Operation.Expire;
+import io.kringle.testkit.history.Operation.Failed;
+import io.kringle.testkit.history.Operation.Get;
+import io.kringle.testkit.history.Operation.GetStale;
+import io.kringle.testkit.history.Operation.IfAbsent;
+import io.kringle.testkit.history.Operation.IfVersion;
+import io.kringle.testkit.history.Operation.Outcome;
+import io.kringle.testkit.history.Operation.Read;
+import io.kringle.testkit.history.Operation.Unknown;
+import io.kringle.testkit.history.Operation.Write;
+import io.kringle.testkit.history.Operation.Written;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * What one client may ask about a single key, and what is noted of it. Every value that it writes
+ * is another, and tells if it has a limited time to live.
+ */
+final class StoreCalls {
+  private static final UpdateOptions UPDATE = UpdateOptions.DEFAULT.withAttempts(5);
+
+  /** So much slower than the world's may a clock be at the most. */
+  private static final double SLOWEST_CLOCK = 0.9;
+
+  private static final String LIMITED = " for ";
+
+  private final int client;
+  private final StoreHistory history;
+  private final Map<String, Long> versions = new HashMap<>();
+  private long values;
+
+  StoreCalls(int client, StoreHistory history) {
+    this.client = client;
+    this.history = history;
+  }
+
+  /** The version that this client has seen last; 0 before it has seen any. */
+  long lastVersion(String key) {
+    return versions.getOrDefault(key, 0L);
+  }
+
+  /** Whether this value is to be gone some time. */
+  static boolean isLimited(String value) {
+    return value.contains(LIMITED);
+  }
+
+  private String newValue() {
+    return "%d of client %d".formatted(values++, client);
+  }
+
+  private static KeyValues store(SimulatedProcess<StackNode> at) {
+    return at.node().orElseThrow().layer(StoreLayer.class).store();
+  }
+
+  // ---- reading
+
+  /** Reads a key. */
+  Request get(SimulatedProcess<StackNode> at, String key) {
+    Request request = request(at, key, new Get());
+    store(at).get(key, result -> complete(request, key, new Get(), result.map(this::read)));
+    return request;
+  }
+
+  /** Reads a key from any replica. */
+  Request getStale(SimulatedProcess<StackNode> at, String key) {
+    Request request = request(at, key, new GetStale());
+    store(at)
+        .getStale(
+            key, result -> complete(request, key, new GetStale(), result.map(StoreCalls::seen)));
+    return request;
+  }
+
+  private Request request(SimulatedProcess<StackNode> at, String key, Call call) {
+    return history.begin(client, at, List.of(new Observation(key, call, new Unknown())));
+  }
+
+  private static void complete(Request request, String key, Call call, Result<Read> result) {
+    request.complete(
+        result.isOk() ? Answer.OK : Answer.UNAVAILABLE,
+        List.of(
+            new Observation(
+                key, call, result.<Outcome>fold(read -> read, failure -> new Failed()))));
+  }
+
+  private Read read(KeyValues.Entry entry) {
+    versions.put(entry.key(), entry.version());
+    return seen(entry);
+  }
+
+  private static Read seen(KeyValues.Entry entry) {
+    return new Read(entry.version(), entry.value().map(StoreCalls::text));
+  }
+
+  static String text(Bytes value) {
+    return new String(value.array(), UTF_8);
+  }
+
+  // ---- writing
+
+  /** Writes a value. */
+  Request put(SimulatedProcess<StackNode> at, String key, Condition condition) {
+    return write(at, key, new Write(Optional.of(newValue()), condition), Optional.empty());
+  }
+
+  /** Writes a value that is to be gone after some time. */
+  Request put(SimulatedProcess<StackNode> at, String key, Duration timeToLive) {
+    String value = newValue() + LIMITED + timeToLive.toMillis() + " ms";
+    return write(at, key, new Write(Optional.of(value), new Always()), Optional.of(timeToLive));
+  }
+
+  /** Deletes a key. */
+  Request delete(SimulatedProcess<StackNode> at, String key, Condition condition) {
+    return write(at, key, new Write(Optional.empty(), condition), Optional.empty());
+  }
+
+  private Request write(
+      SimulatedProcess<StackNode> at, String key, Write write, Optional<Duration> timeToLive) {
+    Request request = history.begin(client, at, notes(key, write, new Unknown(), timeToLive));
+    Consumer<Result<WriteOutcome>> done =
+        result ->
+            request.complete(
+                result.fold(StoreCalls::answer, StoreCalls::answer),
+                notes(
+                    key, write, result.fold(StoreCalls::outcome, StoreCalls::outcome), timeToLive));
+    write
+        .value()
+        .map(StoreCalls::bytes)
+        .ifPresentOrElse(
+            value -> store(at).put(key, value, wire(write.condition()), timeToLive, done),
+            () -> store(at).delete(key, wire(write.condition()), done));
+    return request;
+  }
+
+  /** A write, and that its value may go by itself later on if it was written. */
+  private static List<Observation> notes(
+      String key, Write write, Outcome outcome, Optional<Duration> timeToLive) {
+    List<Observation> notes = new ArrayList<>();
+    notes.add(new Observation(key, write, outcome));
+    boolean isThere = outcome instanceof Written || outcome instanceof Unknown;
+    if (isThere && timeToLive.isPresent()) {
+      Duration min = Duration.ofNanos((long) (SLOWEST_CLOCK * timeToLive.get().toNanos()));
+      notes.add(new Observation(key, new Expire(write.value().orElseThrow()), new Unknown(), min));
+    }
+    return notes;
+  }
+
+  private static Bytes bytes(String value) {
+    return Bytes.of(value.getBytes(UTF_8));
+  }
+
+  private static WriteCondition wire(Condition condition) {
+    if (condition instanceof IfVersion at) {
+      return WriteCondition.version(at.version());
+    }
+    return condition instanceof IfAbsent ? WriteCondition.ABSENT : WriteCondition.NONE;
+  }
+
+  private static Answer answer(WriteOutcome outcome) {
+    return outcome instanceof WriteOutcome.Written ? Answer.OK : Answer.CONFLICT;
+  }
+
+  private static Outcome outcome(WriteOutcome outcome) {
+    return outcome instanceof WriteOutcome.Written written
+        ? new Written(written.version())
+        : new Conflict();
+  }
+
+  private static Answer answer(Failure failure) {
+    return switch (failure.kind()) {
+      case OUTCOME_UNKNOWN -> Answer.UNKNOWN;
+      case RETRIES_EXHAUSTED -> Answer.CONFLICT;
+      default -> Answer.UNAVAILABLE;
+    };
+  }
+
+  private static Outcome outcome(Failure failure) {
+    return failure.kind() == Failure.Kind.OUTCOME_UNKNOWN ? new Unknown() : new Failed();
+  }
+
+  // ---- updating
+
+  /** Reads a key and writes it anew. */
+  Request update(SimulatedProcess<StackNode> at, String key) {
+    return new Updating(key).begin(at);
+  }
+
+  /**
+   * An update: what its resolver was shown was read, and what it made of that is written if the
+   * version is still the same. Of several attempts all but the last have met a conflict.
+   */
+  private final class Updating {
+    private final String key;
+    private final List<Observation> noticed = new ArrayList<>();
+    private Optional<Write> latest = Optional.empty();
+
+    Updating(String key) {
+      this.key = key;
+    }
+
+    Request begin(SimulatedProcess<StackNode> at) {
+      String value = newValue();
+      Request request = request(at, key, new Write(Optional.of(value), new Always()));
+      store(at)
+          .update(key, entry -> resolve(entry, value), UPDATE, result -> complete(request, result));
+      return request;
+    }
+
+    private Optional<Bytes> resolve(KeyValues.Entry current, String value) {
+      latest.ifPresent(write -> noticed.add(new Observation(key, write, new Conflict())));
+      noticed.add(new Observation(key, new Get(), read(current)));
+      latest = Optional.of(new Write(Optional.of(value), new IfVersion(current.version())));
+      return Optional.of(bytes(value));
+    }
+
+    private void complete(Request request, Result<KeyValues.Updated> result) {
+      Outcome outcome =
+          result.fold(updated -> new Written(updated.entry().version()), StoreCalls::outcome);
+      latest.ifPresent(write -> noticed.add(new Observation(key, write, outcome)));
+      request.complete(result.fold(updated -> Answer.OK, StoreCalls::answer), noticed);
+    }
+  }
+}

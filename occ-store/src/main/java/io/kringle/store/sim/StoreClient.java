@@ -1,0 +1,94 @@
+package io.kringle.store.sim;
+
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackNode;
+import io.kringle.store.sim.StoreHistory.Request;
+import io.kringle.testkit.history.Operation.Always;
+import io.kringle.testkit.history.Operation.IfAbsent;
+import io.kringle.testkit.history.Operation.IfVersion;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Asks one thing after the other, until it is told to stop: half of the time of the node where it
+ * is at home, so that this is asked again as soon as it is back; else of whichever is well.
+ */
+final class StoreClient {
+  private static final Duration MIN_REST = Duration.ofMillis(1);
+  private static final Duration MIN_TTL = Duration.ofMillis(30);
+
+  /** After so long, and a little more, no value of a limited time to live is left. */
+  static final Duration MAX_TTL = Duration.ofSeconds(10);
+
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
+  private final List<String> keys;
+  private final Duration longestRest;
+  private final StoreCalls calls;
+  private final StoreScanner walk;
+  private Optional<SimulatedProcess<StackNode>> home = Optional.empty();
+  private Optional<Request> asked = Optional.empty();
+  private boolean stopped;
+
+  StoreClient(
+      int number,
+      RunContext context,
+      SimulatedCluster<StackNode> ring,
+      List<String> keys,
+      Duration longestRest,
+      StoreHistory history) {
+    this.context = context;
+    this.ring = ring;
+    this.keys = keys;
+    this.longestRest = longestRest;
+    this.calls = new StoreCalls(number, history);
+    this.walk = new StoreScanner(number, history, keys);
+  }
+
+  /** Begins, and goes on by itself. */
+  void begin() {
+    context.simulation().at(context.random().between(MIN_REST, longestRest), this::turn);
+  }
+
+  /** Asks nothing more; what it has asked may still be answered. */
+  void stop() {
+    stopped = true;
+  }
+
+  private void turn() {
+    if (!stopped) {
+      List<SimulatedProcess<StackNode>> awake = ring.awake();
+      if (asked.filter(Request::isOpen).isEmpty() && !awake.isEmpty()) {
+        asked = Optional.of(ask(node(awake), context.random().pick(keys)));
+      }
+      begin();
+    }
+  }
+
+  private SimulatedProcess<StackNode> node(List<SimulatedProcess<StackNode>> awake) {
+    if (home.filter(SimulatedProcess::isUp).isEmpty()) {
+      home = Optional.of(context.random().pick(awake));
+    }
+    boolean isAtHome = context.random().chance(0.5);
+    return home.filter(each -> isAtHome && awake.contains(each))
+        .orElseGet(() -> context.random().pick(awake));
+  }
+
+  private Request ask(SimulatedProcess<StackNode> at, String key) {
+    return switch (context.random().between(0, 13)) {
+      case 0, 1, 2 -> calls.get(at, key);
+      case 3 -> calls.getStale(at, key);
+      case 4, 5 -> calls.put(at, key, new Always());
+      case 6 -> calls.put(at, key, new IfAbsent());
+      case 7 -> calls.put(at, key, new IfVersion(calls.lastVersion(key)));
+      case 8 -> calls.put(at, key, context.random().between(MIN_TTL, MAX_TTL));
+      case 9 -> calls.delete(at, key, new Always());
+      case 10 -> calls.delete(at, key, new IfVersion(calls.lastVersion(key)));
+      case 11 -> walk.step(at, context.random().between(1, keys.size()));
+      default -> calls.update(at, key);
+    };
+  }
+}

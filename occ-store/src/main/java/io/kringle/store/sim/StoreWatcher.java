@@ -1,0 +1,108 @@
+package io.kringle.store.sim;
+
+import io.kringle.replication.Watch;
+import io.kringle.replication.WatchEvent;
+import io.kringle.replication.WatchListener;
+import io.kringle.replication.WatchTarget;
+import io.kringle.ring.Arc;
+import io.kringle.ring.Id;
+import io.kringle.ring.Result;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackNode;
+import io.kringle.testkit.history.Operation.Read;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * Watches all records: at one node for as long as that lives, then at another, where it begins
+ * anew. The versions that it is told of a key ascend, and in the end it knows what is there.
+ */
+final class StoreWatcher {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
+  private Optional<Session> instance = Optional.empty();
+
+  StoreWatcher(RunContext context, SimulatedCluster<StackNode> ring) {
+    this.context = context;
+    this.ring = ring;
+  }
+
+  /** Begins, and goes on by itself. */
+  void begin() {
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    if (instance.filter(Session::duration).isEmpty() && !awake.isEmpty()) {
+      instance = Optional.of(new Session(context.random().pick(awake)));
+    }
+    context.simulation().at(POLL_INTERVAL, this::begin);
+  }
+
+  /**
+   * What it takes a key for.
+   *
+   * @param key one that was read
+   * @param read what is there in truth
+   * @return empty if it knows that
+   */
+  Optional<String> violationOf(String key, Read read) {
+    Optional<WatchEvent.Changed> told =
+        instance
+            .flatMap(watched -> Optional.ofNullable(watched.latest.get(key)))
+            .filter(WatchEvent.Changed::isPresent);
+    boolean isRight =
+        told.map(each -> each.version() == read.version() && read.value().equals(text(each)))
+            .orElse(read.value().isEmpty());
+    return isRight
+        ? Optional.empty()
+        : Optional.of("a watch takes %s for %s: there is %s".formatted(key, told, read));
+  }
+
+  private static Optional<String> text(WatchEvent.Changed told) {
+    return told.value().map(StoreCalls::text);
+  }
+
+  /** What is told at one node. */
+  private static final class Session implements WatchListener {
+    private final SimulatedProcess<StackNode> process;
+    private final StackNode node;
+    private final Map<String, WatchEvent.Changed> latest = new TreeMap<>();
+
+    Session(SimulatedProcess<StackNode> process) {
+      this.process = process;
+      this.node = process.node().orElseThrow();
+      Result<Watch> opened = node.records().watch(WatchTarget.prefix(""), this);
+      if (!opened.isOk()) {
+        throw new IllegalStateException("no watch at " + process + ": " + opened);
+      }
+    }
+
+    boolean duration() {
+      return process.node().filter(node::equals).isPresent();
+    }
+
+    @Override
+    public void onEvents(List<WatchEvent> events, Runnable taken) {
+      events.forEach(this::take);
+      taken.run();
+    }
+
+    private void take(WatchEvent event) {
+      if (event instanceof WatchEvent.Changed changed) {
+        WatchEvent.Changed before = latest.put(changed.key(), changed);
+        if (before != null && before.version() >= changed.version()) {
+          throw new IllegalStateException(
+              "a watch at %s is told %s after %s".formatted(process, changed, before));
+        }
+      } else if (event instanceof WatchEvent.Reset reset) {
+        Arc arc = reset.arc();
+        latest.keySet().removeIf(key -> arc.contains(Id.ofKey(key)));
+      }
+    }
+  }
+}

@@ -1,0 +1,151 @@
+package io.kringle.pubsub.sim;
+
+import io.kringle.Retention;
+import io.kringle.SubscribeOptions;
+import io.kringle.SubscribeOptions.Start;
+import io.kringle.pubsub.runtime.TopicsLayer;
+import io.kringle.pubsub.sim.SubscriptionChecker.Cursor;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * All listeners to the topics: subscribers of every topic, and for each topic that keeps all its
+ * messages a group that shares it.
+ */
+final class TopicConsumers {
+  private static final int MEMBERS = 3;
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+  private static final double IS_DURABLE = 0.3;
+
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
+  private final TopicsChecker checker;
+  private final List<String> topics;
+  private final Retention limited;
+  private final boolean isPoisoned;
+  private final List<TopicsSubscriber> subscribers = new ArrayList<>();
+  private final List<TopicsGroup> groups = new ArrayList<>();
+  private final List<TopicsMember> members = new ArrayList<>();
+
+  /**
+   * No listeners yet.
+   *
+   * @param limited how much every second topic keeps
+   * @param isPoisoned whether groups meet messages that they cannot handle
+   */
+  TopicConsumers(
+      RunContext context,
+      SimulatedCluster<StackNode> ring,
+      TopicsChecker checker,
+      List<String> topics,
+      Retention limited,
+      boolean isPoisoned) {
+    this.context = context;
+    this.ring = ring;
+    this.checker = checker;
+    this.topics = topics;
+    this.limited = limited;
+    this.isPoisoned = isPoisoned;
+  }
+
+  /** Whether a topic is one of those that are told to keep little. */
+  static boolean isLimited(int topic) {
+    return topic % 2 == 1;
+  }
+
+  void begin(int count) {
+    for (int i = 0; i < count; i++) {
+      TopicsSubscriber subscriber = subscriber(i);
+      subscribers.add(subscriber);
+      context.log().add(subscriber.toString());
+      subscriber.begin();
+    }
+    for (int topic = 0; topic < topics.size(); topic++) {
+      if (!isLimited(topic)) {
+        beginGroup(
+            new TopicsGroup(checker, topics.get(topic), "sharers of topic " + topic, isPoisoned));
+      }
+    }
+    if (isPoisoned) {
+      readLetters();
+    }
+  }
+
+  private void readLetters() {
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    if (!awake.isEmpty()) {
+      StackNode reader = awake.get(0).node().orElseThrow();
+      groups.forEach(group -> group.readLetters(reader.layer(TopicsLayer.class).topics()));
+    }
+    context.simulation().at(POLL_INTERVAL, this::readLetters);
+  }
+
+  private TopicsSubscriber subscriber(int number) {
+    boolean durable = context.random().chance(IS_DURABLE);
+    Cursor place = place(number % topics.size(), durable);
+    Start from = context.random().chance(0.5) ? new Start.Now() : new Start.Oldest();
+    SubscribeOptions plain =
+        SubscribeOptions.DEFAULT.from(from).buffer(context.random().between(1, 64), 1_000);
+    SubscribeOptions options = durable ? plain.durable("durable " + number) : plain;
+    return new TopicsSubscriber(number, context, ring, checker, place, options);
+  }
+
+  private Cursor place(int topic, boolean durable) {
+    Optional<Integer> kept = isLimited(topic) ? Optional.of(limited.items()) : Optional.empty();
+    return new Cursor(topics.get(topic), kept, durable);
+  }
+
+  private void beginGroup(TopicsGroup group) {
+    groups.add(group);
+    for (int i = 0; i < MEMBERS; i++) {
+      TopicsMember member = new TopicsMember(context, ring, checker, group);
+      members.add(member);
+      member.begin();
+    }
+  }
+
+  void settle() {
+    subscribers.forEach(TopicsSubscriber::settle);
+    members.forEach(TopicsMember::settle);
+  }
+
+  /** One more subscriber of each topic, which wants all that is kept. */
+  List<TopicsSubscriber> addReaders() {
+    List<TopicsSubscriber> readers = new ArrayList<>();
+    for (int topic = 0; topic < topics.size(); topic++) {
+      TopicsSubscriber reader =
+          new TopicsSubscriber(
+              subscribers.size(),
+              context,
+              ring,
+              checker,
+              place(topic, false),
+              SubscribeOptions.DEFAULT.from(new Start.Oldest()));
+      reader.settle();
+      reader.begin();
+      subscribers.add(reader);
+      readers.add(reader);
+    }
+    return readers;
+  }
+
+  /** A subscriber that has not got everything yet; empty if all have. */
+  Optional<String> behind() {
+    Optional<Object> subscriber =
+        subscribers.stream().filter(each -> !each.hasAll()).findFirst().map(each -> each);
+    return subscriber
+        .or(() -> groups.stream().filter(each -> !each.hasAll()).findFirst())
+        .map(each -> each + " has not got everything");
+  }
+
+  void check() {
+    subscribers.forEach(TopicsSubscriber::check);
+    groups.forEach(TopicsGroup::check);
+  }
+}

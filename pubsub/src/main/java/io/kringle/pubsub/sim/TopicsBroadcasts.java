@@ -1,0 +1,174 @@
+package io.kringle.pubsub.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.kringle.BroadcastReach;
+import io.kringle.pubsub.BroadcastOperations.Received;
+import io.kringle.pubsub.runtime.TopicsLayer;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Result;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Messages to all nodes, now and then: no node may hear one twice in a life, and no more may be
+ * said to have heard it than have. In the end all nodes hear one, and its count says so.
+ */
+final class TopicsBroadcasts {
+  private static final Duration MEAN = Duration.ofSeconds(4);
+  private static final List<Duration> TIMEOUT =
+      List.of(Duration.ofMillis(500), Duration.ofSeconds(10));
+  private static final int MAX_HOPS = 6;
+  private static final int MAX_TO_ALL = 3;
+  private static final double IS_FLOOD = 0.2;
+
+  private final RunContext context;
+  private final TopicsChecker checker;
+  private final Map<String, Set<StackNode>> heard = new HashMap<>();
+  private final List<Sent> sent = new ArrayList<>();
+  private int floods;
+  private boolean stopped;
+
+  TopicsBroadcasts(RunContext context, TopicsChecker checker) {
+    this.context = context;
+    this.checker = checker;
+  }
+
+  /** One message, and what its sender was told of it. */
+  private static final class Sent {
+    private final String text;
+    private Optional<Result<BroadcastReach>> answer = Optional.empty();
+
+    Sent(String text) {
+      this.text = text;
+    }
+  }
+
+  /** Everything that a node hears is noted. */
+  void listenAt(StackNode node) {
+    node.layer(TopicsLayer.class).broadcasts().listen(message -> heard(node, message));
+  }
+
+  private void heard(StackNode node, Received message) {
+    String text = new String(message.payload().array(), UTF_8);
+    if (!heard.computeIfAbsent(text, any -> new HashSet<>()).add(node)) {
+      checker.violation("a node has heard '" + text + "' twice");
+    }
+  }
+
+  /** Begins, and goes on by itself. */
+  void begin(SimulatedCluster<StackNode> ring) {
+    context
+        .simulation()
+        .at(
+            context.random().about(MEAN),
+            () -> {
+              if (!stopped) {
+                turn(ring.awake());
+                begin(ring);
+              }
+            });
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  private void turn(List<SimulatedProcess<StackNode>> awake) {
+    if (awake.isEmpty()) {
+      return;
+    }
+    StackNode from = context.random().pick(awake).node().orElseThrow();
+    if (context.random().chance(IS_FLOOD)) {
+      Bytes payload = Bytes.utf8("flood " + ++floods);
+      from.layer(TopicsLayer.class)
+          .broadcasts()
+          .flood(payload, context.random().between(1, MAX_HOPS), done -> {});
+    } else {
+      send(from, context.random().pick(TIMEOUT));
+    }
+  }
+
+  private Sent send(StackNode from, Duration timeout) {
+    Sent one = new Sent("broadcast " + sent.size());
+    sent.add(one);
+    from.layer(TopicsLayer.class)
+        .broadcasts()
+        .broadcast(
+            Bytes.utf8(one.text),
+            timeout,
+            result -> {
+              if (one.answer.isPresent()) {
+                checker.violation("there are two answers to '" + one.text + "'");
+              }
+              one.answer = Optional.of(result);
+            });
+    return one;
+  }
+
+  int count() {
+    return sent.size();
+  }
+
+  private int hearers(Sent one) {
+    return heard.getOrDefault(one.text, Set.of()).size();
+  }
+
+  /**
+   * Why a healed ring does not hear a message as a whole; empty if it does. The first messages may
+   * find a node dead that no other has asked anything since it died: those are counted, too, but
+   * not as all that there are.
+   */
+  Optional<String> reachAll(SimulatedCluster<StackNode> ring) {
+    StackNode from = context.random().pick(ring.active()).node().orElseThrow();
+    int nodes = ring.active().size();
+    Sent last = reachAll(from);
+    for (int sent = 1; sent < MAX_TO_ALL && !isExact(last) && isCounted(last, nodes); sent++) {
+      last = reachAll(from);
+    }
+    return isExact(last) && isCounted(last, nodes)
+        ? Optional.empty()
+        : Optional.of(
+            "'%s' was heard by %d of %d nodes, and its sender was told %s"
+                .formatted(last.text, hearers(last), nodes, last.answer));
+  }
+
+  private boolean isCounted(Sent one, int nodes) {
+    return hearers(one) == nodes && reach(one).filter(r -> r.nodes() == nodes).isPresent();
+  }
+
+  private static boolean isExact(Sent one) {
+    return reach(one).filter(BroadcastReach::exact).isPresent();
+  }
+
+  private Sent reachAll(StackNode from) {
+    Sent one = send(from, TIMEOUT.get(1));
+    context.simulation().runUntil(one.answer::isPresent, TIMEOUT.get(1).multipliedBy(2));
+    return one;
+  }
+
+  void check() {
+    for (Sent one : sent) {
+      int told = reach(one).map(BroadcastReach::nodes).orElse(0);
+      if (told > hearers(one)) {
+        checker.violation(
+            "'%s' was heard by %d nodes, and not by %d".formatted(one.text, hearers(one), told));
+      }
+    }
+  }
+
+  private static Optional<BroadcastReach> reach(Sent one) {
+    return one.answer.flatMap(
+        answer -> answer.fold(Optional::of, failure -> Optional.<BroadcastReach>empty()));
+  }
+}

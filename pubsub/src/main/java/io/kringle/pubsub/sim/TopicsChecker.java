@@ -1,0 +1,324 @@
+package io.kringle.pubsub.sim;
+
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.LongSupplier;
+
+/**
+ * What was published, acknowledged and handed to subscribers, seen from above; and what of that
+ * must not be.
+ *
+ * <p>Every message has a text of its own. So what is to hold of a topic is simple: a number is one
+ * text's for ever, whichever node tells it, and a text has one number, however often it is
+ * published with the same key.
+ */
+final class TopicsChecker {
+  private static final String DELIVERY = "delivery";
+
+  static final Figure PUBLISHED = Figure.total("published", "acknowledged publishes");
+  static final Figure DELIVERED = Figure.total("delivered", "deliveries to subscribers");
+  static final Figure LOST =
+      Figure.total("lost", "messages that a subscriber or group never received");
+  static final Figure DUPLICATED =
+      Figure.total("duplicated", "messages delivered twice, or stored under two numbers");
+  static final Figure REORDERED = Figure.total("reordered", "messages delivered after a later one");
+  static final Figure BEYOND_RETENTION =
+      Figure.total("beyond_retention", "messages kept beyond the retention limit");
+  static final Figure ANYCASTS = Figure.total("anycasts", "anycasts sent");
+  static final Figure HANDLED_TWICE =
+      Figure.total("handled_twice", "non-idempotent anycasts with too many acceptors");
+  static final Figure NO_ACCEPTOR =
+      Figure.total("no_acceptor", "anycasts that no subscriber accepted");
+  static final Figure HANDLED = Figure.total("group_handled", "acknowledgements by group members");
+  static final Figure HANDLED_AGAIN =
+      Figure.total("group_handled_again", "repeated acknowledgements by group members");
+  static final Figure DEAD_LETTERS =
+      Figure.total("group_dead_letters", "messages that groups dead-lettered");
+  static final Figure DELIVERY_P50 =
+      new Figure(
+          "delivery_ms_p50",
+          "median time from publish to delivery",
+          all -> all.percentile(DELIVERY, 50) / 1e6);
+  static final Figure DELIVERY_P99 =
+      new Figure(
+          "delivery_ms_p99",
+          "99th percentile of that time",
+          all -> all.percentile(DELIVERY, 99) / 1e6);
+  static final Figure MAX_DEPTH = Figure.maximum("tree_depth_max", "maximum depth of a tree");
+  static final Figure MAX_FAN_OUT =
+      Figure.maximum("fanout_max", "maximum number of children of a node");
+  static final List<Figure> FIGURES =
+      List.of(
+          PUBLISHED,
+          DELIVERED,
+          LOST,
+          DUPLICATED,
+          REORDERED,
+          BEYOND_RETENTION,
+          ANYCASTS,
+          HANDLED_TWICE,
+          NO_ACCEPTOR,
+          HANDLED,
+          HANDLED_AGAIN,
+          DEAD_LETTERS,
+          DELIVERY_P50,
+          DELIVERY_P99,
+          MAX_DEPTH,
+          MAX_FAN_OUT);
+
+  private final LongSupplier now;
+  private final Measurements measured;
+  private final Map<String, TreeMap<Long, String>> topics = new HashMap<>();
+  private final Map<String, Long> numbers = new HashMap<>();
+  private final List<Publication> publications = new ArrayList<>();
+  private final Map<String, Publication> byText = new HashMap<>();
+  private final Set<String> isAcknowledged = new HashSet<>();
+
+  /** By text: how many tries to publish it were not told that it certainly was not published. */
+  private final Map<String, Integer> mayBePublished = new HashMap<>();
+
+  private final List<Offered> offers = new ArrayList<>();
+  private final Map<String, Offered> offersByText = new HashMap<>();
+
+  private Optional<String> violation = Optional.empty();
+
+  TopicsChecker(LongSupplier now, Measurements measured) {
+    this.now = now;
+    this.measured = measured;
+  }
+
+  /** A message that a publisher wants to publish. */
+  record Publication(String topic, String text, long at) {}
+
+  /** Whether no member of a group can handle a message, where there are such. */
+  static boolean isPoison(String text) {
+    return text.endsWith("7");
+  }
+
+  long now() {
+    return now.getAsLong();
+  }
+
+  // ---- publishing
+
+  Publication publish(String topic) {
+    Publication publication =
+        new Publication(topic, "message %d".formatted(publications.size()), now());
+    publications.add(publication);
+    byText.put(publication.text(), publication);
+    mayBePublished.put(publication.text(), 0);
+    return publication;
+  }
+
+  /** A node is asked to publish it. */
+  void tried(Publication publication) {
+    mayBePublished.merge(publication.text(), 1, Integer::sum);
+  }
+
+  /** The publisher hears that a try certainly has not published it, and will not. */
+  void unpublished(Publication publication) {
+    mayBePublished.merge(publication.text(), -1, Integer::sum);
+  }
+
+  void acknowledged(Publication publication, long number) {
+    measured.add(PUBLISHED, isAcknowledged.add(publication.text()) ? 1 : 0);
+    seen(publication.topic(), number, publication.text());
+  }
+
+  /** The highest number of a topic that any node has told; 0 if there is none. */
+  long last(String topic) {
+    TreeMap<Long, String> known = topics.getOrDefault(topic, new TreeMap<>());
+    return known.isEmpty() ? 0 : known.lastKey();
+  }
+
+  private void seen(String topic, long number, String text) {
+    String before = topics.computeIfAbsent(topic, any -> new TreeMap<>()).put(number, text);
+    if (before != null && !before.equals(text)) {
+      measured.add(DUPLICATED, 1);
+      violation("%s has '%s' and '%s' under number %d".formatted(topic, before, text, number));
+    }
+    Long other = numbers.put(text, number);
+    if (other != null && other != number) {
+      measured.add(DUPLICATED, 1);
+      violation("%s has '%s' under the numbers %d and %d".formatted(topic, text, other, number));
+    }
+    if (!byText.containsKey(text)) {
+      violation("%s has '%s', which was never published".formatted(topic, text));
+    }
+  }
+
+  // ---- delivery
+
+  void delivered(String topic, long number, String text, long confirmedAt) {
+    measured.add(DELIVERED, 1);
+    seen(topic, number, text);
+    Publication publication = byText.get(text);
+    if (publication != null && publication.at() >= confirmedAt) {
+      measured.latency(DELIVERY, now() - publication.at());
+    }
+  }
+
+  void lost(long count, String subscriber) {
+    if (count > 0) {
+      measured.add(LOST, count);
+      violation(count + " messages are lost to " + subscriber);
+    }
+  }
+
+  void duplicated(long number, String subscriber) {
+    measured.add(DUPLICATED, 1);
+    violation("number " + number + " came again to " + subscriber);
+  }
+
+  void reordered(long number, String subscriber) {
+    measured.add(REORDERED, 1);
+    violation("number " + number + " came late to " + subscriber);
+  }
+
+  void beyond(long count, String topic) {
+    if (count > 0) {
+      measured.add(BEYOND_RETENTION, count);
+      violation("%s has kept %d messages too many".formatted(topic, count));
+    }
+  }
+
+  /**
+   * A subscriber that was confirmed before a message was published is to get it: its number is not
+   * before the first one that the subscriber was to get.
+   */
+  void checkBegin(String topic, long first, long confirmedAt, String subscriber) {
+    long early =
+        publications.stream()
+            .filter(each -> each.topic().equals(topic) && each.at() > confirmedAt)
+            .filter(each -> numbers.getOrDefault(each.text(), first) < first)
+            .count();
+    lost(early, subscriber + ", confirmed too early");
+  }
+
+  // ---- groups
+
+  /** A member of a group is handed a message. */
+  void handed(String topic, long number, String text) {
+    seen(topic, number, text);
+  }
+
+  /**
+   * A member of a group acknowledges a message.
+   *
+   * @param again whether one has done so before
+   */
+  void acknowledgedByMember(boolean again) {
+    measured.add(HANDLED, 1);
+    measured.add(HANDLED_AGAIN, again ? 1 : 0);
+  }
+
+  /** A group's dead letters have a message; returns its number on its topic. */
+  long deadLettered(String text, String group) {
+    measured.add(DEAD_LETTERS, 1);
+    Long number = numbers.get(text);
+    if (number == null || !isPoison(text)) {
+      violation("%s has given up '%s', which can be handled".formatted(group, text));
+    }
+    return number == null ? 0 : number;
+  }
+
+  /** How many of a topic's messages that were published after {@code since} are not among these. */
+  long unseen(String topic, long since, Set<Long> numbersSeen) {
+    return topics.getOrDefault(topic, new TreeMap<>()).entrySet().stream()
+        .filter(each -> !numbersSeen.contains(each.getKey()))
+        .map(each -> byText.get(each.getValue()))
+        .filter(publication -> publication != null && publication.at() > since)
+        .count();
+  }
+
+  // ---- anycast
+
+  /** A message that is offered to some of a topic's subscribers. */
+  static final class Offered {
+    private final String text;
+    private final int acceptors;
+    private final boolean idempotent;
+    private int handled;
+    private boolean isUnhandled;
+    private boolean answered;
+
+    private Offered(String text, int acceptors, boolean idempotent) {
+      this.text = text;
+      this.acceptors = acceptors;
+      this.idempotent = idempotent;
+    }
+
+    String text() {
+      return text;
+    }
+  }
+
+  Offered offer(int acceptors, boolean idempotent) {
+    Offered offered = new Offered("offer %d".formatted(offers.size()), acceptors, idempotent);
+    offers.add(offered);
+    measured.add(ANYCASTS, 1);
+    offersByText.put(offered.text, offered);
+    return offered;
+  }
+
+  /** A subscriber accepts it. */
+  void handled(String text) {
+    Offered offered = offersByText.get(text);
+    if (offered == null) {
+      violation("'" + text + "' was never offered");
+    } else {
+      offered.handled++;
+      measured.add(
+          HANDLED_TWICE, !offered.idempotent && offered.handled == offered.acceptors + 1 ? 1 : 0);
+    }
+  }
+
+  /**
+   * The asker hears what came of it.
+   *
+   * @param isUnhandled whether it was told that certainly no subscriber has handled it
+   */
+  void anycastCompleted(Offered offered, boolean isUnhandled, boolean wasRefused) {
+    if (offered.answered) {
+      violation("the origin of '" + offered.text + "' was told twice");
+    }
+    offered.answered = true;
+    offered.isUnhandled = isUnhandled;
+    measured.add(NO_ACCEPTOR, wasRefused ? 1 : 0);
+  }
+
+  // ---- the verdict
+
+  void violation(String what) {
+    violation = violation.or(() -> Optional.of(what));
+  }
+
+  /** The first thing that must not be. */
+  Optional<String> violation() {
+    for (Offered each : offers) {
+      if (!each.idempotent && each.handled > each.acceptors) {
+        violation("'%s' was handled %d times".formatted(each.text, each.handled));
+      }
+      if (!each.idempotent && each.isUnhandled && each.handled > 0) {
+        violation(
+            "'%s' was handled, though its asker was told that it was not".formatted(each.text));
+      }
+    }
+    for (Publication each : publications) {
+      if (mayBePublished.getOrDefault(each.text(), 0) == 0 && numbers.containsKey(each.text())) {
+        violation(
+            "'%s' was published, though its publisher was told that it was not"
+                .formatted(each.text()));
+      }
+    }
+    return violation;
+  }
+}

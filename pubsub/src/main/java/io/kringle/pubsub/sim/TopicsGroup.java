@@ -1,0 +1,106 @@
+package io.kringle.pubsub.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.kringle.pubsub.GroupName;
+import io.kringle.pubsub.TopicOperations;
+import io.kringle.ring.Result;
+import java.util.HashSet;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * A group that shares a topic, seen from above: what its members have acknowledged. In the end that
+ * is everything that was published since the first of them was confirmed; more than once only what
+ * a member acknowledged that could not be heard. Where there is {@linkplain
+ * io.kringle.sim.faults.FaultKind#POISON poison}, that is among the group's dead letters instead,
+ * once each, and nothing else is.
+ */
+final class TopicsGroup {
+  private final TopicsChecker checker;
+  private final String topic;
+  private final String name;
+  private final boolean isPoisoned;
+  private final Set<Long> acknowledged = new HashSet<>();
+  private final TreeMap<Long, String> letters = new TreeMap<>();
+  private OptionalLong since = OptionalLong.empty();
+
+  TopicsGroup(TopicsChecker checker, String topic, String name, boolean isPoisoned) {
+    this.checker = checker;
+    this.topic = topic;
+    this.name = name;
+    this.isPoisoned = isPoisoned;
+  }
+
+  String topic() {
+    return topic;
+  }
+
+  String name() {
+    return name;
+  }
+
+  void confirmed() {
+    if (since.isEmpty()) {
+      since = OptionalLong.of(checker.now());
+    }
+  }
+
+  void acknowledged(long number) {
+    checker.acknowledgedByMember(!acknowledged.add(number));
+  }
+
+  /** Whether it meets messages that its members cannot handle. */
+  boolean isPoisoned() {
+    return isPoisoned;
+  }
+
+  /** Whether its members cannot handle a message. */
+  boolean cannotHandle(String text) {
+    return isPoisoned && TopicsChecker.isPoison(text);
+  }
+
+  /** Reads what is new among its dead letters. */
+  void readLetters(TopicOperations topics) {
+    if (isPoisoned) {
+      long last = letters.isEmpty() ? 0 : letters.lastKey();
+      topics.read(new GroupName(topic, name).deadLetters(), last, this::read);
+    }
+  }
+
+  private void read(Result<List<TopicOperations.Event>> page) {
+    List<TopicOperations.Event> found =
+        page.fold(some -> some, failure -> List.<TopicOperations.Event>of());
+    for (TopicOperations.Event letter : found) {
+      String text = new String(letter.payload().array(), UTF_8);
+      if (letters.containsKey(letter.sequence())) {
+        continue;
+      }
+      if (letters.containsValue(text)) {
+        checker.duplicated(letter.sequence(), "the dead letters of " + this);
+      }
+      letters.put(letter.sequence(), text);
+      acknowledged.add(checker.deadLettered(text, toString()));
+    }
+  }
+
+  private long missing() {
+    return since.isEmpty() ? 0 : checker.unseen(topic, since.getAsLong(), acknowledged);
+  }
+
+  /** Whether it has a member, and has handled all that there is. */
+  boolean hasAll() {
+    return since.isPresent() && missing() == 0;
+  }
+
+  void check() {
+    checker.lost(missing(), toString());
+  }
+
+  @Override
+  public String toString() {
+    return "group '%s' of %s".formatted(name, topic);
+  }
+}

@@ -1,0 +1,201 @@
+package io.kringle.pubsub.sim;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.kringle.AnycastOptions;
+import io.kringle.PublishResult;
+import io.kringle.pubsub.runtime.TopicsLayer;
+import io.kringle.pubsub.sim.TopicsChecker.Offered;
+import io.kringle.pubsub.sim.TopicsChecker.Publication;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Result;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.stack.StackNode;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+
+/** Publishes and offers messages at random moments from random nodes. */
+final class TopicsPublisher {
+  private static final double OFFERS = 0.2;
+  private static final double IS_IDEMPOTENT = 0.2;
+  private static final double TO_SEVERAL = 0.2;
+  private static final double AGAIN = 0.2;
+
+  /** How often a node publishes many messages at once, and how many at the most. */
+  private static final double BURSTS = 0.05;
+
+  private static final int MAX_IN_BURST = 12;
+  private static final Duration MIN_AGAIN_DELAY = Duration.ofMillis(1);
+  private static final Duration MAX_AGAIN_DELAY = Duration.ofSeconds(10);
+  private static final int MAX_ACCEPTORS = 3;
+  private static final List<Duration> TIMEOUT =
+      List.of(Duration.ofMillis(500), Duration.ofSeconds(5), Duration.ofSeconds(20));
+
+  private final RunContext context;
+  private final SimulatedCluster<StackNode> ring;
+  private final List<String> topics;
+  private final TopicsChecker checker;
+  private final List<BooleanSupplier> open = new ArrayList<>();
+  private boolean stopped;
+
+  TopicsPublisher(
+      RunContext context,
+      SimulatedCluster<StackNode> ring,
+      List<String> topics,
+      TopicsChecker checker) {
+    this.context = context;
+    this.ring = ring;
+    this.topics = topics;
+    this.checker = checker;
+  }
+
+  /** Begins, and goes on by itself, at one message in so long on average. */
+  void begin(Duration mean) {
+    context
+        .simulation()
+        .at(
+            context.random().about(mean),
+            () -> {
+              if (!stopped) {
+                turn();
+                begin(mean);
+              }
+            });
+  }
+
+  void stop() {
+    stopped = true;
+  }
+
+  private void turn() {
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    if (!awake.isEmpty()) {
+      SimulatedProcess<StackNode> at = context.random().pick(awake);
+      String topic = context.random().pick(topics);
+      if (context.random().chance(OFFERS)) {
+        offer(at, topic);
+      } else {
+        int count = context.random().chance(BURSTS) ? context.random().between(2, MAX_IN_BURST) : 1;
+        for (int i = 0; i < count; i++) {
+          publish(at, topic);
+        }
+      }
+    }
+  }
+
+  /** Whether a publisher still waits for an answer and its node is still in the same life. */
+  boolean isAwaiting() {
+    open.removeIf(isOpen -> !isOpen.getAsBoolean());
+    return !open.isEmpty();
+  }
+
+  /** Some it publishes a second time, from anywhere, with the same key. */
+  void publish(SimulatedProcess<StackNode> at, String topic) {
+    Publication publication = checker.publish(topic);
+    publish(at, publication);
+    boolean isKept = !TopicConsumers.isLimited(topics.indexOf(topic));
+    if (isKept && context.random().chance(AGAIN)) {
+      context
+          .simulation()
+          .at(context.random().between(MIN_AGAIN_DELAY, MAX_AGAIN_DELAY), () -> again(publication));
+    }
+  }
+
+  private void again(Publication publication) {
+    List<SimulatedProcess<StackNode>> awake = ring.awake();
+    if (!awake.isEmpty() && !stopped) {
+      publish(context.random().pick(awake), publication);
+    }
+  }
+
+  private void publish(SimulatedProcess<StackNode> at, Publication publication) {
+    Answer answer = new Answer(at, publication.text());
+    checker.tried(publication);
+    at.node()
+        .orElseThrow()
+        .layer(TopicsLayer.class)
+        .topics()
+        .publish(
+            publication.topic(),
+            Optional.of(publication.text()),
+            bytes(publication.text()),
+            result -> {
+              answer.come();
+              if (result instanceof Result.Ok<PublishResult> ok) {
+                checker.acknowledged(publication, ok.value().sequence());
+              } else if (isCertain(result)) {
+                checker.unpublished(publication);
+              }
+            });
+  }
+
+  private void offer(SimulatedProcess<StackNode> at, String topic) {
+    boolean idempotent = context.random().chance(IS_IDEMPOTENT);
+    AnycastOptions.Order order = context.random().pick(List.of(AnycastOptions.Order.values()));
+    AnycastOptions options = new AnycastOptions(order, context.random().pick(TIMEOUT), idempotent);
+    int acceptors =
+        context.random().chance(TO_SEVERAL) ? context.random().between(2, MAX_ACCEPTORS) : 1;
+    Offered offered = checker.offer(acceptors, idempotent);
+    if (acceptors == 1) {
+      Answer answer = new Answer(at, offered.text());
+      at.node()
+          .orElseThrow()
+          .layer(TopicsLayer.class)
+          .topics()
+          .anycast(
+              topic, bytes(offered.text()), options, result -> completed(offered, answer, result));
+    } else {
+      Answer answer = new Answer(at, offered.text());
+      at.node()
+          .orElseThrow()
+          .layer(TopicsLayer.class)
+          .topics()
+          .manycast(
+              topic,
+              bytes(offered.text()),
+              acceptors,
+              options,
+              result -> completed(offered, answer, result));
+    }
+  }
+
+  private void completed(Offered offered, Answer answer, Result<?> result) {
+    answer.come();
+    Failure.Kind kind = result.fold(any -> Failure.Kind.OUTCOME_UNKNOWN, failure -> failure.kind());
+    checker.anycastCompleted(offered, isCertain(result), kind == Failure.Kind.NO_ACCEPTOR);
+  }
+
+  /** Whether what was asked for certainly has not happened, and will not. */
+  private static boolean isCertain(Result<?> result) {
+    return result.fold(any -> false, failure -> failure.kind() != Failure.Kind.OUTCOME_UNKNOWN);
+  }
+
+  private static Bytes bytes(String text) {
+    return Bytes.of(text.getBytes(UTF_8));
+  }
+
+  /** The answer to one question, which is to come once while its node lives. */
+  private final class Answer {
+    private final String what;
+    private boolean here;
+
+    Answer(SimulatedProcess<StackNode> at, String what) {
+      this.what = what;
+      StackNode node = at.node().orElseThrow();
+      open.add(() -> !here && at.node().filter(node::equals).isPresent());
+    }
+
+    void come() {
+      if (here) {
+        checker.violation("there are two answers to '" + what + "'");
+      }
+      here = true;
+    }
+  }
+}

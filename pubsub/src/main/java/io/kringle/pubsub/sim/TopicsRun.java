@@ -1,0 +1,228 @@
+package io.kringle.pubsub.sim;
+
+import io.kringle.Retention;
+import io.kringle.node.Schemas;
+import io.kringle.pubsub.TopicsConfig;
+import io.kringle.pubsub.TopicsStats;
+import io.kringle.pubsub.runtime.TopicsLayer;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Result;
+import io.kringle.ring.wire.KryoCodec;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.SimulatedProcess;
+import io.kringle.sim.faults.FaultKind;
+import io.kringle.sim.stack.StackHarness;
+import io.kringle.sim.stack.StackNode;
+import io.kringle.sim.stack.StackNodeFactory;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.sim.workload.RunConfig;
+import io.kringle.sim.workload.RunResult;
+import io.kringle.sim.workload.WorkloadOption;
+import io.kringle.testkit.Simulation;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.stream.IntStream;
+
+/**
+ * One seed: a ring forms, messages are published and offered on a few topics of it under faults,
+ * and every subscriber has to get them as {@link SubscriptionChecker} says.
+ *
+ * <ol>
+ *   <li>Growth, without faults; every second topic is told to keep little.
+ *   <li>Subscribers and publishers begin, and then the faults; {@link StackNodeFactory} says what
+ *       these leave alone.
+ *   <li>Healing: within {@link #MAX_HEALING} the nodes are one ring again, with all replicas equal;
+ *       each publisher has its last answer; each subscriber has got all that there is.
+ *   <li>A subscriber that comes only then gets all that is kept, and that is as much as was wanted.
+ * </ol>
+ */
+final class TopicsRun {
+  static final WorkloadOption SUBSCRIBERS =
+      new WorkloadOption("--subscribers", "The number of subscribers", 1, 1_000, 8);
+  static final WorkloadOption TOPICS =
+      new WorkloadOption("--topics", "The number of topics", 1, 100, 2);
+
+  /**
+   * The maximum is below the default retention, so that all messages can be read again at the end.
+   */
+  static final WorkloadOption MESSAGES =
+      new WorkloadOption(
+          "--messages", "The approximate number of publishes and anycasts per run", 1, 5_000, 200);
+
+  /** How long the ring, and then each subscriber, has to be as it should be. */
+  static final Duration MAX_HEALING = Duration.ofMinutes(2);
+
+  private static final Duration LAST_ANSWERS = Duration.ofSeconds(90);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+  private static final int LAST_TRIES = 10;
+
+  private final RunConfig config;
+  private final TopicsSettings settings;
+  private final RunContext context;
+  private final Simulation simulation;
+  private final SeededRandom random;
+  private final StackHarness harness;
+  private final SimulatedCluster<StackNode> ring;
+  private final TopicsChecker checker;
+  private final List<String> topics;
+  private final TopicConsumers audience;
+  private final TopicsPublisher publisher;
+  private final TopicsBroadcasts broadcasts;
+  private final Measurements measured = new Measurements();
+
+  TopicsRun(RunConfig config) {
+    this.config = config;
+    Codec codec = new KryoCodec(Schemas.all());
+    context = config.newContext(codec);
+    simulation = context.simulation();
+    random = context.random();
+    settings = TopicsSettings.draw(random);
+    checker = new TopicsChecker(simulation::now, measured);
+    broadcasts = new TopicsBroadcasts(context, checker);
+    StackNodeFactory stack =
+        new StackNodeFactory(codec, settings.stack(), config.filter(), broadcasts::listenAt);
+    harness = new StackHarness(context, stack, config.nodes(), POLL_INTERVAL);
+    ring = harness.ring();
+    topics = IntStream.range(0, config.get(TOPICS)).mapToObj(number -> "topic " + number).toList();
+    audience =
+        new TopicConsumers(
+            context,
+            ring,
+            checker,
+            topics,
+            settings.limited(),
+            config.faults().contains(FaultKind.POISON));
+    publisher = new TopicsPublisher(context, ring, topics, checker);
+  }
+
+  RunResult run() {
+    return RunResult.of(context, harness.check(this::execute), measured);
+  }
+
+  private Optional<String> execute() {
+    context.log().add(settings.toString());
+    Optional<String> unhealed =
+        harness
+            .grow(config.nodes())
+            .or(this::limit)
+            .or(this::publishUnderFaults)
+            .or(this::readAll)
+            .or(() -> harness.unsettled(MAX_HEALING))
+            .or(() -> broadcasts.reachAll(ring));
+    audience.check();
+    broadcasts.check();
+    return checker.violation().or(() -> unhealed);
+  }
+
+  private Optional<String> limit() {
+    Set<Integer> limited = new HashSet<>();
+    for (int topic = 0; topic < topics.size(); topic++) {
+      int number = topic;
+      if (TopicConsumers.isLimited(topic)) {
+        pick()
+            .layer(TopicsLayer.class)
+            .topics()
+            .setRetention(
+                topics.get(topic),
+                settings.limited(),
+                (Result<Retention> done) -> {
+                  if (done.isOk()) {
+                    limited.add(number);
+                  }
+                });
+      }
+    }
+    return isSoon(() -> limited.size() == topics.size() / 2)
+        ? Optional.empty()
+        : Optional.of("a topic's retention could not be set");
+  }
+
+  private StackNode pick() {
+    return random.pick(ring.awake()).node().orElseThrow();
+  }
+
+  private boolean isSoon(BooleanSupplier what) {
+    return simulation.runUntil(what, LAST_ANSWERS);
+  }
+
+  // ---- under faults
+
+  private Optional<String> publishUnderFaults() {
+    audience.begin(config.get(SUBSCRIBERS));
+    broadcasts.begin(ring);
+    publisher.begin(config.duration().dividedBy(config.get(MESSAGES)));
+    poll();
+    harness.injectFaults(config.faults(), config.duration());
+    publisher.stop();
+    broadcasts.stop();
+    audience.settle();
+    Optional<String> torn = harness.within(MAX_HEALING, harness::unhealed);
+    return torn.or(
+            () ->
+                isSoon(() -> !publisher.isAwaiting())
+                    ? Optional.empty()
+                    : Optional.of("a publisher never got an answer"))
+        .or(this::publishFinalMessages)
+        .or(() -> harness.within(MAX_HEALING, audience::behind));
+  }
+
+  private void poll() {
+    for (SimulatedProcess<StackNode> process : ring.up()) {
+      TopicsStats stats = process.node().orElseThrow().layer(TopicsLayer.class).topics().stats();
+      measured.max(TopicsChecker.MAX_DEPTH, stats.depth());
+      measured.max(TopicsChecker.MAX_FAN_OUT, stats.maxChildren());
+    }
+    long maxChildren = measured.count(TopicsChecker.MAX_FAN_OUT);
+    if (maxChildren > settings.stack().features().get(TopicsConfig.class).tree().fanOut()) {
+      checker.violation("a node has " + maxChildren + " children");
+    }
+    simulation.at(POLL_INTERVAL, this::poll);
+  }
+
+  // ---- afterwards
+
+  /** One more message on each topic, so that the last ones are followed by one. */
+  private Optional<String> publishFinalMessages() {
+    for (String topic : topics) {
+      long before = measured.count(TopicsChecker.PUBLISHED);
+      for (int i = 0; i < LAST_TRIES && measured.count(TopicsChecker.PUBLISHED) == before; i++) {
+        if (!isSoon(() -> !ring.awake().isEmpty())) {
+          return Optional.of("no node is awake");
+        }
+        publisher.publish(random.pick(ring.awake()), topic);
+        isSoon(() -> !publisher.isAwaiting());
+      }
+      if (measured.count(TopicsChecker.PUBLISHED) == before) {
+        return Optional.of("nothing can be published on " + topic);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Reads as new subscribers. */
+  private Optional<String> readAll() {
+    List<TopicsSubscriber> readers = audience.addReaders();
+    Optional<String> behind = harness.within(MAX_HEALING, audience::behind);
+    if (behind.isEmpty()) {
+      for (int topic = 0; topic < topics.size(); topic++) {
+        checkKept(topic, readers.get(topic));
+      }
+    }
+    return behind;
+  }
+
+  private void checkKept(int topic, TopicsSubscriber reader) {
+    long last = checker.last(topics.get(topic));
+    long wanted =
+        TopicConsumers.isLimited(topic) ? Math.max(1, last + 1 - settings.limited().items()) : 1;
+    long first = reader.present().orElseThrow().first();
+    checker.beyond(wanted - first, topics.get(topic));
+    checker.lost(first - wanted, reader + ", the last to come");
+  }
+}

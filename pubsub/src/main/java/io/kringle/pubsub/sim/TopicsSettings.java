@@ -1,0 +1,45 @@
+package io.kringle.pubsub.sim;
+
+import io.kringle.Retention;
+import io.kringle.node.config.StackConfig;
+import io.kringle.pubsub.TopicsConfig;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.stack.StackSettings;
+import java.util.List;
+
+/**
+ * How the nodes of one exploration are set up. Drawn from its seed, so that what is rare with the
+ * default settings happens often: deep trees, and subscribers that are further behind than any node
+ * remembers.
+ *
+ * @param stack of every node
+ * @param limited how much is kept of every second topic
+ */
+record TopicsSettings(StackConfig stack, Retention limited) {
+  private static final List<Integer> FAN_OUTS = List.of(1, 2, 16);
+  private static final List<Integer> HISTORIES = List.of(1, 8, 256);
+  private static final List<Integer> KEPT = List.of(1, 5, 50);
+
+  static TopicsSettings draw(SeededRandom random) {
+    StackConfig store = StackSettings.draw(random).stack();
+    TopicsConfig topics =
+        TopicsConfig.DEFAULT
+            .withFanOut(random.pick(FAN_OUTS))
+            .withHistory(
+                new TopicsConfig.HistorySize(
+                    random.pick(HISTORIES), TopicsConfig.DEFAULT.history().bytes()));
+    Retention plain = Retention.DEFAULT;
+    return new TopicsSettings(
+        store.withFeature(topics), new Retention(random.pick(KEPT), plain.bytes(), plain.age()));
+  }
+
+  @Override
+  public String toString() {
+    return "a node takes in %d children, and remembers %d messages; every second topic keeps %d; audits come every %d ms"
+        .formatted(
+            stack.features().get(TopicsConfig.class).tree().fanOut(),
+            stack.features().get(TopicsConfig.class).history().messages(),
+            limited.items(),
+            stack.replication().auditEvery().toMillis());
+  }
+}

@@ -1,0 +1,79 @@
+package io.kringle.tasks.sim;
+
+import io.kringle.replication.ItemCollections;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Codec;
+import io.kringle.ring.Failure;
+import io.kringle.ring.Id;
+import io.kringle.ring.Message;
+import io.kringle.ring.World;
+import io.kringle.sim.ForwardingCollections;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskMessage;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Watches one life of a leader: it takes an attempt away only from a worker that has been silent
+ * for four seconds, or of which it has heard another life. So only then can two attempts overlap.
+ */
+final class ClaimChecker extends ForwardingCollections {
+  private static final long LEASE = Duration.ofSeconds(4).toNanos();
+
+  private final World world;
+  private final Codec codec;
+  private final TaskChecker checker;
+
+  /** When each session of a worker was heard last. */
+  private final Map<Worker, Map<Long, Long>> heard = new HashMap<>();
+
+  /** Whether the leader is noting what a worker says of its own attempts, or cancels one. */
+  private boolean isFinishing;
+
+  private record Worker(Id collection, Id node) {}
+
+  ClaimChecker(ItemCollections collections, World world, Codec codec, TaskChecker checker) {
+    super(collections);
+    this.world = world;
+    this.codec = codec;
+    this.checker = checker;
+  }
+
+  @Override
+  protected void pass(Handler handler, Id collection, Message request, Consumer<Message> answer) {
+    if (request instanceof TaskMessage.PollRequest take) {
+      heard
+          .computeIfAbsent(new Worker(collection, take.node()), none -> new HashMap<>())
+          .put(take.session(), world.now());
+    }
+    isFinishing =
+        request instanceof TaskMessage.ReportResults
+            || request instanceof TaskMessage.CancelOrRetry;
+    super.pass(handler, collection, request, answer);
+    isFinishing = false;
+  }
+
+  @Override
+  public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
+    if (!isFinishing) {
+      change
+          .removed()
+          .forEach(key -> item(collection, key).ifPresent(item -> removed(collection, item)));
+    }
+    return super.change(collection, change, done);
+  }
+
+  private void removed(Id collection, Bytes item) {
+    if (codec.decode(item.array()) instanceof TaskItem.Claim claim) {
+      Map<Long, Long> sessions =
+          heard.getOrDefault(new Worker(collection, claim.node()), new HashMap<>());
+      Long last = sessions.get(claim.session());
+      if (last != null && sessions.size() == 1 && world.now() - last < LEASE) {
+        checker.violation(claim + " was taken from a node that was not silent");
+      }
+    }
+  }
+}

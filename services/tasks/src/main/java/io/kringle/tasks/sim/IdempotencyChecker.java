@@ -1,0 +1,83 @@
+package io.kringle.tasks.sim;
+
+import io.kringle.calls.IdempotencyStore;
+import io.kringle.calls.runtime.CallsLayer;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Result;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.stack.StackNode;
+import io.kringle.tasks.TaskQueues.Run;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Requests that are to be handled once, though each comes to several nodes, and what came of them.
+ */
+final class IdempotencyChecker {
+  private static final IdempotencyStore.Memory MEMORY =
+      new IdempotencyStore.Memory(Duration.ofHours(1), false, Duration.ofSeconds(10));
+  private static final Duration SOONEST = Duration.ofMillis(1);
+  private static final Duration MAX_DURATION = Duration.ofMillis(300);
+  private static final int KEYS = 3;
+
+  /** Each request comes about so often. */
+  private static final int TIMES = 3;
+
+  private final SeededRandom random;
+  private final TaskChecker checker;
+  private final Map<String, Integer> handled = new HashMap<>();
+  private final Map<String, Bytes> answers = new HashMap<>();
+  private int calls;
+
+  IdempotencyChecker(SeededRandom random, TaskChecker checker) {
+    this.random = random;
+    this.checker = checker;
+  }
+
+  /** Brings the next request, or a late copy of one before, to a node. */
+  void call(StackNode node) {
+    int number = Math.max(0, ++calls / TIMES - random.between(0, TIMES));
+    call(node, "key " + number % KEYS, "call " + number, "call " + number);
+  }
+
+  /**
+   * Each attempt at one task in ten has an effect by the key of its run, which is to happen once.
+   */
+  void affect(StackNode node, Run run) {
+    String task = run.body().toUtf8();
+    if (task.endsWith("0")) {
+      call(node, "effects", run.id(), "the effect of " + task);
+    }
+  }
+
+  private void call(StackNode node, String key, String name, String request) {
+    node.layer(CallsLayer.class)
+        .replies()
+        .once(
+            key,
+            name,
+            MEMORY,
+            given -> handle(node, request, given),
+            result -> result.map(answer -> answered(request, answer)));
+  }
+
+  private void handle(StackNode node, String request, Consumer<Result<Bytes>> given) {
+    int times = handled.merge(request, 1, Integer::sum);
+    if (times > 1) {
+      checker.violation(request + " was handled " + times + " times");
+    }
+    node.after(
+        random.between(SOONEST, MAX_DURATION),
+        () -> given.accept(Result.ok(Bytes.utf8(request + ", " + times))));
+  }
+
+  private boolean answered(String request, Bytes answer) {
+    Bytes before = answers.putIfAbsent(request, answer);
+    if (before != null && !before.equals(answer)) {
+      checker.violation(request + " was answered by " + before + " and by " + answer);
+    }
+    return before == null;
+  }
+}

@@ -1,0 +1,280 @@
+package io.kringle.tasks.sim;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.TaskOptions;
+import io.kringle.TaskState;
+import io.kringle.sim.workload.Figure;
+import io.kringle.sim.workload.Measurements;
+import io.kringle.tasks.TaskQueues.Outcome;
+import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.TaskQueues.Status;
+import io.kringle.testkit.Simulation;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongSupplier;
+
+/** What was asked of a queue and what it did, and whether that is as it was promised. */
+final class TaskChecker {
+  static final Figure ADDED = Figure.total("added", "acknowledged tasks");
+  static final Figure ATTEMPTS = Figure.total("attempts", "attempts that started");
+  static final Figure OVERLAPPING =
+      Figure.total("overlapping", "attempts that started while an earlier one was running");
+  static final Figure DONE = Figure.total("done", "tasks that succeeded");
+  static final Figure DEAD = Figure.total("dead", "tasks whose attempts all failed");
+  static final Figure LOST = Figure.total("lost", "acknowledged tasks without a valid outcome");
+  static final List<Figure> FIGURES = List.of(ADDED, ATTEMPTS, OVERLAPPING, DONE, DEAD, LOST);
+
+  /** A clock may run so much faster than the true time. */
+  private static final double FASTEST_CLOCK = 1.1;
+
+  private final LongSupplier now;
+  private final Measurements measured;
+  private final Map<String, Added> added = new LinkedHashMap<>();
+
+  /** The attempts at each task, by its id. */
+  private final Map<String, List<Attempt>> attempts = new HashMap<>();
+
+  /** The unique keys of tasks that are done. */
+  private final Set<String> keysDone = new HashSet<>();
+
+  private Optional<String> violation = Optional.empty();
+  private final Set<Long> running = new HashSet<>();
+  private int maxConcurrency;
+
+  TaskChecker(LongSupplier now, Measurements measured) {
+    this.now = now;
+    this.measured = measured;
+  }
+
+  /** A task that was asked for, under a body that no other has. */
+  static final class Added {
+    final String body;
+    final TaskOptions options;
+    final long at;
+
+    /** Its id, once it is acknowledged; of the task with the same unique key, if there was one. */
+    Optional<String> id = Optional.empty();
+
+    /** Whether it is that other task which has its id. */
+    boolean isOther;
+
+    /** The id under which it was run. */
+    Optional<String> ranAs = Optional.empty();
+
+    /** What the queue said of it last; empty: nothing yet. */
+    String said = "";
+
+    boolean hasOutcome;
+
+    /** When it was acknowledged; never, if it was not. */
+    long acknowledgedAt = Long.MAX_VALUE;
+
+    boolean hasBegun;
+
+    /** Whether a caller has tried to cancel it, and whether the caller was told that it is. */
+    boolean mayBeCancelled;
+
+    boolean isCancelled;
+
+    Added(String body, TaskOptions options, long at) {
+      this.body = body;
+      this.options = options;
+      this.at = at;
+    }
+  }
+
+  /** An attempt that has begun. */
+  static final class Attempt {
+    final Run run;
+    final BooleanSupplier isAtWork;
+    Optional<Outcome> outcome = Optional.empty();
+
+    Attempt(Run run, BooleanSupplier isAtWork) {
+      this.run = run;
+      this.isAtWork = isAtWork;
+    }
+
+    private boolean counts() {
+      return outcome.filter(Outcome.Returned.class::isInstance).isEmpty();
+    }
+  }
+
+  Added add(TaskOptions options) {
+    Added task = new Added("task " + added.size(), options, now.getAsLong());
+    added.put(task.body, task);
+    return task;
+  }
+
+  /** A task is acknowledged under this id, which may be that of another with its unique key. */
+  void acknowledged(Added task, EnqueuedTask as) {
+    measured.add(ADDED, 1);
+    task.id = Optional.of(as.id());
+    task.isOther = !as.isNew();
+    task.acknowledgedAt = now.getAsLong();
+  }
+
+  void violation(String what) {
+    violation = violation.or(() -> Optional.of(what));
+  }
+
+  Optional<String> violation() {
+    return violation;
+  }
+
+  /**
+   * An attempt begins.
+   *
+   * @param isAtWork whether its node still lives, and has not been told to stop
+   */
+  Attempt begin(Run run, BooleanSupplier isAtWork) {
+    measured.add(ATTEMPTS, 1);
+    running.add(run.token());
+    maxConcurrency = Math.max(maxConcurrency, running.size());
+    Added task = added.get(run.body().toUtf8());
+    if (task == null) {
+      throw new IllegalStateException("no one has asked for " + run);
+    }
+    if (!task.ranAs.orElse(run.id()).equals(run.id())) {
+      violation(task.body + " was added twice, as " + task.ranAs.orElse("") + " and " + run.id());
+    }
+    task.ranAs = Optional.of(run.id());
+    long waited = (long) ((now.getAsLong() - task.at) * FASTEST_CLOCK);
+    if (waited < task.options.delay().toNanos()) {
+      violation("%s began %d ms early".formatted(task.body, early(task, waited)));
+    }
+    if (run.attempt() > task.options.maxAttempts()) {
+      violation(run + " is one attempt too many");
+    }
+    List<Attempt> before = attempts.computeIfAbsent(run.id(), none -> new ArrayList<>());
+    // A node that was paused may begin an attempt long after another one has taken its place.
+    if (before.stream().allMatch(each -> each.run.attempt() <= run.attempt())) {
+      checkLane(task);
+    }
+    if (before.stream().anyMatch(each -> each.counts() && each.run.attempt() == run.attempt())) {
+      violation(run + " is an attempt that another one was already");
+    }
+    if (before.stream().anyMatch(each -> each.outcome.isEmpty() && each.isAtWork.getAsBoolean())) {
+      measured.add(OVERLAPPING, 1);
+    }
+    Attempt attempt = new Attempt(run, isAtWork);
+    before.add(attempt);
+    return attempt;
+  }
+
+  /** No task begins, not even again, after one of its lane that was asked for later. */
+  private void checkLane(Added task) {
+    task.hasBegun = true;
+    if (task.options.lane().isPresent()) {
+      added.values().stream()
+          .filter(other -> other.hasBegun && other.options.lane().equals(task.options.lane()))
+          .filter(other -> other.at > task.acknowledgedAt)
+          .findFirst()
+          .ifPresent(other -> violation(task.body + " began after " + other.body + " of its lane"));
+    }
+  }
+
+  /** Clocks go right, so that a task with a time of day begins no sooner. */
+  void checkTime(Run run) {
+    long now = Simulation.BEGIN.toEpochMilli() + Duration.ofNanos(this.now.getAsLong()).toMillis();
+    if (run.time() > now) {
+      violation("%s began %d ms before its time".formatted(run, run.time() - now));
+    }
+  }
+
+  private static long early(Added task, long waited) {
+    return Duration.ofNanos(task.options.delay().toNanos() - waited).toMillis();
+  }
+
+  /** An attempt has ended, as its worker sees it. */
+  void end(Attempt attempt, Outcome outcome) {
+    attempt.outcome = Optional.of(outcome);
+    over(attempt.run);
+  }
+
+  /** A worker is at an attempt no more. */
+  void over(Run run) {
+    running.remove(run.token());
+  }
+
+  /** Forgets how many there were. */
+  void resetMaxConcurrency() {
+    maxConcurrency = running.size();
+  }
+
+  /** How many attempts there were at the same time; those on dead nodes never end. */
+  int maxConcurrency() {
+    return maxConcurrency;
+  }
+
+  /** The acknowledged tasks that are not known to have an outcome. */
+  List<Added> open() {
+    return added.values().stream().filter(task -> task.id.isPresent() && !task.hasOutcome).toList();
+  }
+
+  /** The queue says this of an acknowledged task. */
+  void statusReceived(Added task, Optional<Status> status) {
+    if (task.hasOutcome) {
+      return;
+    }
+    task.said = status.toString();
+    if (status.isEmpty()) {
+      measured.add(LOST, 1);
+      task.hasOutcome = true;
+      violation(task.body + " was acknowledged, and the queue knows nothing of it");
+    } else if (status.get().state() != TaskState.WAITING
+        && status.get().state() != TaskState.RUNNING) {
+      task.hasOutcome = true;
+      check(task, status.get());
+    }
+  }
+
+  private void check(Added task, Status status) {
+    if (task.isOther) {
+      return;
+    }
+    if (status.state() == TaskState.CANCELLED ? !task.mayBeCancelled : task.isCancelled) {
+      violation(
+          "%s has another outcome than its callers were told: %s".formatted(task.body, status));
+    } else if (status.state() == TaskState.EXPIRED) {
+      checkExpiry(task, status);
+    } else if (status.state() != TaskState.CANCELLED) {
+      checkAttempts(task, status);
+    }
+  }
+
+  private void checkExpiry(Added task, Status status) {
+    boolean hasBegun =
+        attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
+    if (hasBegun || task.options.expireAfter().isEmpty()) {
+      measured.add(LOST, 1);
+      violation(task.body + " has expired, though it had begun or had no limit");
+    }
+  }
+
+  private void checkAttempts(Added task, Status status) {
+    boolean isDone = status.state() == TaskState.DONE;
+    boolean hasSucceeded =
+        attempts.getOrDefault(status.id(), List.of()).stream()
+            .filter(each -> each.run.attempt() == status.attempt())
+            .anyMatch(each -> each.outcome.filter(Outcome.Done.class::isInstance).isPresent());
+    if (isDone && !hasSucceeded) {
+      measured.add(LOST, 1);
+      violation("%s is done by an attempt that has not succeeded: %s".formatted(task.body, status));
+    }
+    if (!isDone && status.attempt() != task.options.maxAttempts()) {
+      violation("%s was given up with attempts left: %s".formatted(task.body, status));
+    }
+    if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {
+      violation("two tasks with one unique key are done, the second of them " + task.body);
+    }
+    measured.add(isDone ? DONE : DEAD, 1);
+  }
+}

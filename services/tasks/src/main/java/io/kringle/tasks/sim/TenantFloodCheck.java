@@ -1,0 +1,129 @@
+package io.kringle.tasks.sim;
+
+import io.kringle.EnqueuedTask;
+import io.kringle.TaskOptions;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Result;
+import io.kringle.sim.RunContext;
+import io.kringle.sim.SeededRandom;
+import io.kringle.sim.SimulatedCluster;
+import io.kringle.sim.stack.StackNode;
+import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TaskQueues.Outcome;
+import io.kringle.tasks.TaskQueues.Run;
+import io.kringle.tasks.runtime.TasksLayer;
+import io.kringle.testkit.Simulation;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * What a healed ring promises of waiting. One tenant floods a queue; the task of another one begins
+ * within 15 · c dispatches. And while a worker has room, no task that is due waits longer than a
+ * takeover and a second.
+ */
+final class TenantFloodCheck implements TaskQueues.Performer {
+  private static final String QUEUE = "flood";
+  private static final String SMALL = "small";
+
+  /** More than the bound. */
+  private static final int TASKS = 320;
+
+  private static final int TIMERS = 8;
+
+  /** With two tenants. */
+  private static final int BOUND = 15 * 2;
+
+  private static final int LAST_PRIORITY = 3;
+  private static final Duration LATEST = Duration.ofMillis(1_700);
+  private static final Duration MAX_DELAY = Duration.ofSeconds(1);
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  private final Simulation simulation;
+  private final SeededRandom random;
+  private final SimulatedCluster<StackNode> ring;
+  private final StackNode origin;
+  private final StackNode worker;
+
+  /** By when each acknowledged task is due, by its id. */
+  private final Map<String, Long> due = new HashMap<>();
+
+  private final Map<String, Long> begun = new HashMap<>();
+
+  private int dispatched;
+  private int beforeSmall;
+  private int unanswered;
+
+  TenantFloodCheck(RunContext context, SimulatedCluster<StackNode> ring) {
+    this.simulation = context.simulation();
+    this.random = context.random();
+    this.ring = ring;
+    this.origin = random.pick(ring.awake()).node().orElseThrow();
+    this.worker = random.pick(ring.awake()).node().orElseThrow();
+  }
+
+  /** Runs it; what was not as promised. */
+  Optional<String> violation() {
+    add(TASKS, "large", Duration.ZERO);
+    add(1, SMALL, Duration.ZERO);
+    List<Long> terms = BacklogCheck.terms(ring);
+    due.replaceAll((id, before) -> simulation.now());
+    worker.layer(TasksLayer.class).tasks().work(QUEUE, TASKS, this);
+    for (int i = 0; i < TIMERS; i++) {
+      add(1, "large", random.between(Duration.ofMillis(1), MAX_DELAY));
+    }
+    simulation.runUntil(() -> begun.size() >= due.size(), TIMEOUT);
+    // A new leader begins the turns anew.
+    if (beforeSmall > BOUND && terms.equals(BacklogCheck.terms(ring))) {
+      return Optional.of("the only task of a tenant began after " + beforeSmall + " others");
+    }
+    long late =
+        due.entrySet().stream()
+            .mapToLong(
+                task -> begun.getOrDefault(task.getKey(), simulation.now()) - task.getValue())
+            .max()
+            .orElseThrow();
+    return late > LATEST.toNanos()
+        ? Optional.of(
+            "a task waited %d ms beside an idle worker"
+                .formatted(Duration.ofNanos(late).toMillis()))
+        : Optional.empty();
+  }
+
+  /** Adds tasks of one priority, and waits for the answers. */
+  private void add(int count, String tenant, Duration delay) {
+    TaskOptions options =
+        TaskOptions.DEFAULT.tenant(tenant).priority(random.between(0, LAST_PRIORITY)).after(delay);
+    unanswered += count;
+    for (int i = 0; i < count; i++) {
+      origin
+          .layer(TasksLayer.class)
+          .tasks()
+          .enqueue(QUEUE, Bytes.utf8(tenant), options, result -> added(result, delay));
+    }
+    simulation.runUntil(() -> unanswered == 0, TIMEOUT);
+  }
+
+  private void added(Result<EnqueuedTask> result, Duration delay) {
+    unanswered--;
+    if (result instanceof Result.Ok<EnqueuedTask> ok) {
+      due.put(ok.value().id(), simulation.now() + delay.toNanos());
+    }
+  }
+
+  @Override
+  public void perform(Run run, Consumer<Outcome> done) {
+    begun.putIfAbsent(run.id(), simulation.now());
+    int before = dispatched++;
+    if (run.body().toUtf8().equals(SMALL)) {
+      beforeSmall = before;
+    }
+    worker.after(Duration.ZERO, () -> done.accept(new Outcome.Done(Optional.empty())));
+  }
+
+  @Override
+  public void revoked(Run run) {}
+}

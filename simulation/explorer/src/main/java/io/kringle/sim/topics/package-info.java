@@ -1,8 +1,0 @@
-/**
- * {@code kringle sim topics}: whether subscribers get every message, once and in order, under
- * random faults.
- */
-@NullMarked
-package io.kringle.sim.topics;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,7 +1,0 @@
-/**
- * {@code kringle sim trees}: how messages of many topics travel down their trees on a large ring.
- */
-@NullMarked
-package io.kringle.sim.trees;
-
-import org.jspecify.annotations.NullMarked;
