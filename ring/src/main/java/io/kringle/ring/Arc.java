@@ -4,21 +4,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A stretch of the circle, clockwise from {@code from} (included) to {@code to} (excluded). It may
- * wrap past the highest id, and is never empty: an arc from a point to itself is the whole circle.
- *
- * @param from the first id of the arc
- * @param to the first id after the arc
+ * A range of ids, clockwise from {@code from} (inclusive) to {@code to} (exclusive). An arc may
+ * wrap past the highest id, and is never empty: if both ends are equal, it is the whole circle.
  */
 public record Arc(Id from, Id to) {
 
-  /** The whole circle. */
   public static final Arc CIRCLE = new Arc(Id.ZERO, Id.ZERO);
 
   /**
-   * The arc that a node owns between its nearest neighbours: the ids closer to it than to them, an
-   * id in the middle belonging to the higher of the two. A node without neighbours gives itself for
-   * both, and owns the circle.
+   * Returns the arc that a node owns: the ids closer to it than to its neighbours. A tie goes to
+   * the higher id. A node without neighbours passes itself for both, and owns the circle.
    */
   public static Arc owned(Id predecessor, Id self, Id successor) {
     return predecessor.equals(self)
@@ -27,7 +22,7 @@ public record Arc(Id from, Id to) {
   }
 
   /**
-   * The first id that belongs to {@code right}, walking clockwise from {@code left}, its neighbour.
+   * Returns the first id that belongs to {@code right}, clockwise from its neighbour {@code left}.
    */
   public static Id border(Id left, Id right) {
     Id gap = right.minus(left);
@@ -38,12 +33,10 @@ public record Arc(Id from, Id to) {
     return tieGoesRight ? middle : middle.next();
   }
 
-  /** Whether {@code id} lies on this arc. */
   public boolean contains(Id id) {
     return id.isBetween(from, to);
   }
 
-  /** Whether this is the whole circle. */
   public boolean isCircle() {
     return from.equals(to);
   }
@@ -65,13 +58,13 @@ public record Arc(Id from, Id to) {
   }
 
   /**
-   * The first id of this arc, clockwise, that none of the others has; empty: they have all.
+   * Returns the first id of this arc, clockwise, that lies in none of the other arcs.
    *
-   * @param others of which none overlaps another
+   * @param others arcs that do not overlap each other
    */
   public Optional<Id> firstOutside(List<Arc> others) {
     Id id = from;
-    // One of them may have both ends of this arc.
+    // One of the arcs may contain both ends of this arc.
     for (int i = 0; i <= others.size(); i++) {
       Arc rest = new Arc(id, to);
       Optional<Arc> next = others.stream().filter(arc -> arc.contains(rest.from())).findFirst();

@@ -4,9 +4,8 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * Waits that grow: the mean doubles from one to the next up to a limit, and each is drawn evenly
- * between half and one and a half of its mean, so that two nodes that collided once do not collide
- * again.
+ * Exponential back-off with jitter. The mean delay doubles up to a maximum. Each delay is uniform
+ * between 0.5 and 1.5 times the mean, so that two nodes do not collide repeatedly.
  */
 public final class BackOff {
   private final RandomGenerator random;
@@ -14,11 +13,9 @@ public final class BackOff {
   private long meanNanos;
 
   /**
-   * Waits of {@code first} on the mean, and later of {@code most}.
+   * Creates a back-off whose mean delay grows from {@code first} to {@code max}.
    *
-   * @param first not negative
-   * @param max at least as long
-   * @throws IllegalArgumentException if they are not, naming both
+   * @throws IllegalArgumentException unless 0 ≤ first ≤ max
    */
   public BackOff(Duration first, Duration max, RandomGenerator random) {
     if (first.isNegative() || max.compareTo(first) < 0) {
@@ -29,7 +26,6 @@ public final class BackOff {
     this.maxMeanNanos = max.toNanos();
   }
 
-  /** The next wait. */
   public Duration next() {
     long wait = meanNanos / 2 + random.nextLong(meanNanos + 1);
     meanNanos = meanNanos > maxMeanNanos / 2 ? maxMeanNanos : 2 * meanNanos;

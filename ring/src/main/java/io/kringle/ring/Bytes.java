@@ -3,12 +3,8 @@ package io.kringle.ring;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
-/**
- * An immutable run of bytes, compared by content. It wraps an array without copying, so the caller
- * does not change the array afterwards.
- */
+/** An immutable byte sequence, compared by content. Wraps an array without copying it. */
 public final class Bytes {
-  /** No bytes. */
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private final byte[] array;
@@ -22,22 +18,21 @@ public final class Bytes {
     return new Bytes(array);
   }
 
-  /** A text as UTF-8. */
+  /** Encodes a string as UTF-8. */
   public static Bytes utf8(String text) {
     return new Bytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** How many bytes. */
   public int size() {
     return array.length;
   }
 
-  /** The bytes themselves, not a copy; not to be changed. */
+  /** Returns the backing array, which must not be modified. */
   public byte[] array() {
     return array;
   }
 
-  /** Read as UTF-8; what is not well formed becomes U+FFFD. */
+  /** Decodes the bytes as UTF-8; malformed input becomes U+FFFD. */
   public String toUtf8() {
     return new String(array, StandardCharsets.UTF_8);
   }

@@ -2,23 +2,17 @@ package io.kringle.ring;
 
 import java.util.Arrays;
 
-/**
- * Messages to bytes and back. An instance belongs to one node and is used by one thread at a time.
- */
+/** Encodes and decodes messages. Each node has its own instance. Not thread-safe. */
 public interface Codec {
 
   /**
-   * The message's number, then its fields.
+   * Encodes the message's number, then its fields.
    *
-   * @throws IllegalArgumentException if the message's type was never registered
+   * @throws IllegalArgumentException if the message's type is not registered
    */
   byte[] encode(Message message);
 
-  /**
-   * The same behind some room for the caller to fill.
-   *
-   * @param room how many bytes
-   */
+  /** Encodes a message after {@code headroom} bytes that the caller fills. */
   default byte[] encode(int room, Message message) {
     byte[] encoded = encode(message);
     byte[] bytes = new byte[room + encoded.length];
@@ -27,18 +21,14 @@ public interface Codec {
   }
 
   /**
-   * Reads what {@link #encode} wrote, by this node or by one that knows more or fewer fields. A
-   * number that this node does not know gives an {@link UnknownMessage}.
+   * Decodes a message, even if its sender knows more or fewer fields. An unknown message number
+   * yields an {@link UnknownMessage}.
    *
-   * @throws MalformedMessageException if the bytes are not such a message, whatever they are
+   * @throws MalformedMessageException for any other invalid input
    */
   Message decode(byte[] bytes);
 
-  /**
-   * Reads a message that begins at {@code offset} and ends with the array.
-   *
-   * @throws MalformedMessageException as {@link #decode(byte[])}
-   */
+  /** Like {@link #decode(byte[])}, from {@code offset} to the end of the array. */
   default Message decode(byte[] bytes, int offset) {
     return decode(Arrays.copyOfRange(bytes, offset, bytes.length));
   }

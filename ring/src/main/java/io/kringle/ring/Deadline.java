@@ -1,28 +1,23 @@
 package io.kringle.ring;
 
-/**
- * A moment at which something happens, unless it is called off before. Kept in at most one {@link
- * Deadlines}; used, like that, in the steps of one node only.
- */
+/** A cancellable timeout, scheduled in at most one {@link Deadlines}. Not thread-safe. */
 public abstract class Deadline {
   static final int NOWHERE = -1;
 
-  /** On the world's clock; only differences mean something. */
+  /** On the world's clock; only differences are meaningful. */
   long due;
 
-  /** Sets apart deadlines of the same moment: the one set first comes first. */
+  /** Breaks ties: the deadline that was set first expires first. */
   long order;
 
-  /** Where it is in the heap. */
+  /** The index in the heap. */
   int slot = NOWHERE;
 
-  /** A deadline that is not set. */
   protected Deadline() {}
 
-  /** Called once, in a step of its own or in one with other deadlines, when it is due. */
+  /** Called once when the deadline is due, possibly in the same step as other deadlines. */
   protected abstract void expire();
 
-  /** Whether it is waiting to be due. */
   public final boolean isSet() {
     return slot != NOWHERE;
   }

@@ -5,16 +5,16 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many deadlines on one timer of the world: a binary heap. Each member knows its place in it, so
- * that a cancelled deadline, the usual case, is removed at once.
+ * Schedules many deadlines on one timer, in a binary heap. Each deadline knows its index, so
+ * cancellation, the common case, removes it immediately.
  *
- * <p>Invariants: no member is before its parent; each member's slot is its place; the timer is set,
- * and not after the first member, whenever there is one.
+ * <p>Invariants: no deadline is before its parent; each slot is the deadline's index; unless the
+ * heap is empty, the timer is set for no later than the first deadline.
  */
 public final class Deadlines {
   private static final int INITIAL_ROOM = 64;
 
-  /** About 146 years; what is further away is no further, so that differences do not overflow. */
+  /** About 146 years. Longer delays are capped, so that differences do not overflow. */
   private static final long FARTHEST = Long.MAX_VALUE / 2;
 
   private final World world;
@@ -24,12 +24,11 @@ public final class Deadlines {
   private @Nullable Timer timer;
   private long timerDue;
 
-  /** None yet, for a node in this world. */
   public Deadlines(World world) {
     this.world = world;
   }
 
-  /** Sets a deadline {@code delay} nanoseconds from now; one that is set already is moved. */
+  /** Schedules or reschedules a deadline {@code delay} nanoseconds from now. */
   public void set(Deadline deadline, long delay) {
     cancel(deadline);
     deadline.due = world.now() + Math.min(delay, FARTHEST);
@@ -41,14 +40,12 @@ public final class Deadlines {
     arm();
   }
 
-  /** Calls a deadline off, if it is set. */
   public void cancel(Deadline deadline) {
     if (deadline.isSet()) {
       remove(deadline.slot);
     }
   }
 
-  /** How many are set. */
   public int size() {
     return size;
   }
@@ -136,7 +133,7 @@ public final class Deadlines {
     return deadline;
   }
 
-  /** Throws if an invariant is broken. */
+  /** Throws if an invariant is violated. */
   public void checkInvariants() {
     for (int slot = 0; slot < size; slot++) {
       if (at(slot).slot != slot) {

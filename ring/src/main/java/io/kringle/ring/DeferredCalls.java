@@ -5,19 +5,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Callbacks that must not run within the step that causes them, since a caller is not called back
- * before its call has returned. Those of one turn run together, in their order, in one later step.
+ * Runs callbacks in a later step, so that no caller is called back before its call returns.
+ * Callbacks that accumulate run together, in order, on one timer.
  */
 public final class DeferredCalls {
   private final World world;
   private List<Runnable> waiting = new ArrayList<>();
 
-  /** None yet. */
   public DeferredCalls(World world) {
     this.world = world;
   }
 
-  /** Has a callback run in a later step, once. */
+  /** Schedules a callback. */
   public void add(Runnable call) {
     waiting.add(call);
     if (waiting.size() == 1) {

@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Where a node listens: a host name or address literal, and a TCP port.
+ * A network address: a host name or IP address, and a TCP port.
  *
  * @param host a name, an IPv4 address or an IPv6 address without brackets
- * @param port 1 to 65535, or 0 for one that the system chooses
+ * @param port 1 to 65535, or 0 to let the system choose
  */
 public record Endpoint(String host, int port) {
   private static final int MAX_HOST = 255;
@@ -20,10 +20,9 @@ public record Endpoint(String host, int port) {
   private static final Pattern IPV4 = Pattern.compile(OCTET + "(?:\\." + OCTET + "){3}");
   private static final Pattern IPV6 = Pattern.compile("[0-9A-Fa-f:.]*:[0-9A-Fa-f:.]*(%\\w+)?");
 
-  /** Zeros, however many and however written: 0.0.0.0, 0, [::], [::ffff:0.0.0.0]. */
+  /** Any spelling of the wildcard address: 0.0.0.0, 0, [::], [::ffff:0.0.0.0]. */
   private static final Pattern WILDCARD = Pattern.compile("(::ffff:)?[0.:]+(%\\w+)?");
 
-  /** Checks the ranges. */
   public Endpoint {
     if (host.isBlank() || host.length() > MAX_HOST) {
       throw new IllegalArgumentException(
@@ -36,9 +35,9 @@ public record Endpoint(String host, int port) {
   }
 
   /**
-   * Reads {@code host:port}; an IPv6 address stands in brackets.
+   * Parses {@code host:port}, with an IPv6 address in brackets.
    *
-   * @throws IllegalArgumentException if it is anything else; the message names the text
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');
@@ -60,20 +59,17 @@ public record Endpoint(String host, int port) {
     }
   }
 
-  /** Whether the host is an address, so that no name has to be looked up. */
+  /** Whether the host is an IP address, which needs no name lookup. */
   public boolean isAddress() {
     return IPV4.matcher(host).matches() || IPV6.matcher(host).matches();
   }
 
-  /** Whether it stands for every address of a machine, so that no node can be reached at it. */
+  /** Whether the host is the wildcard address, which other nodes cannot connect to. */
   public boolean isWildcard() {
     return WILDCARD.matcher(host).matches();
   }
 
-  /**
-   * Why no node can be reached at this endpoint, in one line; empty if the endpoint alone shows no
-   * reason.
-   */
+  /** Returns why this endpoint can never be reached, if its syntax alone shows that. */
   public Optional<String> whyUnreachable() {
     if (isWildcard()) {
       return Optional.of(host + " is the wildcard address, which leads other nodes nowhere");

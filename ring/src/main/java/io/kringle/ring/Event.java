@@ -5,45 +5,36 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Something that an operator should know of: a name for the kind of event, and fields in the order
- * in which they are logged. {@code docs/operating.md} lists the kinds.
+ * A structured log event for operators. The operating guide lists all events.
  *
- * @param name words in lower case with hyphens; one of few, known when the code is written
- * @param fields what it was about
+ * @param name a constant, in lower case with hyphens
+ * @param fields in the order in which they are logged
  */
 public record Event(String name, List<Field> fields) {
 
-  /** Copies the list. */
   public Event {
     fields = List.copyOf(fields);
   }
 
-  /**
-   * One thing that is known of an event.
-   *
-   * @param key a word in lower case
-   * @param value any text, also text that another node has sent
-   */
+  /** A key and value of an event. The value may be untrusted text from another node. */
   public record Field(String key, String value) {}
 
-  /** An event of which nothing more is known. */
   public static Event of(String name) {
     return new Event(name, List.of());
   }
 
-  /** The same event with one more field. */
   public Event with(String key, Object value) {
     List<Field> more = new ArrayList<>(fields);
     more.add(new Field(key, String.valueOf(value)));
     return new Event(name, more);
   }
 
-  /** The same event, about a node. */
+  /** Adds the id and address of a node. */
   public Event with(Peer node) {
     return with("node", node.id()).with("at", node.endpoint());
   }
 
-  /** The same event with several nodes in one field, by the beginnings of their ids. */
+  /** Adds one field with the abbreviated ids of several nodes. */
   public Event with(String key, List<Peer> nodes) {
     String brief = nodes.stream().map(peer -> peer.id().brief()).collect(Collectors.joining(","));
     return with(key, (Object) (brief.isEmpty() ? "-" : brief));

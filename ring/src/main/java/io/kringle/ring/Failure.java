@@ -1,40 +1,39 @@
 package io.kringle.ring;
 
 /**
- * Why an operation did not succeed, as a value.
+ * The reason why an operation failed.
  *
- * @param kind what the caller can act on
- * @param message one line for a person, naming the culprit
+ * @param kind the category, which callers can act on
+ * @param message one human-readable line that names the cause
  */
 public record Failure(Kind kind, String message) {
 
   /** The kinds of failure. */
   public enum Kind {
-    /** No answer came in time; the request may or may not have been handled. */
+    /** No response arrived in time; the request may or may not have been handled. */
     TIMEOUT,
-    /** Nothing happened, and it may work later: no majority, no owner yet. */
+    /** The request had no effect and may succeed later: no majority, or no owner yet. */
     UNAVAILABLE,
-    /** A write was sent out and its fate is not known. A later read may show it or not. */
+    /** A write was sent, and may or may not have taken effect. */
     OUTCOME_UNKNOWN,
-    /** The service that was asked refused, or threw an exception. */
+    /** The service rejected the request, or threw an exception. */
     REFUSED,
-    /** The node that owns the id has no service for such a message. */
+    /** The owner of the id has no service for this message. */
     NO_SERVICE,
-    /** Larger than a limit. */
+    /** A size limit was exceeded. */
     TOO_LARGE,
-    /** Not well formed, or out of range. */
+    /** The input is malformed or out of range. */
     INVALID,
-    /** Conflicts went on for as many attempts as were allowed. */
+    /** Every allowed attempt ended in a conflict. */
     RETRIES_EXHAUSTED,
     /** No subscriber accepted an anycast. */
     NO_ACCEPTOR,
-    /** A bounded queue is full: slow down. */
+    /** A bounded queue is full; the caller should back off. */
     OVERLOADED,
     /** The node is shutting down. */
     CLOSED
   }
 
-  /** A failure, in the order in which one says it. */
   public static Failure of(Kind kind, String message) {
     return new Failure(kind, message);
   }

@@ -7,31 +7,28 @@ import java.util.HexFormat;
 import java.util.random.RandomGenerator;
 
 /**
- * A point on the circle of 2<sup>160</sup> ids: a node's place, or the hash of a key.
+ * A 160-bit identifier on the ring: a node's position, or the hash of a key.
  *
- * <p>Immutable, and a number: arithmetic is modulo 2<sup>160</sup>, order is unsigned. Kept as
- * three words, so that comparing, subtracting and reading digits allocate nothing beyond the
- * result.
+ * <p>Immutable. Arithmetic is modulo 2<sup>160</sup>, and order is unsigned. Stored as three words,
+ * so that operations allocate nothing but their result.
  */
 public final class Id implements Comparable<Id> {
   /** Length of an id in bytes. */
   public static final int BYTES = 20;
 
-  /** Bits to a digit: Pastry's b. Ids have 40 digits in base 16. */
+  /** Bits per hexadecimal digit. */
   public static final int DIGIT_BITS = 4;
 
-  /** Digits of an id in base 2<sup>b</sup>. */
+  /** The number of hexadecimal digits of an id. */
   public static final int DIGITS = BYTES * 8 / DIGIT_BITS;
 
-  /** The lowest id. */
   public static final Id ZERO = new Id(0, 0, 0);
 
-  /** The highest id. */
   public static final Id MAX = new Id(-1, -1, -1);
 
   private static final HexFormat HEX = HexFormat.of();
 
-  /** Never used itself: a copy costs a third of what a new one does. */
+  /** A prototype: cloning it costs a third of creating a new digest. */
   private static final MessageDigest SHA_1 = sha1();
 
   private final long high;
@@ -69,7 +66,7 @@ public final class Id implements Comparable<Id> {
     }
   }
 
-  /** An id drawn evenly from the whole circle. */
+  /** Returns a uniformly random id. */
   public static Id random(RandomGenerator random) {
     return new Id(random.nextLong(), random.nextLong(), random.nextInt());
   }
@@ -90,9 +87,9 @@ public final class Id implements Comparable<Id> {
   }
 
   /**
-   * Reads 40 hexadecimal digits, of either case.
+   * Parses 40 hexadecimal digits, of either case.
    *
-   * @throws IllegalArgumentException if {@code hex} is anything else; the message says what
+   * @throws IllegalArgumentException if {@code hex} is malformed
    */
   public static Id ofHex(String hex) {
     if (hex.length() != DIGITS) {
@@ -159,7 +156,7 @@ public final class Id implements Comparable<Id> {
     return new Id(high + distance.high + carry, newMiddle, (int) newLow);
   }
 
-  /** How far clockwise it is from {@code origin} to this id. */
+  /** Returns the clockwise distance from {@code origin} to this id. */
   public Id minus(Id origin) {
     long newLow = (low & 0xffffffffL) - (origin.low & 0xffffffffL);
     long borrow = newLow < 0 ? 1 : 0;
@@ -182,28 +179,22 @@ public final class Id implements Comparable<Id> {
     return plus(new Id(0, 0, 1));
   }
 
-  /**
-   * The shorter way round from this id to {@code other}: at most 2<sup>159</sup>, the same in both
-   * directions.
-   */
+  /** Returns the shorter of the two distances to {@code other}: at most 2<sup>159</sup>. */
   public Id distanceTo(Id other) {
     Id clockwise = other.minus(this);
     return clockwise.high < 0 ? minus(other) : clockwise;
   }
 
   /**
-   * Whether {@code a} rather than {@code b} is the one that this id belongs to: the nearer one and,
-   * at equal distance, the higher, so that every node resolves a tie the same way.
+   * Whether this id is closer to {@code a} than to {@code b}. A tie goes to the higher id, so that
+   * all nodes agree.
    */
   public boolean isCloserTo(Id a, Id b) {
     int order = distanceTo(a).compareTo(distanceTo(b));
     return order != 0 ? order < 0 : a.compareTo(b) > 0;
   }
 
-  /**
-   * Whether walking clockwise from {@code from} one meets this id before {@code to}; a walk from x
-   * to x goes all round.
-   */
+  /** Whether this id lies clockwise in [from, to). Equal ends mean the whole circle. */
   public boolean isBetween(Id from, Id to) {
     Id walked = minus(from);
     Id length = to.minus(from);
@@ -244,9 +235,7 @@ public final class Id implements Comparable<Id> {
         : 2 * Long.SIZE + Integer.numberOfLeadingZeros(low ^ other.low);
   }
 
-  /**
-   * The {@code count} bits, 1 to 31, from the one at {@code from} on; 0 is the most significant.
-   */
+  /** Returns {@code count} bits, 1 to 31, from index {@code from}; 0 is the most significant. */
   public int bits(int from, int count) {
     int bits = 0;
     for (int i = from; i < from + count; i++) {
@@ -283,7 +272,7 @@ public final class Id implements Comparable<Id> {
     return Long.hashCode(high ^ middle * 31) ^ low;
   }
 
-  /** The first eight digits: enough to tell nodes apart in a log. */
+  /** Returns the first eight digits, which identify a node in a log. */
   public String brief() {
     return toString().substring(0, 8);
   }

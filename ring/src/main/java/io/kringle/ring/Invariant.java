@@ -1,6 +1,6 @@
 package io.kringle.ring;
 
-/** Checks of what must always be so. */
+/** Checks invariants of protocol state. */
 public final class Invariant {
 
   private Invariant() {}

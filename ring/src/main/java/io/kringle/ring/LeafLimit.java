@@ -6,30 +6,28 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * How many leaves one network may have, so that a crowd from one network cannot take the place of
- * all others around a node.
+ * Limits the leaves per subnet, so that many nodes of one subnet cannot displace all other
+ * neighbours of a node.
  *
  * <p>Invariants:
  *
  * <ol>
- *   <li>The nearest peer on each side is a leaf, whatever its network. So the limit never changes
- *       which keys a node owns, and neighbours agree on the border between them.
- *   <li>Where no network has more nodes than it may among the nearest, these are the leaves, as
- *       without a limit.
- *   <li>It is the nearest of a network that are leaves, in whatever order they came; so nodes that
- *       know the same peers choose the same, also after they were started again.
+ *   <li>The nearest peer on each side is a leaf, whatever its subnet. So the limit never changes
+ *       which keys a node owns, and neighbours agree on their border.
+ *   <li>If no subnet exceeds the limit among the nearest peers, the limit has no effect.
+ *   <li>The nearest peers of a subnet become leaves, in whatever order they arrived. So nodes that
+ *       know the same peers choose the same leaves, even after a restart.
  * </ol>
  *
  * @param max at least 2, for the two sides
  */
 record LeafLimit(int max) {
 
-  /** Checks the range. */
   LeafLimit {
     Ranges.within("leaves of one network", max, 2, SubnetCounter.ANY_NUMBER);
   }
 
-  /** Those of the nearest peers that are too many of their network. */
+  /** Returns the peers that exceed the limit of their subnet. */
   List<Peer> surplus(LeafSet nearest) {
     if (max == SubnetCounter.ANY_NUMBER) {
       return List.of();
@@ -45,14 +43,14 @@ record LeafLimit(int max) {
         .toList();
   }
 
-  /** Whether there may be nodes between these leaves that are none. */
+  /** Whether a subnet is at its limit, so that non-leaves may lie between the leaves. */
   boolean isReached(LeafSet leaves) {
     SubnetCounter tally = new SubnetCounter(max);
     leaves.peers().forEach(tally::add);
     return tally.isAnyFull();
   }
 
-  /** The network of a newcomer, if a node and its leaves have as many others of it as they may. */
+  /** Returns the newcomer's subnet, if a node and its leaves already fill that subnet's limit. */
   Optional<Subnet> without(LeafSet leaves, Peer newcomer) {
     SubnetCounter tally = new SubnetCounter(max);
     Stream.concat(Stream.of(leaves.self()), leaves.peers().stream())

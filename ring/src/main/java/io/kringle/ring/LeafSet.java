@@ -11,12 +11,11 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * The nearest peers on each side of a node, as it knows them: Pastry's leaf set. Immutable; a
- * change gives a new one.
+ * Pastry's leaf set: the nearest known peers on each side of a node. Immutable.
  *
- * <p>Invariants: each side is sorted by distance from the node, nearest first, and has at most l/2
- * peers, none of them the node itself. In a ring of up to l/2 others both sides hold all of them,
- * in opposite order. A limit by network leaves some out ({@link LeafLimit}).
+ * <p>Invariants: each side is sorted nearest first, has at most l/2 peers, and excludes the node
+ * itself. In a ring of up to l/2 other nodes, both sides hold all of them, in opposite order. A
+ * {@link LeafLimit} may exclude some peers.
  */
 public final class LeafSet {
   private static final Comparator<Peer> BY_ID = Comparator.comparing(Peer::id);
@@ -28,12 +27,12 @@ public final class LeafSet {
   private final List<Peer> counterClockwise;
   private final List<Peer> peers;
 
-  /** The peers and the node itself, by id: once round the circle. */
+  /** The peers and the node itself, sorted by id. */
   private final List<Peer> circle;
 
   private final Arc arc;
 
-  /** Where the leaves begin and end, as one walks clockwise from those before the node. */
+  /** With {@code last}, the ends of the range that the leaves cover, clockwise. */
   private final Id first;
 
   private final Id last;
@@ -53,7 +52,7 @@ public final class LeafSet {
   }
 
   /**
-   * The leaf set of a node that is alone.
+   * Returns an empty leaf set.
    *
    * @param size Pastry's l: even, at least 2
    */
@@ -61,11 +60,7 @@ public final class LeafSet {
     return alone(self, size, SubnetCounter.ANY_NUMBER);
   }
 
-  /**
-   * The same with a limit by network.
-   *
-   * @param ofANetwork how many leaves one network may have, at least 2
-   */
+  /** Returns an empty leaf set that takes at most {@code maxPerSubnet} (≥ 2) leaves per subnet. */
   public static LeafSet alone(Peer self, int size, int ofANetwork) {
     if (size < 2 || size % 2 != 0) {
       throw new IllegalArgumentException(
@@ -74,7 +69,7 @@ public final class LeafSet {
     return new LeafSet(self, size / 2, new LeafLimit(ofANetwork), List.of(), List.of());
   }
 
-  /** The leaf set of a node that is alone, of the same size and with the same limit as this. */
+  /** Returns an empty leaf set for {@code node}, with the size and limit of this one. */
   public LeafSet aloneFor(Peer node) {
     return new LeafSet(node, perSide, limit, List.of(), List.of());
   }
@@ -98,7 +93,6 @@ public final class LeafSet {
     return false;
   }
 
-  /** The node that has these leaves. */
   public Peer self() {
     return self;
   }
@@ -160,20 +154,19 @@ public final class LeafSet {
         || self.id().minus(id).compareTo(self.id().minus(last(counterClockwise).id())) < 0;
   }
 
-  /** Whether there is a limit by network, as in rings that any machine may join. */
+  /** Whether leaves are limited per subnet, as in public rings. */
   public boolean isLimited() {
     return limit.max() != SubnetCounter.ANY_NUMBER;
   }
 
-  /**
-   * Whether there may be nodes between the leaves that are none of them, as a network has as many
-   * leaves as it may.
-   */
+  /** Whether a subnet is at its limit, so that non-leaves may lie between the leaves. */
   public boolean mayHaveGaps() {
     return limit.isReached(this);
   }
 
-  /** The network of a newcomer, if it has as many nodes here as it may, this one included. */
+  /**
+   * Returns the newcomer's subnet, if this node and its leaves already fill that subnet's limit.
+   */
   public Optional<Subnet> withoutRoomFor(Peer newcomer) {
     return limit.without(this, newcomer);
   }
@@ -182,15 +175,12 @@ public final class LeafSet {
     return peers.get(peers.size() - 1);
   }
 
-  /**
-   * With {@code peer} among the leaves if it is near enough, in place of what was known under the
-   * same id.
-   */
+  /** Adds a peer if it is near enough, replacing any peer with the same id. */
   public LeafSet with(Peer peer) {
     return peer.id().equals(self.id()) ? this : with(List.of(peer));
   }
 
-  /** With each of {@code more} that is near enough, as {@link #with(Peer)}. */
+  /** Adds each peer that is near enough, like {@link #with(Peer)}. */
   public LeafSet with(Collection<Peer> more) {
     Map<Id, Peer> all = new LinkedHashMap<>();
     peers.forEach(peer -> all.put(peer.id(), peer));
@@ -217,10 +207,7 @@ public final class LeafSet {
     return all.stream().sorted(byDistance).limit(perSide).toList();
   }
 
-  /**
-   * Without the peer of this id. Where the ring is small, the other side may then know one to take
-   * its place.
-   */
+  /** Removes a peer. In a small ring, a leaf of the other side may replace it. */
   public LeafSet without(Id id) {
     if (!holds(peers, id)) {
       return this;
@@ -228,15 +215,12 @@ public final class LeafSet {
     return of(peers.stream().filter(peer -> !peer.id().equals(id)).toList());
   }
 
-  /**
-   * Whether the leaves may be the whole ring: there are fewer than there is room for. It may also
-   * be that this node has just lost one.
-   */
+  /** Whether the leaf set is not full: it holds the whole ring, or has just lost a leaf. */
   public boolean isWholeRing() {
     return peers.size() < 2 * perSide;
   }
 
-  /** The farthest on a side that is not nearer the other way round; the node itself without any. */
+  /** Returns the farthest leaf of a side within half a circle, or this node if there is none. */
   private Id end(List<Peer> side, Function<Peer, Id> distance) {
     for (int i = side.size() - 1; i >= 0; i--) {
       if (distance.apply(side.get(i)).high() >= 0) {
@@ -247,30 +231,27 @@ public final class LeafSet {
   }
 
   /**
-   * Whether {@code id} lies among the leaves rather than beyond them, so that its neighbours are
-   * known, and one more hop is enough. If there are fewer leaves than there is room for, and they
-   * are spread over the circle, they are taken for the whole ring. If they are close together, one
-   * was probably just lost and not replaced yet.
+   * Whether {@code id} lies within the range of the leaves, so that one more hop reaches its owner.
+   * A leaf set that is not full covers everything, unless its leaves are close together: then it
+   * has probably just lost a leaf.
    */
   public boolean covers(Id id) {
     return id.isBetween(first, last.next()) || (isWholeRing() && !isDense());
   }
 
-  /**
-   * Whether the ring, if it is everywhere as it is here, has over twice as many nodes as leaves.
-   */
+  /** Whether the local density implies more than twice as many nodes as a full leaf set has. */
   private boolean isDense() {
     return peers.size() > 2 * 2 * perSide * span();
   }
 
-  /** The part of the circle from the first leaf to the last, above 0 to 1; 0 without leaves. */
+  /** Returns the fraction of the circle between the first and the last leaf; 0 without leaves. */
   public double span() {
     return (last.minus(first).high() >>> 1) / (double) Long.MAX_VALUE;
   }
 
   /**
-   * A digest of the peers that both this node and its predecessor have to know: equal to {@link
-   * #sharedWithSuccessor} there, as long as the two agree.
+   * Returns a digest of the peers that this node and its predecessor must both know. If the two
+   * agree, it equals the predecessor's {@link #sharedWithSuccessor}.
    */
   public long sharedWithPredecessor() {
     return digestWithoutEnd(clockwise, counterClockwise);
@@ -282,7 +263,8 @@ public final class LeafSet {
   }
 
   /**
-   * The farthest on a full side is beyond the neighbour's leaves, unless it is on the other too.
+   * Omits the farthest leaf of a full side, which the neighbour does not know, unless both sides
+   * have it.
    */
   private long digestWithoutEnd(List<Peer> side, List<Peer> otherSide) {
     long digest = 0;
@@ -293,7 +275,7 @@ public final class LeafSet {
     return isBeyond ? digest - digest(last(side)) : digest;
   }
 
-  /** Mixed as by SplitMix64, from what is the same in every process. */
+  /** Hashes like SplitMix64, using only values that are equal in every process. */
   private static long digest(Peer peer) {
     Endpoint endpoint = peer.endpoint();
     long mixed = 31L * endpoint.host().hashCode() + endpoint.port();
@@ -306,7 +288,7 @@ public final class LeafSet {
     return mixed;
   }
 
-  /** The leaves next to the id of one of them, on either side; without the node itself. */
+  /** Returns the leaves on either side of a leaf, excluding the node itself. */
   public List<Peer> besides(Id leaf) {
     int at = countBefore(leaf);
     Peer before = circle.get((at == 0 ? circle.size() : at) - 1);
@@ -325,7 +307,7 @@ public final class LeafSet {
     return key.isCloserTo(before.id(), after.id()) ? before : after;
   }
 
-  /** How many have an id lower than {@code key}, by bisection. */
+  /** Counts the ids below {@code key}, by binary search. */
   private int countBefore(Id key) {
     int low = 0;
     int high = circle.size();

@@ -3,10 +3,7 @@ package io.kringle.ring;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/**
- * Limits log lines that outside input can cause to one per interval, whatever their text. Not
- * thread-safe.
- */
+/** Limits log lines that untrusted input can cause to one per interval. Not thread-safe. */
 public final class LogThrottle {
   private final long intervalNanos;
   private final Consumer<String> out;

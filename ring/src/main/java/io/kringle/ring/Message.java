@@ -1,8 +1,7 @@
 package io.kringle.ring;
 
 /**
- * What one node says to another. Messages are immutable records, gathered under one sealed
- * interface per protocol and registered by number in a {@link Schema}. A component that was added
- * after a message was first released carries {@link Added}.
+ * A message between nodes. Messages are immutable records, grouped in one sealed interface per
+ * protocol and registered by number in a {@link Schema}. See {@link Added} for new components.
  */
 public interface Message {}

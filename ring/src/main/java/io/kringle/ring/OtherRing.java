@@ -1,15 +1,14 @@
 package io.kringle.ring;
 
 /**
- * What a node of another ring says of that ring.
+ * Describes a different ring, as reported by one of its nodes.
  *
- * @param id the other ring
- * @param provisional whether it was started for want of seeds and keeps nothing: its nodes give it
- *     up for a ring of one of their seeds that is not provisional, or that has a lower id
+ * @param provisional whether that ring was started because no seed responded, and stores no data.
+ *     Its nodes abandon it for a seed's ring that is not provisional or has a lower id
  */
 public record OtherRing(Id id, boolean provisional) {
 
-  /** Whether a node of a provisional ring gives that ring up for this one. */
+  /** Whether a node of the given provisional ring should switch to this ring. */
   public boolean prevailsOver(Id provisionalRing) {
     return !provisional || id.compareTo(provisionalRing) < 0;
   }

@@ -1,13 +1,13 @@
 package io.kringle.ring;
 
 /**
- * A node as other nodes know it.
+ * The identity and address of a node.
  *
- * @param id its place on the ring, kept for as long as its data directory is
- * @param endpoint where it says that it can be reached
- * @param incarnation drawn at random when its data directory is made, or at every start of a node
- *     that has none. A node that lost its disk comes back with the same id and another incarnation,
- *     and is not bound by what it promised before.
+ * @param id its position on the ring, which lasts as long as its data directory
+ * @param endpoint its advertised address
+ * @param incarnation a random number, chosen when the data directory is created, or at each start
+ *     without one. A node that lost its disk returns with the same id and a new incarnation, and is
+ *     not bound by its earlier promises
  */
 public record Peer(Id id, Endpoint endpoint, long incarnation) {
 

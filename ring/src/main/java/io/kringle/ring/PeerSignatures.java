@@ -3,23 +3,22 @@ package io.kringle.ring;
 import java.util.random.RandomGenerator;
 
 /**
- * Signs the address of a node, and checks what others have signed. A seam, as {@link World} is: a
- * protocol knows peers, not keys. A check takes about a millisecond.
+ * Signs this node's address, and verifies the signed addresses of peers. Keeps keys out of protocol
+ * code. A verification takes about a millisecond.
  */
 public interface PeerSignatures {
 
-  /** The node itself, as other nodes may name it. */
+  /** Returns this node's signed address. */
   SignedPeer own();
 
-  /** Whether the node of this id has signed the address. */
+  /** Whether the node with this id has signed the address. */
   boolean isSigned(SignedPeer peer);
 
   /**
-   * Draws a number that no other node can guess. What the generator of a {@link World} draws next
-   * can be worked out from what it has drawn, which others see in messages.
+   * Returns a number that no other node can guess. The generator of a {@link World} is predictable
+   * from earlier numbers, which peers see in messages.
    *
-   * @param simulated draws the number where nodes are simulated and have no keys, so that a run
-   *     depends on its seed alone
+   * @param simulated used by simulated nodes, so that a run depends only on its seed
    */
   default long secret(RandomGenerator simulated) {
     return simulated.nextLong();

@@ -5,8 +5,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Runs a task again and again; the first time after a random part of the period, so that nodes do
- * not move in step.
+ * Runs a task periodically. The first run is after a random fraction of the period, so that nodes
+ * do not synchronize.
  */
 public final class Periodic implements Timer {
   private final World world;
@@ -20,18 +20,14 @@ public final class Periodic implements Timer {
     this.task = task;
   }
 
-  /**
-   * Begins; the returned timer ends it.
-   *
-   * @param period asked anew for each turn
-   */
+  /** Starts the task until it is cancelled. The period is read again for each run. */
   public static Periodic every(World world, Supplier<Duration> period, Runnable task) {
     Periodic periodic = new Periodic(world, period, task);
     periodic.soon();
     return periodic;
   }
 
-  /** Runs the task next within one period from now. */
+  /** Schedules the next run at a random time within one period. */
   void soon() {
     cancel();
     schedule(Duration.ofNanos(world.random().nextLong(period.get().toNanos())));

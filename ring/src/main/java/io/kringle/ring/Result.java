@@ -3,43 +3,30 @@ package io.kringle.ring;
 import java.util.function.Function;
 
 /**
- * How an operation ended: with a value, or with a named failure. Callbacks that take one are called
- * exactly once.
- *
- * @param <T> the value's type
+ * The outcome of an operation: a value or a failure. Callbacks that take one are called exactly
+ * once.
  */
 public sealed interface Result<T> {
 
-  /**
-   * It succeeded.
-   *
-   * @param value what came of it
-   */
+  /** A successful result. */
   record Ok<T>(T value) implements Result<T> {}
 
-  /**
-   * It did not.
-   *
-   * @param failure why
-   */
+  /** A failed result. */
   record Failed<T>(Failure failure) implements Result<T> {}
 
-  /** Success. */
   static <T> Result<T> ok(T value) {
     return new Ok<>(value);
   }
 
-  /** Failure. */
   static <T> Result<T> failed(Failure failure) {
     return new Failed<>(failure);
   }
 
-  /** Failure. */
   static <T> Result<T> failed(Failure.Kind kind, String message) {
     return new Failed<>(new Failure(kind, message));
   }
 
-  /** One of two outcomes, as one value. */
+  /** Applies the function that matches the outcome. */
   default <R> R fold(
       Function<? super T, ? extends R> ifOk, Function<? super Failure, ? extends R> ifFailed) {
     return this instanceof Ok<T> ok
@@ -47,17 +34,16 @@ public sealed interface Result<T> {
         : ifFailed.apply(((Failed<T>) this).failure());
   }
 
-  /** The result with its value replaced; a failure stays as it is. */
+  /** Transforms the value, and passes a failure through. */
   default <R> Result<R> map(Function<? super T, ? extends R> change) {
     return fold(value -> ok(change.apply(value)), Result::failed);
   }
 
-  /** The result of a second operation on the value; a failure stays as it is. */
+  /** Applies a second operation to the value, and passes a failure through. */
   default <R> Result<R> then(Function<? super T, Result<R>> next) {
     return fold(next, Result::failed);
   }
 
-  /** Whether it succeeded. */
   default boolean isOk() {
     return this instanceof Ok<T>;
   }

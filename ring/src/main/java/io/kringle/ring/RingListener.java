@@ -3,28 +3,26 @@ package io.kringle.ring;
 import java.util.Optional;
 
 /**
- * Is told of changes of the ring, within the step that made them: the {@code update} upcall of the
+ * Receives membership changes, within the step that makes them: the {@code update} upcall of the
  * common overlay API.
  */
 public interface RingListener {
 
-  /** The node has joined its ring, or started it, and answers for its arc from now on. */
+  /** The node has joined or created its ring, and now serves its arc. */
   default void joined() {}
 
-  /** The leaf set is another one than before. */
   default void leafSetChanged(LeafSet before, LeafSet after) {}
 
   /**
-   * A seed refuses this node, as it belongs to another ring. Called each time that the seed is
-   * asked, while this node is active.
+   * A seed has refused this active node permanently, typically as a member of another ring. Called
+   * at each attempt.
    *
-   * @param ring what the seed says of its ring; empty if it is too old to say
+   * @param ring the seed's ring, if its refusal names one
    */
   default void anotherRing(Endpoint seed, Optional<OtherRing> ring, String reason) {}
 
   /**
-   * This node serves alone, and another process with its id and incarnation is alive: this one must
-   * end.
+   * This node has no neighbours, and another live process has its identity: this node must stop.
    */
   default void isDouble(String reason) {}
 
@@ -32,16 +30,15 @@ public interface RingListener {
   default void arrived(Peer peer) {}
 
   /**
-   * A leaf of this node has left or died, or came back as another incarnation.
+   * A leaf has left, died, or returned as another incarnation.
    *
-   * @param inherited whether its id now belongs to this node, which is true at exactly one
-   *     survivor. When the survivor that was to inherit dies at the same time, another is told of
-   *     the same peer a second time, now with true.
+   * @param inherited whether its id now belongs to this node; true at exactly one survivor. If that
+   *     survivor dies at the same time, another node gets a second call for the peer, with true
    */
   default void departed(Peer peer, boolean inherited) {}
 
   /**
-   * A peer, leaf or not, has proven to be alive, or stands on the path by which this node joined.
+   * A peer, leaf or not, has proven to be alive, or was on the path of this node's join request.
    */
   default void met(Peer peer) {}
 

@@ -7,7 +7,7 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Which message has which number on the wire. Numbers are never used again for something else. Each
+ * Maps message types to their wire numbers. Numbers are never used again for something else. Each
  * layer adds its own: the ring 1–49, routing 50–99, replication 100–199 and 300–349, topics
  * 200–249, the node 250–299; tests and applications from 1 000 on.
  */
@@ -16,9 +16,9 @@ public final class Schema {
   private final Set<Class<? extends Record>> carried = new LinkedHashSet<>();
 
   /**
-   * Adds a message that one node sends to another, or a record that messages contain.
+   * Registers a message, or a record that messages contain.
    *
-   * @throws IllegalArgumentException if the number or the type is taken
+   * @throws IllegalArgumentException if the number or the type is already registered
    */
   public Schema add(int number, Class<? extends Record> type) {
     if (number < 1 || types.containsKey(number) || types.containsValue(type)) {
@@ -30,11 +30,8 @@ public final class Schema {
   }
 
   /**
-   * Adds a message that never travels by itself: a request, an answer or a routed message, which
-   * routing carries within a message of its own, or an entry of a log. A peer that sends it by
-   * itself is broken, and loses its connection.
-   *
-   * @throws IllegalArgumentException if the number or the type is taken
+   * Like {@link #add}, for a message that travels only inside another: a request, a response, a
+   * routed message or a log entry. A peer that sends it on its own loses its connection.
    */
   public Schema addCarried(int number, Class<? extends Record> type) {
     add(number, type);
@@ -47,7 +44,6 @@ public final class Schema {
     return carried.contains(type);
   }
 
-  /** Everything added so far, by number. */
   public Map<Integer, Class<? extends Record>> types() {
     return Collections.unmodifiableMap(types);
   }

@@ -6,10 +6,10 @@ import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The addresses that one party usually has together: an IPv4 /24 or an IPv6 /48. To have nodes in
- * many networks is dearer than to have many nodes in one.
+ * An IPv4 /24 or IPv6 /48, the address block that one party typically controls. Nodes in many
+ * subnets cost an attacker more than many nodes in one.
  *
- * @param prefix the bytes that its addresses begin with, 3 of IPv4 or 6 of IPv6
+ * @param prefix the leading 3 bytes of IPv4, or 6 of IPv6
  */
 public record Subnet(Bytes prefix) {
   private static final int IPV4_BYTES = 4;
@@ -17,8 +17,8 @@ public record Subnet(Bytes prefix) {
   private static final int IPV6_PREFIX = 6;
 
   /**
-   * The network of an address. A loopback address has none, nor has a host name: no name is looked
-   * up. An IPv4 address in the form of IPv6 has that of IPv4.
+   * Returns the subnet of an address; empty for loopback addresses and host names, which are never
+   * resolved. An IPv4-mapped IPv6 address has the IPv4 subnet.
    */
   public static Optional<Subnet> of(Endpoint endpoint) {
     return endpoint.isAddress() ? address(endpoint.host()).map(Subnet::of) : Optional.empty();
@@ -40,7 +40,7 @@ public record Subnet(Bytes prefix) {
     return new Subnet(Bytes.of(Arrays.copyOf(bytes, length)));
   }
 
-  /** As operators write it: {@code 203.0.113.0/24}, {@code 2001:db8:1::/48}. */
+  /** Returns CIDR notation: {@code 203.0.113.0/24}, {@code 2001:db8:1::/48}. */
   @Override
   public String toString() {
     byte[] bytes = prefix.array();

@@ -5,27 +5,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Counts peers by their networks. Peers without one are not counted.
+ * Counts peers per subnet, up to a limit. Peers without a subnet are not counted.
  *
- * <p>Invariant: no count is above the limit, or below one.
+ * <p>Invariant: each count is between 1 and the limit.
  */
 public final class SubnetCounter {
-  /** A limit that no network reaches. */
+  /** The limit that disables counting. */
   public static final int ANY_NUMBER = Integer.MAX_VALUE;
 
   private final int max;
   private final Map<Subnet, Integer> counts = new LinkedHashMap<>();
 
-  /**
-   * No peer yet.
-   *
-   * @param max how many a network may have; {@link #ANY_NUMBER}: nothing is counted
-   */
   public SubnetCounter(int max) {
     this.max = max;
   }
 
-  /** Counts a peer, if its network has fewer than it may; false if not. */
+  /** Counts a peer; returns false if its subnet is at the limit. */
   public boolean add(Peer peer) {
     Optional<Subnet> network = network(peer);
     int count = network.map(counts::get).orElse(0);
@@ -36,7 +31,7 @@ public final class SubnetCounter {
     return true;
   }
 
-  /** Takes back a peer that was counted. */
+  /** Removes a peer that was counted. */
   public void remove(Peer peer) {
     network(peer)
         .ifPresent(each -> counts.computeIfPresent(each, (key, old) -> old == 1 ? null : old - 1));
@@ -46,7 +41,7 @@ public final class SubnetCounter {
     return max == ANY_NUMBER ? Optional.empty() : Subnet.of(peer.endpoint());
   }
 
-  /** Whether a network has as many as it may. */
+  /** Whether any subnet is at the limit. */
   public boolean isAnyFull() {
     return counts.containsValue(max);
   }

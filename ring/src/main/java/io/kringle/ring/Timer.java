@@ -1,8 +1,8 @@
 package io.kringle.ring;
 
-/** A task that waits for its time. */
+/** A handle for cancelling a scheduled task. */
 public interface Timer {
 
-  /** Makes sure that the task does not run, unless it has already; may be called more than once. */
+  /** Prevents the task from running, unless it has already run. Idempotent. */
   void cancel();
 }

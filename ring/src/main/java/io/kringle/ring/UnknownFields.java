@@ -3,18 +3,17 @@ package io.kringle.ring;
 import java.util.List;
 
 /**
- * The {@linkplain Added added} components of a record that only a newer release knows. A record
- * that a node reads, changes and stores again ends with {@code @Added UnknownFields}, and hands it
- * on to its changed copy: so an older node loses nothing of what a newer one wrote. Further
- * components are added before it. It takes no bytes of its own, on the wire or on disk.
+ * Preserves the {@linkplain Added added} components that only a newer release knows. A record that
+ * a node reads, modifies and stores again ends with {@code @Added UnknownFields}, and passes it to
+ * the modified copy, so that an older node loses no data. New components go before it. It adds no
+ * bytes on the wire or on disk.
  *
- * @param values the encoded components, in their order
+ * @param values the encoded components, in order
  */
 public record UnknownFields(List<Bytes> values) {
-  /** Of a record that this release has made. */
+  /** The value for a record that this release created. */
   public static final UnknownFields NONE = new UnknownFields(List.of());
 
-  /** Copies the list. */
   public UnknownFields {
     values = List.copyOf(values);
   }

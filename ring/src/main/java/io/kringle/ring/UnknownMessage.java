@@ -1,9 +1,7 @@
 package io.kringle.ring;
 
 /**
- * A message with a number that this node does not know: from a newer peer, or of an application
- * that is not installed here.
- *
- * @param number the number that it came with
+ * Stands for a message whose number this node does not know: one from a newer peer, or for an
+ * application that is not installed here.
  */
 public record UnknownMessage(int number) implements Message {}

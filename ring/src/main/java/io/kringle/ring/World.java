@@ -4,25 +4,24 @@ import java.time.Duration;
 import java.util.random.RandomGenerator;
 
 /**
- * All that a protocol may use of its environment: time, randomness, timers and the network. One for
- * each node. The real one is a thin shell around an actor; the simulator's has virtual time and one
- * seed. A protocol is called, and its timers run, one step at a time and never concurrently.
+ * A protocol's only access to its environment: time, randomness, timers and the network. A real
+ * node implements it on an actor, the simulator with virtual time and one seed. Protocol calls and
+ * timers run one step at a time, never concurrently.
  */
 public interface World {
 
-  /** Nanoseconds on a monotonic clock with no meaning of its own; constant within one step. */
+  /** Returns monotonic time in nanoseconds, with an arbitrary origin; constant within a step. */
   long now();
 
   /**
-   * A clock that is looked at in this very moment, and goes on while the process or its machine is
-   * suspended, which can happen at any point of a step. Only its differences have a meaning.
+   * Reads a clock that also advances within a step, and while the process or machine is suspended.
+   * Only differences are meaningful.
    */
   long clock();
 
   /**
-   * The time of day as its machine has it, in milliseconds since 1970-01-01T00:00Z. It may be set
-   * at any time, forward or back, and another node has another one: so it says only when something
-   * is due by the calendar, never how long anything took.
+   * Returns the wall-clock time in milliseconds since 1970. It may jump in either direction and
+   * differs between nodes, so use it for calendar times only, never for durations.
    */
   long wallClock();
 
@@ -30,17 +29,16 @@ public interface World {
   RandomGenerator random();
 
   /**
-   * Runs {@code task} in a step of its own once {@code delay} is over, not before the current step
-   * has ended. With a delay of zero it runs when the messages that are already waiting have been
-   * handled, which gathers what they caused into one batch.
+   * Runs {@code task} in its own step after {@code delay}, and after the current step. With zero
+   * delay it runs after the messages that are already queued, which batches their effects.
    */
   Timer after(Duration delay, Runnable task);
 
   /**
-   * Sends to a peer, in order with all that was sent to it before, at most once. Loss is reported,
-   * if it is noticed at all, as {@link Inbound#unreachable}.
+   * Sends a message to a peer, in order and at most once. A loss, if detected, is reported to
+   * {@link Inbound#unreachable}.
    *
-   * @return false if the queue towards the peer is full and the message was dropped here
+   * @return false if the peer's send queue is full and the message was dropped
    */
   boolean send(Peer to, Message message);
 

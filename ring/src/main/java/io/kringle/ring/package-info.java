@@ -1,7 +1,6 @@
 /**
- * The ring: ids and arcs, peers and leaf sets, joining, leaving and failure detection, and the
- * interfaces through which the protocols of all layers reach the outside. It knows nothing of keys,
- * values or topics.
+ * The basic types of the ring: ids, arcs, peers and leaf sets, and the interfaces through which all
+ * protocols reach their environment. Knows nothing of keys, values or topics.
  */
 @NullMarked
 package io.kringle.ring;

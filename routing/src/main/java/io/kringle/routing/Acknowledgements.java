@@ -13,12 +13,11 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Hops that this node has taken over and not yet acknowledged. What came along with others is
- * acknowledged with them, in one message to each peer; a request that came straight from its origin
- * waits a little for the reply, which can carry it.
+ * Batches the acknowledgements of received hops into one message per peer. The acknowledgement of a
+ * request that came directly from its origin is delayed, so that the reply can carry it.
  */
 final class Acknowledgements {
-  /** So many to a peer are sent without waiting for more. */
+  /** A batch of this size is sent immediately. */
   static final int BATCH = 64;
 
   private final World world;
@@ -32,7 +31,7 @@ final class Acknowledgements {
     this.delay = delay;
   }
 
-  /** To be sent when the messages that wait to be handled have been. */
+  /** Acknowledges a hop after the messages that are already queued have been handled. */
   void owe(Peer peer, long sequence) {
     Owed to = add(peer, sequence);
     to.urgent = true;
@@ -42,7 +41,7 @@ final class Acknowledgements {
     }
   }
 
-  /** To be sent within the delay, unless {@link #settle} comes first. */
+  /** Acknowledges a hop within the delay, unless {@link #settle} is called first. */
   void oweUnlessAnswered(Peer peer, long sequence) {
     add(peer, sequence);
     if (!waiting) {
@@ -51,7 +50,7 @@ final class Acknowledgements {
     }
   }
 
-  /** Takes out a hop that is about to be acknowledged otherwise; false if it has been already. */
+  /** Removes a hop that a reply will acknowledge; returns false if it was already acknowledged. */
   boolean settle(Peer peer, long sequence) {
     Owed to = owed.get(peer.id());
     return to != null && to.remove(sequence);
@@ -106,7 +105,7 @@ final class Acknowledgements {
       this.peer = peer;
     }
 
-    /** Searched from the end: the usual reply is to what came last. */
+    /** Searches from the end, since a reply is usually for the latest request. */
     boolean remove(long sequence) {
       for (int i = sequences.size() - 1; i >= 0; i--) {
         if (sequences.get(i) == sequence) {
@@ -117,10 +116,7 @@ final class Acknowledgements {
       return false;
     }
 
-    /**
-     * A dropped acknowledgement costs a hop that is sent twice, so whether it could be sent does
-     * not matter.
-     */
+    /** Ignores a full queue: a lost acknowledgement only causes a retransmission. */
     void send() {
       urgent = false;
       if (!sequences.isEmpty()) {

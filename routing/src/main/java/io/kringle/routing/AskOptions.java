@@ -3,17 +3,16 @@ package io.kringle.routing;
 import java.time.Duration;
 
 /**
- * How patient a request is.
+ * The timeouts of a request.
  *
- * @param timeout until the answer must be here, counting every try; positive
- * @param tryTimeout until the request is sent again, under the same request id; positive
+ * @param timeout the total time for all attempts; positive
+ * @param tryTimeout the time until the request is resent with the same request id; positive
  */
 public record AskOptions(Duration timeout, Duration tryTimeout) {
-  /** Five seconds in all, a new try each second. */
+  /** Five seconds in total, with a retry each second. */
   public static final AskOptions DEFAULT =
       new AskOptions(Duration.ofSeconds(5), Duration.ofSeconds(1));
 
-  /** Checks the ranges. */
   public AskOptions {
     if (timeout.isNegative()
         || timeout.isZero()
@@ -23,7 +22,7 @@ public record AskOptions(Duration timeout, Duration tryTimeout) {
     }
   }
 
-  /** With this timeout in all, tried again each second. */
+  /** Returns options with this total timeout, and a retry each second. */
   public static AskOptions within(Duration timeout) {
     return new AskOptions(timeout, DEFAULT.tryTimeout());
   }

@@ -4,10 +4,10 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 
 /**
- * How a message came.
+ * The routing metadata of a delivered message.
  *
- * @param key the id that it was sent to; of a message to one peer, that peer's id
- * @param origin the node that sent it first
- * @param hops how many times it was passed on: 0 when the origin is the owner
+ * @param key the destination id; for a message to one peer, that peer's id
+ * @param origin the original sender
+ * @param hops the number of hops; 0 if the origin is the owner
  */
 public record Delivery(Id key, Peer origin, int hops) {}

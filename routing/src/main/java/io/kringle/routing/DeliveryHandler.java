@@ -2,17 +2,13 @@ package io.kringle.routing;
 
 import io.kringle.ring.Message;
 
-/**
- * Takes messages that have arrived at the owner of their key.
- *
- * @param <M> their type
- */
+/** Handles messages that have arrived at the owner of their key. */
 @FunctionalInterface
 public interface DeliveryHandler<M extends Message> {
 
   /**
-   * Takes one message. The responder may be kept and answered in a later step; for a message that
-   * was routed without asking, answering does nothing. Throwing answers {@code REFUSED}.
+   * Handles one message. The responder may be used in a later step, and does nothing for a one-way
+   * message. An exception fails the request with {@code REFUSED}.
    */
   void deliver(Delivery delivery, M message, Responder responder);
 }

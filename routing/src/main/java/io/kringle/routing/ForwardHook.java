@@ -4,41 +4,32 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 
-/**
- * Sees messages on their way.
- *
- * @param <M> their type
- */
+/** Intercepts messages at each node on their path. */
 @FunctionalInterface
 public interface ForwardHook<M extends Message> {
 
   /**
-   * Decides what becomes of one message.
+   * Decides what happens to a message.
    *
-   * @param delivery how it came so far
-   * @param next where it would go now; this node itself, if it has arrived
+   * @param delivery its route so far
+   * @param next the next hop; this node itself if the message has arrived
    */
   Decision forward(Delivery delivery, M message, Peer next);
 
-  /** What becomes of a message. */
+  /** The action for an intercepted message. */
   sealed interface Decision {
-    /** It goes on. */
+    /** Forwards the message. */
     record Continue() implements Decision {}
 
-    /** It ends here; its origin hears nothing from the routing layer: the hook has taken over. */
+    /** Consumes the message. The routing layer sends nothing to its origin. */
     record Stop() implements Decision {}
 
-    /**
-     * It goes to another id, from here.
-     *
-     * @param key the other id
-     */
+    /** Routes the message from here to another key. */
     record Redirect(Id key) implements Decision {}
 
-    /** It goes on. */
+    /** Forwards the message. */
     Decision CONTINUE = new Continue();
 
-    /** It ends here. */
     Decision STOP = new Stop();
   }
 }

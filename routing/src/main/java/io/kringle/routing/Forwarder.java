@@ -22,31 +22,27 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Carries messages one hop further: sees what the hook says, chooses the next hop, and another one
- * when the first does not take the message over.
+ * Forwards messages by one hop: applies the hook, chooses the next hop, and reroutes if that hop
+ * does not acknowledge.
  *
- * <p>A silent node on the way is passed by at once. A silent owner is not: it may live, and any
- * other node that took the message would not be the owner. It is sent the message again, until it
- * acknowledges it or the ring has found it dead; in between the message rests, as does one that has
- * nowhere to go, and is looked at again when the leaves change. Its origin has a copy then ({@link
- * OriginRetransmitter}). A node that has said that a request is with its handler is to its origin
- * what a silent owner is, even when another node owns the key by now: it alone is sent the request
- * again, until the ring has found it dead.
+ * <p>A silent intermediate node is bypassed immediately. A silent owner is not, since it may be
+ * alive and no other node may take its messages. The message is resent until the owner acknowledges
+ * it or is found dead. Between attempts the message is parked, like one without a next hop, and is
+ * retried when the leaves change. Its origin then holds a copy ({@link OriginRetransmitter}). A
+ * node that has reported a request as in progress is treated like a silent owner, even after
+ * ownership has moved.
  *
- * <p>Invariant: at most {@code maxResting} messages rest, each until its deadline or the next
- * change.
+ * <p>Invariant: at most {@code maxParked} messages are parked, each until its deadline or the next
+ * change of the leaves.
  */
 final class Forwarder {
-  /** More hops than any ring needs: a message that has made so many goes in circles. */
+  /** More hops than any ring needs; ends routing loops. */
   static final int MAX_HOPS = 32;
 
-  /**
-   * How long a message that meets with trouble is kept going at one node: several times what it
-   * takes the ring to find an owner dead.
-   */
+  /** How long one node retries a message: several times the time to detect a dead owner. */
   static final Duration TIMEOUT = Duration.ofSeconds(20);
 
-  /** Nodes passed by for one message before it rests and starts over. */
+  /** The maximum number of nodes that a message bypasses before it is parked and starts over. */
   private static final int MAX_AVOIDED = 8;
 
   private static final long MIN_REST = Duration.ofMillis(100).toNanos();
@@ -102,10 +98,7 @@ final class Forwarder {
         });
   }
 
-  /**
-   * Starts a message that begins here. Handlers and hooks are called in a later step, never within
-   * the call.
-   */
+  /** Sends a local message. Handlers and hooks run in a later step, never within the call. */
   void begin(RoutedMessage journey) {
     if (journey.holder().filter(ring.self()::equals).isPresent()) {
       deferred.add(() -> localDelivery.deliver(journey));
@@ -119,7 +112,7 @@ final class Forwarder {
     }
   }
 
-  /** Starts a request to one peer. */
+  /** Sends a local request to one peer. */
   void begin(RoutedMessage journey, Peer to) {
     if (to.id().equals(ring.self().id())) {
       deferred.add(() -> localDelivery.deliver(journey));
@@ -133,8 +126,8 @@ final class Forwarder {
   }
 
   /**
-   * Takes a hop over, or refuses it if there is nothing that this node could do with it. A request
-   * that was with a handler here goes no further, even when another node owns its key by now.
+   * Accepts a hop, or refuses it if this node cannot route it. A request that a local handler has
+   * received is not forwarded, even after ownership has moved.
    */
   void received(Peer from, Hop hop) {
     RoutedMessage journey = RoutedMessage.brought(from, hop);
@@ -161,7 +154,7 @@ final class Forwarder {
     proceed(journey, next);
   }
 
-  /** A request that came straight from its origin may be acknowledged by its answer. */
+  /** The reply to a request that came directly from its origin can carry the acknowledgement. */
   private void oweAtTheEnd(Peer from, Hop hop) {
     if (hop.kind() == Kind.ASK && from.id().equals(hop.origin().id())) {
       acknowledgements.oweUnlessAnswered(from, hop.sequence());
@@ -170,19 +163,19 @@ final class Forwarder {
     }
   }
 
-  /** A node has not acknowledged a message in time, or the connection to it was lost. */
+  /** Reroutes after a missing acknowledgement or a lost connection. */
   void silent(RoutedMessage journey, Peer peer) {
     detour(journey, peer, true);
   }
 
-  /** A node can do nothing with a message now. */
+  /** Reroutes after a {@link Nack}. */
   void refused(RoutedMessage journey, Peer peer) {
     detour(journey, peer, false);
   }
 
   private void detour(RoutedMessage journey, Peer peer, boolean mayHaveBeenLost) {
     journey.await(null);
-    // A request to one peer has no other way; its origin asks again.
+    // A request to one peer has no other route; its origin retries.
     if (journey.isOver() || journey.kind() == Kind.DIRECT || !hasPatience(journey)) {
       return;
     }
@@ -226,7 +219,7 @@ final class Forwarder {
     }
   }
 
-  /** Whether a message is to be kept going; if not, it is lost here. */
+  /** Whether to keep retrying a message; if not, counts it as lost. */
   private boolean hasPatience(RoutedMessage journey) {
     boolean patient = journey.troubledFor(world.now()) <= TIMEOUT.toNanos();
     if (!patient) {
@@ -260,7 +253,7 @@ final class Forwarder {
       Message message = upcalls.message(journey);
       decision = hook.forward(LocalDelivery.delivery(journey), message, next.orElse(ring.self()));
     } catch (RuntimeException refusal) {
-      // As of a handler: what a hook throws is the failure of this one message.
+      // As with a handler, an exception fails only this message.
       localDelivery.refuse(journey, Failure.Kind.REFUSED, LocalDelivery.text(refusal));
       return;
     }

@@ -16,7 +16,10 @@ import io.kringle.routing.messages.RoutingMessage.Underway;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The end of a journey: the handler is called once, and the answer goes straight to the origin. */
+/**
+ * Delivers a message at its destination: calls the handler once, and sends the reply directly to
+ * the origin.
+ */
 final class LocalDelivery {
   private static final int MAX_FAILURE_TEXT = 1_000;
 
@@ -60,18 +63,15 @@ final class LocalDelivery {
     this.ownAnswers = ownAnswers;
   }
 
-  /** Takes answers to requests that began here too. */
+  /** Receives the replies to requests that this node has sent to itself. */
   interface OwnAnswers {
     void answered(long request, Result<Bytes> answer);
 
-    /**
-     * This node has one of its own requests with a handler, even when another node owns its key by
-     * now.
-     */
+    /** A local handler has the request, even if ownership of its key has moved. */
     void underway(long request);
   }
 
-  /** Hands a message to its handler, unless it has come before. */
+  /** Passes a message to its handler, unless it is a duplicate. */
   void deliver(RoutedMessage journey) {
     boolean isRemembered = journey.kind() != Kind.DIRECT || !upcalls.isSentOnce(journey);
     boolean isCopy =
@@ -119,19 +119,19 @@ final class LocalDelivery {
     try {
       handler.deliver(delivery(journey), message, responder);
     } catch (RuntimeException refusal) {
-      // The contract of Deliver: whatever a handler throws is the failure of this one request.
+      // By the contract of DeliveryHandler, an exception fails only this request.
       responder.fail(Failure.of(Failure.Kind.REFUSED, text(refusal)));
     }
   }
 
-  /** Whether a request was handed over here before. */
+  /** Whether a request was already delivered here. */
   boolean knows(RoutedMessage journey) {
     return replies.state(name(journey)) != ReplyCache.State.NEW;
   }
 
   /**
-   * Whether a message was handed over before. The origin of a request hears the answer again, or
-   * that it is under way.
+   * Whether a message is a duplicate. If it is a request, resends the reply, or reports it as in
+   * progress.
    */
   boolean isRepeated(RoutedMessage journey) {
     ReplyCache.Name name = name(journey);
@@ -155,8 +155,8 @@ final class LocalDelivery {
   }
 
   /**
-   * The node owns another part of the ring than before. Requests that are with their handlers stay
-   * here: their origins hear of it before they repeat them to the next owner.
+   * Reports requests as in progress if their keys have moved, so that their origins do not retry
+   * them at the new owner.
    */
   void ownershipChanged(Predicate<Id> owned) {
     for (ReplyCache.Busy request : replies.inFlight()) {
@@ -174,10 +174,7 @@ final class LocalDelivery {
     }
   }
 
-  /**
-   * Tells the origin of a request that it has failed on the way; the request counts as never
-   * handled.
-   */
+  /** Fails a request in transit; it counts as never handled. */
   void refuse(RoutedMessage journey, Failure.Kind kind, String text) {
     if (journey.kind() != Kind.ROUTE) {
       send(journey, Result.failed(kind, brief(text)));
@@ -201,7 +198,7 @@ final class LocalDelivery {
     return new ReplyCache.Name(journey.origin().id(), journey.request());
   }
 
-  /** An answer that does not arrive is asked for again, so no timer watches over it. */
+  /** Needs no timer: if the reply is lost, the origin retries. */
   private void send(RoutedMessage journey, Result<Bytes> answer) {
     if (journey.origin().id().equals(self)) {
       ownAnswers.answered(journey.request(), answer);

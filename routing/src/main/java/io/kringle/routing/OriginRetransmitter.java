@@ -10,19 +10,18 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Keeps a message from dying with the node that waits for its silent owner. That node has
- * acknowledged it, so no other node has it; therefore it gives the origin a copy, which sends it
- * once more when the owner must have been found dead. A node that gets it a second time knows it,
- * and handles it once ({@link ReplyCache}). Requests need no such care: their origin asks again
- * anyway.
+ * Keeps a message from being lost with a node that holds it for a silent owner. That node has
+ * acknowledged the message, so it returns a copy to the origin, which resends it once the owner
+ * must have been found dead. Receivers drop duplicates ({@link ReplyCache}). Requests need no copy,
+ * since their origin retries anyway.
  *
- * <p>Invariant: at most {@value #MAX_SIZE} messages were given back lately, each sent again once.
+ * <p>Invariant: the last {@value #MAX_RETURNED} returned messages are remembered, and each is
+ * resent once.
  */
 final class OriginRetransmitter {
-  /** What is given back beyond is forgotten in the order in which it came. */
   static final int MAX_SIZE = 1_024;
 
-  /** Longer than it takes the ring to find an owner dead. */
+  /** Longer than the time to detect a dead owner. */
   static final Duration UNTIL_AGAIN = Duration.ofSeconds(5);
 
   private final World world;
@@ -30,25 +29,20 @@ final class OriginRetransmitter {
   private final Consumer<RoutedMessage> again;
   private final Set<Long> givenBack = BoundedMap.newSet(MAX_SIZE);
 
-  /**
-   * Custody of nothing yet.
-   *
-   * @param again sends a message that began here once more
-   */
   OriginRetransmitter(World world, Peer self, Consumer<RoutedMessage> again) {
     this.world = world;
     this.self = self;
     this.again = again;
   }
 
-  /** A message begins to wait here. */
+  /** Returns a copy of a message that starts waiting here to its origin. */
   void share(RoutedMessage journey) {
     if (journey.kind() == Kind.ROUTE && !journey.origin().equals(self)) {
       world.send(journey.origin(), new Stuck(journey.request(), journey.key(), journey.body()));
     }
   }
 
-  /** A message that began here waits elsewhere. */
+  /** Schedules the retransmission of a local message that waits at another node. */
   void givenBack(Stuck stuck) {
     if (givenBack.add(stuck.request())) {
       world.after(

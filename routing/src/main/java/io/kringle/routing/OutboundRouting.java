@@ -6,8 +6,8 @@ import io.kringle.routing.secure.OwnerSearches;
 import io.kringle.routing.secure.Trust;
 
 /**
- * How messages leave that begin here. If no node is trusted, the owner is searched for first, and
- * only the node that a request was sent to may answer it.
+ * Sends messages that originate at this node. With secure routing, it first searches for the owner,
+ * and accepts a reply only from the node that received the request.
  */
 final class OutboundRouting {
   private final Trust trust;
@@ -25,7 +25,6 @@ final class OutboundRouting {
     this.forwarder = forwarder;
   }
 
-  /** Starts a message to the owner of its key. */
   void begin(RoutedMessage journey) {
     if (trust == Trust.NO_NODE && isSearchedFor(journey)) {
       journey.answeredByNone();
@@ -35,14 +34,11 @@ final class OutboundRouting {
     }
   }
 
-  /**
-   * A hook has to see its messages on their way, and a request that is with a handler stays there.
-   */
+  /** A hook must see its messages in transit, and a request in progress stays at its handler. */
   private boolean isSearchedFor(RoutedMessage journey) {
     return ring.isActive() && journey.holder().isEmpty() && upcalls.hookOf(journey).isEmpty();
   }
 
-  /** Starts a message to one peer. */
   void begin(RoutedMessage journey, Peer to) {
     if (trust == Trust.NO_NODE) {
       journey.answeredBy(to);

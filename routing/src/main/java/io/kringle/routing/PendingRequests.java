@@ -20,10 +20,10 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Requests from here that wait for their answers. The first answer ends a request, its timeout
- * does, or for one peer the loss of the connection; what comes later finds nothing.
+ * Tracks outgoing requests until the first reply, the timeout or, for a request to one peer, the
+ * loss of the connection. Later replies are ignored.
  *
- * <p>Invariant: each waits for its next try or its end.
+ * <p>Invariant: each request has a deadline for its next attempt or its timeout.
  */
 final class PendingRequests {
   private final World world;
@@ -47,9 +47,7 @@ final class PendingRequests {
     return requests.size();
   }
 
-  /**
-   * Sends a request and waits for its answer. {@code send} is called now and for each further try.
-   */
+  /** Starts a request. {@code send} is called now and for each retry. */
   void begin(
       RoutedMessage journey,
       AskOptions options,
@@ -60,7 +58,7 @@ final class PendingRequests {
     ask.tryNow();
   }
 
-  /** Ends a request with its answer, or with the failure that the other side named. */
+  /** Completes a request with its reply or remote failure. */
   void answered(long request, Result<Bytes> answer) {
     Ask ask = requests.remove(request);
     if (ask != null) {
@@ -68,16 +66,13 @@ final class PendingRequests {
     }
   }
 
-  /**
-   * Whether a request waits for the answer of this peer. Others can guess its number, as numbers
-   * are given one after the other.
-   */
+  /** Whether this peer may answer the request. Other nodes can guess the sequential request ids. */
   boolean isAnsweredBy(Peer peer, long request) {
     Ask ask = requests.get(request);
     return ask != null && ask.journey.mayBeAnsweredBy(peer);
   }
 
-  /** A node has a request with its handler: further tries go there. */
+  /** Directs further attempts to the node whose handler has the request. */
   void underway(long request, Peer holder) {
     Ask ask = requests.get(request);
     if (ask != null && ask.journey.kind() == Kind.ASK) {
@@ -97,7 +92,7 @@ final class PendingRequests {
     }
   }
 
-  /** Fails the requests to one peer. Those to the owner of a key look for another way. */
+  /** Fails the requests to one peer. Requests to the owner of a key are rerouted instead. */
   void unreachable(Peer peer, String reason) {
     List<Ask> failed = requests.values().stream().filter(ask -> ask.isOnlyFor(peer.id())).toList();
     Result<Message> failure = Result.failed(Failure.Kind.UNAVAILABLE, peer + ": " + reason);

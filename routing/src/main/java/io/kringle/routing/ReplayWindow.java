@@ -6,12 +6,12 @@ import java.util.BitSet;
 import java.util.Map;
 
 /**
- * Which requests have come, at a bit for each, as an origin numbers them one after the other (the
- * anti-replay window of RFC 6479). Each life of an origin begins at a random number, so blocks of
- * bits are found by their place and do not slide.
+ * Detects duplicate requests with one bit per sequential request id (the anti-replay window of RFC
+ * 6479). Each run of an origin starts at a random id, so blocks of bits are looked up by index and
+ * do not slide.
  *
- * <p>Invariant: there are at most {@value #MAX_BLOCKS} blocks, and the oldest goes first. That is
- * room for as many requests at the least, and for millions of busy origins' requests.
+ * <p>Invariant: at most {@value #MAX_BLOCKS} blocks, oldest evicted first. That covers at least as
+ * many requests, and millions from busy origins.
  */
 final class ReplayWindow {
   static final int MAX_BLOCKS = 8_192;
@@ -21,7 +21,7 @@ final class ReplayWindow {
 
   private record Block(Id origin, long place) {}
 
-  /** Notes a request; false if it has come before. */
+  /** Records a request; returns false for a duplicate. */
   boolean add(Id origin, long request) {
     BitSet seen =
         blocks.computeIfAbsent(

@@ -15,38 +15,36 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that were handed to a handler here, so that none is handed over twice, and the
- * answers to the latest. A request is remembered as long as it is with its handler, however long
- * that takes, and then until newer ones need its place. Only answers go by time: a node may be
- * paused for any time with a copy of a request in its socket.
+ * Deduplicates delivered messages, and caches the latest replies. A request is remembered while its
+ * handler runs, however long, and then until newer requests evict it. Only replies expire by time,
+ * since a node may be paused indefinitely with a duplicate in its socket.
  *
- * <p>All of it outlives many collections of a busy node's young garbage, which copy it each time:
- * so there is one object for each message here, and no copy of its name.
+ * <p>Entries survive many young collections on a busy node, and are copied each time. So each
+ * message has one object here, and its key is not copied.
  *
- * <p>Invariants: there are no answers but those of remembered ids; ids, answers and bytes are
- * within their limits, and so are requests that are with their handlers.
+ * <p>Invariants: every cached reply has a remembered id; ids, replies, bytes and running requests
+ * are within their limits.
  */
 final class ReplyCache {
   private final World world;
   private final RouterConfig.Replies limits;
 
-  /** Requests that are with their handlers, in the order in which they came. */
+  /** The requests whose handlers are running, oldest first. */
   private final Map<Name, Busy> busy = new LinkedHashMap<>();
 
-  /** What is over, in the order in which it came to be. */
+  /** The completed messages, in order of completion. */
   private final Map<Name, Entry> entries = new LinkedHashMap<>();
 
   /**
-   * Entries that were answered, in that order. An entry may stay here after its id and answer were
-   * forgotten, until it is the first; all such entries have been there together, so they are at
-   * most as many as ids.
+   * The answered entries, in order. An evicted entry stays here until it reaches the head; all such
+   * entries once coexisted, so the limit on ids bounds them.
    */
   private final Deque<Entry> answered = new ArrayDeque<>();
 
   private int answers;
   private long bytes;
 
-  /** Checks since all was counted. */
+  /** The invariant checks since the last full count. */
   private int checks;
 
   ReplyCache(World world, RouterConfig.Replies limits) {
@@ -54,30 +52,20 @@ final class ReplyCache {
     this.limits = limits;
   }
 
-  /**
-   * A message by its origin and its number there. The number starts at a random place in each life
-   * of the origin.
-   */
+  /** Identifies a message by its origin and request id, which starts at random in each run. */
   record Name(Id origin, long request) {}
 
-  /**
-   * A request that is with its handler.
-   *
-   * @param key what it was sent to
-   * @param origin is told that it is under way
-   * @param request its number there
-   */
+  /** A request whose handler is running. */
   record Busy(Id key, Peer origin, long request) {}
 
-  /** What is known about a message. */
   enum State {
-    /** It never came, or so long ago that it is forgotten. */
+    /** Never seen, or evicted. */
     NEW,
-    /** It is with its handler. */
+    /** Its handler is running. */
     UNANSWERED,
-    /** It was answered, and the answer is at hand. */
+    /** Its reply is cached. */
     ANSWERED,
-    /** It was handled; there was no answer, or the answer is gone. */
+    /** Handled, but it had no reply, or the reply was evicted. */
     FORGOTTEN
   }
 
@@ -94,8 +82,8 @@ final class ReplyCache {
   }
 
   /**
-   * Remembers a new request, which is now with its handler. Beyond so many the oldest counts as
-   * handled, with an answer that is gone, until its answer comes: so none is handled twice.
+   * Records a request whose handler starts. At the limit, the oldest running request counts as
+   * {@code FORGOTTEN} until its reply arrives, so that none is handled twice.
    */
   void begin(Name name, Busy request) {
     if (busy.size() == limits.ids()) {
@@ -106,7 +94,7 @@ final class ReplyCache {
     busy.put(name, request);
   }
 
-  /** Remembers a message that was handed over, and to which no caller waits for an answer. */
+  /** Records a delivered one-way message. */
   void passed(Name name) {
     remember(name);
   }
@@ -120,19 +108,18 @@ final class ReplyCache {
     return entry;
   }
 
-  /** The requests that are with their handlers, in the order in which they came. */
   List<Busy> inFlight() {
     return List.copyOf(busy.values());
   }
 
-  /** Remembers a request's answer, if it is small enough, and the request is still remembered. */
+  /** Caches a reply, if it is small enough and its request is still remembered. */
   void answered(Name name, Result<Bytes> answer) {
     Entry entry = busy.remove(name) == null ? entries.get(name) : remember(name);
     if (entry == null) {
       return;
     }
     if (entry.answer != null) {
-      // Forgotten and come again while its first handler was busy, it is answered by both.
+      // The request was evicted and redelivered while its first handler ran, so both reply.
       answered.remove(entry);
       dropAnswer(entry);
     }
@@ -147,7 +134,6 @@ final class ReplyCache {
     }
   }
 
-  /** The answer of a message that is {@link State#ANSWERED}. */
   Result<Bytes> answer(Name name) {
     Entry entry = entries.get(name);
     if (entry == null || entry.answer == null) {
@@ -184,7 +170,7 @@ final class ReplyCache {
     return answer.fold(Bytes::size, failure -> failure.message().length());
   }
 
-  /** All is counted as seldom as it is much: so a check after each step costs the same always. */
+  /** Does a full count only once per {@code entries.size()} checks, for constant amortized cost. */
   void checkInvariants() {
     Invariant.holds(entries.size() <= limits.ids(), "remembered ids are bounded");
     Invariant.holds(busy.size() <= limits.ids(), "requests with their handlers are bounded");

@@ -3,12 +3,10 @@ package io.kringle.routing;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 
-/** Answers one request. The first answer counts, any other is ignored. */
+/** Replies to one request. Only the first call has an effect. */
 public interface Responder {
 
-  /** Answers with a message. */
   void reply(Message message);
 
-  /** Answers with a failure. */
   void fail(Failure failure);
 }

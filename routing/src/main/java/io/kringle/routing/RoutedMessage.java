@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** A message on its way, as long as it is in the care of this node. */
+/** The state of a message while this node is responsible for routing it. */
 final class RoutedMessage {
-  /** The hop that brought it here, when it began here: no hop has this sequence. */
+  /** The sequence number of a message that originates here; no hop has it. */
   static final long NO_HOP = 0;
 
   private final Kind kind;
@@ -33,7 +33,7 @@ final class RoutedMessage {
   private long troubledSince;
   private boolean over;
 
-  /** The nodes that may answer; null: every node. */
+  /** The nodes that may reply; null for any node. */
   private @Nullable List<Peer> answering;
 
   private RoutedMessage(
@@ -55,7 +55,7 @@ final class RoutedMessage {
     this.sequence = sequence;
   }
 
-  /** One that begins here. */
+  /** Creates a message that originates here. */
   static RoutedMessage begin(
       Kind kind, Id key, Peer self, long request, Bytes body, Message message) {
     RoutedMessage journey = new RoutedMessage(kind, key, self, request, body, 0, self, NO_HOP);
@@ -63,14 +63,14 @@ final class RoutedMessage {
     return journey;
   }
 
-  /** One that began here before, and has come back. */
+  /** Recreates a local message that another node has returned. */
   static RoutedMessage back(Id key, Peer self, long request, Bytes body) {
     return new RoutedMessage(Kind.ROUTE, key, self, request, body, 0, self, NO_HOP);
   }
 
   /**
-   * One that a hop has brought. Where its origin has sent it straight here, that is one object with
-   * {@code from}, as it is remembered for long.
+   * Creates a message from a received hop. If it came directly from its origin, {@code origin} and
+   * {@code from} share one object, since the origin is retained for long.
    */
   static RoutedMessage brought(Peer from, Hop hop) {
     return new RoutedMessage(
@@ -85,8 +85,8 @@ final class RoutedMessage {
   }
 
   /**
-   * The next try of a request that began here; this one is over. A node that has not acknowledged
-   * this one is avoided, unless it has the request with its handler.
+   * Ends this attempt of a local request, and returns the next. It avoids a node that has not
+   * acknowledged this attempt, unless that node's handler has the request.
    */
   RoutedMessage again() {
     RoutedMessage next = new RoutedMessage(kind, key, origin, request, body, hops, from, sequence);
@@ -136,7 +136,7 @@ final class RoutedMessage {
     return sequence;
   }
 
-  /** The application message, if it was ever decoded here. */
+  /** Returns the application message, if it was decoded here. */
   @Nullable Message message() {
     return message;
   }
@@ -145,13 +145,12 @@ final class RoutedMessage {
     message = decoded;
   }
 
-  /** Sends it somewhere else from here. */
   void redirect(Id other) {
     key = other;
     avoided = List.of();
   }
 
-  /** Nodes through which it shall not go. */
+  /** Returns the nodes that the next hop must bypass. */
   List<Id> avoided() {
     return avoided;
   }
@@ -166,12 +165,12 @@ final class RoutedMessage {
     avoided = List.of();
   }
 
-  /** The peer that it waits for to acknowledge it; null if it waits for none. */
+  /** Sets the peer whose acknowledgement is outstanding; null for none. */
   void await(@Nullable Peer peer) {
     awaited = peer;
   }
 
-  /** The node that has said that it has this request with its handler. */
+  /** Returns the node that has reported this request as in progress. */
   Optional<Peer> holder() {
     return Optional.ofNullable(holder);
   }
@@ -180,17 +179,17 @@ final class RoutedMessage {
     holder = peer;
   }
 
-  /** The node that had it with its handler is gone, or does not know of it any more. */
+  /** Clears the holder, which has died or has forgotten the request. */
   void release() {
     holder = null;
   }
 
-  /** From now on no node may answer, but those named by {@link #answeredBy} before or after. */
+  /** Restricts replies to the nodes that are passed to {@link #answeredBy}, before or after. */
   void answeredByNone() {
     answering = answering == null ? List.of() : answering;
   }
 
-  /** This node may answer, too; it was sent the message. */
+  /** Allows a reply from a node that was sent the message. */
   void answeredBy(Peer peer) {
     List<Peer> more = answering == null ? new ArrayList<>() : new ArrayList<>(answering);
     more.add(peer);
@@ -201,7 +200,7 @@ final class RoutedMessage {
     return answering == null || answering.contains(peer);
   }
 
-  /** How long ago it first met with trouble here, which may be now; in nanoseconds. */
+  /** Returns the nanoseconds since the first call, that is, since the first failure here. */
   long troubledFor(long now) {
     if (!troubled) {
       troubled = true;
@@ -210,7 +209,7 @@ final class RoutedMessage {
     return now - troubledSince;
   }
 
-  /** How often it has waited for the ring to change, or its owner was tried again. */
+  /** Returns how often the message was parked, or resent to its owner. */
   int rests() {
     return rests;
   }
@@ -219,7 +218,6 @@ final class RoutedMessage {
     rests++;
   }
 
-  /** Its origin does not wait for it any more: no other way is to be tried. */
   void end() {
     over = true;
   }

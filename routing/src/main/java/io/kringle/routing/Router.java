@@ -49,16 +49,14 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Routing over a ring, with prefix routing tables, acknowledged hops and remembered answers. One
- * for each node, entered one step at a time.
+ * Routes messages over a ring, with prefix routing tables, acknowledged hops and cached replies.
+ * Each node has one. Not thread-safe.
  *
- * <p>Handlers, hooks and callbacks are never called within {@link #route} or {@link #ask}, also not
- * when this node is the owner or the failure is known at once: a later step does it. What is too
- * large to be sent is dropped by {@code route}, counted as lost. A request is with one handler as
- * long as the node of that lives: it joins the first when it is repeated, also where another node
- * has come to own its key and the origin has heard of the first in time. A request of which the
- * owner remembers that it was handled, but no longer how it was answered, fails as {@code
- * OUTCOME_UNKNOWN}.
+ * <p>Handlers, hooks and callbacks always run in a later step, never within {@link #route} or
+ * {@link #ask}. {@code route} drops an oversized message, and counts it as lost. A request reaches
+ * only one handler while that handler's node lives: a retry joins the first attempt, even after
+ * ownership has moved, if the origin has learned of the first attempt in time. If the owner has
+ * handled a request but evicted its reply, a retry fails with {@code OUTCOME_UNKNOWN}.
  */
 public final class Router implements Routing {
   private final Peer self;
@@ -85,16 +83,16 @@ public final class Router implements Routing {
   private final OutboundRouting departures;
 
   /**
-   * A router among nodes of one operator, which listens to the ring; it sends nothing before it is
-   * used or the ring is joined.
+   * Creates a router that trusts all nodes. It sends nothing until it is used or the ring is
+   * joined.
    *
-   * @param codec writes a message's number first, as a varint, low bits first
+   * @param codec must write a message's number first, as a varint, low bits first
    */
   public Router(World world, Codec codec, RingView ring, RouterConfig config) {
     this(world, codec, ring, config, SecureRoutingConfig.NONE);
   }
 
-  /** The same among nodes that may be hostile. */
+  /** Creates a router with the given defences against hostile nodes. */
   public Router(
       World world, Codec codec, RingView ring, RouterConfig config, SecureRoutingConfig defence) {
     this.self = ring.self();
@@ -216,18 +214,14 @@ public final class Router implements Routing {
     upcalls.onForward(type, hook);
   }
 
-  /**
-   * Where a message for {@code key} would go from here now; empty if this node is the closest that
-   * it knows.
-   */
+  /** Returns the next hop for {@code key}; empty if this node is the closest that it knows. */
   public Optional<Peer> nextHop(Id key) {
     return nextHop.towards(key, List.of());
   }
 
   /**
-   * The next hop of a request that the ring passes on itself: along the table, or along the leaves
-   * where the table's choice is not usable. Shaped as a {@link
-   * io.kringle.ring.membership.NextHopFinder}.
+   * Returns the next hop of a join request: from the table, or else from the leaves. Implements
+   * {@link io.kringle.ring.membership.NextHopFinder}.
    */
   public Optional<Peer> towards(Id target, Predicate<Peer> usable) {
     return nextHop(target).filter(usable).or(() -> throughLeaves(target, usable));
@@ -240,7 +234,7 @@ public final class Router implements Routing {
         .reduce((one, other) -> target.isCloserTo(other.id(), one.id()) ? other : one);
   }
 
-  /** Takes one of this layer's messages; a step of the node. */
+  /** Handles a message of the routing layer, as one step. */
   public void received(Peer from, RoutingMessage message) {
     maintenance.heard(from);
     searches.heard(from);
@@ -303,7 +297,7 @@ public final class Router implements Routing {
     return trust == Trust.EVERY_NODE || pending.isAnsweredBy(from, request);
   }
 
-  /** The connection to a peer is lost: what it has not acknowledged goes another way. */
+  /** Reroutes the unacknowledged messages of a peer whose connection was lost. */
   public void unreachable(Peer peer, String reason) {
     maintenance.drop(peer);
     List<RoutedMessage> back = unacknowledged.lost(peer.id());
@@ -330,7 +324,6 @@ public final class Router implements Routing {
     departures.begin(journey);
   }
 
-  /** What becomes of requests from here to handlers here. */
   private final class Own implements LocalDelivery.OwnAnswers {
     @Override
     public void answered(long request, Result<Bytes> answer) {
@@ -343,7 +336,6 @@ public final class Router implements Routing {
     }
   }
 
-  /** What happened so far. */
   public RouterStats stats() {
     return new RouterStats(
         counters.routed,
@@ -356,11 +348,7 @@ public final class Router implements Routing {
         table.size());
   }
 
-  /**
-   * Checks what must be true between steps.
-   *
-   * @throws IllegalStateException naming the invariant that is broken
-   */
+  /** Throws an {@link IllegalStateException} if an invariant is violated. Holds between steps. */
   public void checkInvariants() {
     deadlines.checkInvariants();
     table.checkInvariants();

@@ -9,17 +9,14 @@ import static io.kringle.ring.SettingRules.requireTimeOrZero;
 import java.time.Duration;
 
 /**
- * How a router behaves.
+ * Settings of a router.
  *
- * @param maxBodyBytes the largest encoded application message, in bytes; a larger one fails as
- *     {@code TOO_LARGE}
- * @param maxInFlight requests that may wait for their answers; one more fails as {@code
- *     OVERLOADED}. Hops that wait for their acknowledgement have twice the room; one more is lost
- * @param ackDelay how long an acknowledgement waits for the reply that could carry it; at most a
- *     second
- * @param tableSilence how long an entry of the routing table may be silent at most before it is
- *     asked whether it lives; less where peers die often
- * @param replies how requests are remembered once they were handled here
+ * @param maxBodyBytes the maximum encoded size of an application message; a larger request fails
+ *     with {@code TOO_LARGE}
+ * @param maxInFlight the maximum number of outstanding requests; one more fails with {@code
+ *     OVERLOADED}. Twice as many hops may be unacknowledged; one more is lost
+ * @param ackDelay how long an acknowledgement waits for a reply to carry it; at most a second
+ * @param tableSilence the maximum silence of a table entry before it is pinged; shorter under churn
  */
 public record RouterConfig(
     int maxBodyBytes, int maxInFlight, Duration ackDelay, Duration tableSilence, Replies replies) {
@@ -31,7 +28,6 @@ public record RouterConfig(
       new RouterConfig(
           1_000_000, 100_000, Duration.ofMillis(10), Duration.ofMinutes(30), Replies.DEFAULT);
 
-  /** Checks the ranges. */
   public RouterConfig {
     requirePositive("max-body-bytes", maxBodyBytes);
     requirePositive("max-in-flight", maxInFlight);
@@ -44,14 +40,14 @@ public record RouterConfig(
   }
 
   /**
-   * How many of the requests that were handled here are remembered, so that they are not handled
-   * twice, and how long their answers are kept.
+   * Limits of the cache that deduplicates requests and keeps their replies. Eviction is oldest
+   * first, and an evicted reply leaves its id in the cache.
    *
-   * @param ids names that are remembered; the oldest goes first
-   * @param count answers that are kept to be given again; the oldest goes first, its id stays
-   * @param bytes of all kept answers together
-   * @param maxReplyBytes a larger answer is not kept, only the id
-   * @param keep after which an answer is dropped; its id stays
+   * @param ids the maximum number of request ids
+   * @param count the maximum number of replies
+   * @param bytes the maximum total size of replies
+   * @param maxReplyBytes the maximum size of a cached reply
+   * @param keep how long a reply is cached
    */
   public record Replies(int ids, int count, long bytes, int maxReplyBytes, Duration keep) {
 
@@ -59,7 +55,6 @@ public record RouterConfig(
     public static final Replies DEFAULT =
         new Replies(65_536, 65_536, 16L << 20, 64 << 10, Duration.ofMinutes(1));
 
-    /** Checks the ranges. */
     public Replies {
       requirePositive("ids", ids);
       requireNotNegative("count", count);

@@ -1,6 +1,6 @@
 package io.kringle.routing;
 
-/** What the parts of a router count; see {@link RouterStats}. */
+/** The counters behind {@link RouterStats}. */
 final class RouterCounters {
   long routed;
   long delivered;

@@ -1,17 +1,16 @@
 package io.kringle.routing;
 
 /**
- * What a router has done since its start, and what it has at hand now.
+ * Statistics of a router since its start.
  *
- * @param routed messages and requests that began here; a request counts once, however often it is
- *     tried
- * @param delivered messages and requests that were handed to a handler here
- * @param forwarded hops sent to other nodes, those of messages that began here included
- * @param rerouted hops that were not acknowledged or were refused, so that another way was tried
- * @param lost messages that were given up here: no way left, hop limit, or no room
- * @param repliesFromCache repeated requests that were answered from memory
- * @param inFlight requests from here that wait for their answers
- * @param tableSize entries of the routing table
+ * @param routed messages and requests that originated here; retries do not count
+ * @param delivered messages and requests passed to a local handler
+ * @param forwarded hops sent to other nodes, including those of local messages
+ * @param rerouted hops that were refused or not acknowledged
+ * @param lost messages dropped here: no route, hop limit, or no capacity
+ * @param repliesFromCache duplicate requests answered from the cache
+ * @param inFlight local requests that currently wait for a reply
+ * @param tableSize current entries of the routing table
  */
 public record RouterStats(
     long routed,

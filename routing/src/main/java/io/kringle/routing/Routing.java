@@ -15,45 +15,42 @@ import java.util.function.Consumer;
  */
 public interface Routing {
 
-  /** Sends {@code message} to the owner of {@code key}; at most once, without an answer. */
+  /** Sends a one-way message to the owner of {@code key}, at most once. */
   void route(Id key, Message message);
 
   /**
-   * Asks the owner of {@code key}. Tried again until answered or {@link AskOptions#timeout} is
-   * over, with one request id, so that an owner that stays the owner handles it once.
+   * Sends a request to the owner of {@code key}, and retries until {@link AskOptions#timeout}. All
+   * attempts share one request id, so an unchanged owner handles the request once.
    *
-   * @param done the answer; or what the other side failed with; or {@code TIMEOUT}, {@code
-   *     NO_SERVICE}, {@code TOO_LARGE}, {@code OVERLOADED}
+   * @param done receives the reply, the remote failure, or {@code TIMEOUT}, {@code NO_SERVICE},
+   *     {@code TOO_LARGE} or {@code OVERLOADED}
    */
   void ask(Id key, Message request, AskOptions options, Consumer<Result<Message>> done);
 
   /**
-   * Asks one peer, whether it owns anything or not; a lost connection to it fails the request at
-   * once as {@code UNAVAILABLE}.
+   * Sends a request to one peer. A lost connection fails it immediately with {@code UNAVAILABLE}.
    */
   void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done);
 
-  /**
-   * How far a peer is, there and back, in nanoseconds; empty if nothing is known of that. Measured,
-   * or by hearsay.
-   */
+  /** Returns the measured or reported round-trip time to a peer in nanoseconds, if it is known. */
   OptionalLong roundTripNanos(Id peer);
 
-  /** All peers in the routing table, row by row; perhaps not all of them live. */
+  /** Returns all peers in the routing table, row by row. Some may be dead. */
   List<Peer> contacts();
 
   /**
-   * Handles messages of a type that arrive here for good: the upcall {@code deliver}.
+   * Registers the handler for messages that arrive at their destination: the {@code deliver}
+   * upcall.
    *
-   * @throws IllegalStateException if the type has a handler already
+   * @throws IllegalStateException if the type already has a handler
    */
   <M extends Message> void onDeliver(Class<M> type, DeliveryHandler<M> handler);
 
   /**
-   * Sees messages of a type before they leave for the next hop, at every node on the path, the
-   * origin and the last one included: the upcall {@code forward}.
+   * Registers a hook that runs at every node on a message's path, including the first and the last:
+   * the {@code forward} upcall.
    *
-   * @throws IllegalStateException if the type has a hook already
+   * @throws IllegalStateException if the type already has a hook
    */
   <M extends Message> void onForward(Class<M> type, ForwardHook<M> hook);
 }

@@ -3,9 +3,9 @@ package io.kringle.routing;
 import io.kringle.ring.Message;
 
 /**
- * A request that its origin sends to one peer once; without an answer it makes a new request. So
- * the peer keeps no answer, of which a busy node has a hundred thousand in a second. It keeps one
- * bit, and drops a copy that the network has made: the origin takes a refusal for proof that
- * nothing was done, and a copy might be carried out.
+ * Marks a request that its origin sends once, to one peer; a retry is a new request. The peer
+ * caches no reply, of which a busy node has 100 000 a second. It keeps one bit to drop duplicates
+ * made by the network: the origin treats a refusal as proof that nothing happened, so no duplicate
+ * may run.
  */
 public interface SentOnce extends Message {}

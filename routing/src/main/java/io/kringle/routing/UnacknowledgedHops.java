@@ -16,10 +16,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hops on which a message was sent and that are not acknowledged yet. Each ends once: acknowledged,
- * refused, timed out, or with the connection.
+ * Tracks sent hops until each is acknowledged, refused, timed out or disconnected.
  *
- * <p>Invariant: each waits for its timeout.
+ * <p>Invariant: each hop has a deadline.
  */
 final class UnacknowledgedHops {
   private final World world;
@@ -45,7 +44,7 @@ final class UnacknowledgedHops {
     this.silence = silence;
   }
 
-  /** Hears of hops that were not acknowledged in time. */
+  /** Receives the hops that have timed out. */
   interface Silence {
     void silent(Peer peer, RoutedMessage journey);
   }
@@ -54,7 +53,7 @@ final class UnacknowledgedHops {
     return hops.size() >= max;
   }
 
-  /** Sends a message to the next node; false if it could not be sent. */
+  /** Sends a message to the next node; returns false if it could not be sent. */
   boolean send(RoutedMessage journey, Peer to) {
     long sequence = sequences.next();
     Hop hop =
@@ -76,7 +75,7 @@ final class UnacknowledgedHops {
     return true;
   }
 
-  /** Ends a hop that was acknowledged, and takes the time; false if there was no such hop. */
+  /** Completes a hop and samples its round trip; returns false if the hop is unknown. */
   boolean acknowledged(Peer from, long sequence) {
     Sent sent = end(from, sequence);
     if (sent == null) {
@@ -87,12 +86,12 @@ final class UnacknowledgedHops {
     return true;
   }
 
-  /** Ends a hop that was refused; gives the message back. */
+  /** Ends a refused hop, and returns its message. */
   Optional<RoutedMessage> refused(Peer from, long sequence) {
     return Optional.ofNullable(end(from, sequence)).map(sent -> sent.journey);
   }
 
-  /** Ends all hops to a peer; gives the messages back. */
+  /** Ends all hops to a peer, and returns their messages. */
   List<RoutedMessage> lost(Id peer) {
     List<Sent> lost = hops.values().stream().filter(sent -> sent.to.id().equals(peer)).toList();
     lost.forEach(sent -> end(sent.to, sent.sequence));

@@ -11,9 +11,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The handlers and hooks of each type of message. The type of an encoded message is told from the
- * number that it begins with, and learned when a message of that number is decoded for the first
- * time; so a message without handler or hook here is not decoded.
+ * The registry of handlers and hooks by message type. Learns the type of each wire number when it
+ * first decodes one, so messages without a local handler or hook are not decoded.
  */
 final class Upcalls {
   private static final int VARINT_BITS = 7;
@@ -48,10 +47,7 @@ final class Upcalls {
     return Optional.ofNullable(handlers.get(message.getClass()));
   }
 
-  /**
-   * The hook that wants to see a message; what is not well formed is left to the destination to
-   * find out.
-   */
+  /** Returns the hook for a message. A malformed message is left for its destination to reject. */
   Optional<ForwardHook<Message>> hookOf(RoutedMessage journey) {
     if (hooks.isEmpty()) {
       return Optional.empty();
@@ -59,7 +55,6 @@ final class Upcalls {
     return Optional.ofNullable(typeOf(journey)).map(hooks::get);
   }
 
-  /** Whether a message is {@link SentOnce}. */
   boolean isSentOnce(RoutedMessage journey) {
     Class<?> type = typeOf(journey);
     return type != null && SentOnce.class.isAssignableFrom(type);
@@ -82,9 +77,8 @@ final class Upcalls {
   }
 
   /**
-   * The application message, decoded at most once.
-   *
-   * @throws MalformedMessageException if it is none
+   * Returns the application message, decoded at most once, or throws a {@link
+   * MalformedMessageException}.
    */
   Message message(RoutedMessage journey) {
     Message message = journey.message();
@@ -98,7 +92,7 @@ final class Upcalls {
     return message;
   }
 
-  /** The number that an encoded message begins with: seven bits to a byte, the low ones first. */
+  /** Reads the leading varint of an encoded message: seven bits per byte, low bits first. */
   static int number(Bytes body) {
     byte[] bytes = body.array();
     int number = 0;

@@ -15,14 +15,14 @@ import java.util.Arrays;
 import java.util.random.RandomGenerator;
 
 /**
- * Signs the address of a node of a public ring by its key. The proof of a signed address needs no
- * certificate beside it: public key (32 bytes), nonce (8), signature (64).
+ * Signs and verifies node addresses in a public ring. A proof is self-contained: public key (32
+ * bytes), nonce (8), signature (64).
  *
- * <p>What is signed: the words {@value #PURPOSE}, id (20 bytes), incarnation (8), since (8), port
- * (4), host (UTF-8).
+ * <p>The signed bytes are {@value #PURPOSE}, id (20), incarnation (8), since (8), port (4), host
+ * (UTF-8).
  */
 public final class AddressSignatures implements PeerSignatures {
-  /** Keeps a signature from counting for anything else that the same key signs. */
+  /** Domain separation from everything else that the same key signs. */
   private static final String PURPOSE = "kringle address 1";
 
   private static final int NONCE_AT = SigningKey.PUBLIC_BYTES;
@@ -36,9 +36,9 @@ public final class AddressSignatures implements PeerSignatures {
   /**
    * Signs the address of this node.
    *
-   * @param nonce gives the key the id of the node
-   * @param asked what the ids of other nodes have to have cost
-   * @param since when the node began to be there, in milliseconds since 1970
+   * @param nonce derives the node's id from the key
+   * @param requiredWork the proof of work that the ids of other nodes need
+   * @param since when the node took this address, in milliseconds since 1970
    */
   public AddressSignatures(SigningKey key, long nonce, ProofOfWork asked, Peer self, long since) {
     this.asked = asked;
@@ -75,7 +75,7 @@ public final class AddressSignatures implements PeerSignatures {
     return secrets.nextLong();
   }
 
-  /** {@inheritDoc} A host name is refused: the holder of the name could lead it anywhere later. */
+  /** {@inheritDoc} Rejects host names, since their owner could redirect them later. */
   @Override
   public boolean isSigned(SignedPeer signed) {
     byte[] proof = signed.proof().array();

@@ -23,9 +23,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * X.509 certificates (RFC 5280) with keys of Ed25519 (RFC 8410). The place of a node on the ring
- * stands in a certificate as an alternative name, the URI {@code kringle:node:} with the id in
- * hexadecimal digits.
+ * Creates and reads X.509 certificates (RFC 5280) with Ed25519 keys (RFC 8410). A node's id is a
+ * subject alternative name: the URI {@code kringle:node:} followed by the id in hexadecimal.
  */
 final class Certificates {
   static final String NODE = "kringle:node:";
@@ -47,7 +46,7 @@ final class Certificates {
   private static final int DNS = 2;
   private static final int IP = 7;
 
-  /** An address rather than a name; it is never looked up. */
+  /** Matches IP addresses, which are never resolved. */
   private static final Pattern ADDRESS = Pattern.compile("[0-9.]+|.*:.*");
 
   private static final int SERIAL_BITS = 127;
@@ -56,11 +55,11 @@ final class Certificates {
   private Certificates() {}
 
   /**
-   * What a certificate is to say.
+   * The fields of a certificate.
    *
-   * @param isIssuer whether its key signs certificates; a node's does not
+   * @param isIssuer whether its key signs certificates; false for a node
    * @param uris alternative names
-   * @param hosts alternative names as well: addresses and DNS names, for clients that speak HTTP
+   * @param hosts further alternative names for HTTP clients: IP addresses and DNS names
    */
   record Content(
       String issuer,
@@ -72,12 +71,11 @@ final class Certificates {
       List<String> uris,
       List<String> hosts) {}
 
-  /** Signs a certificate, with a random serial number. */
   static X509Certificate sign(Content content, SigningKey issuer) {
     return sign(randomSerial(), content, issuer);
   }
 
-  /** The certificate by which a key speaks for itself. */
+  /** Creates a self-signed certificate. */
   static X509Certificate ofItself(SigningKey key, Id id, BigInteger serial) {
     String name = id.toString();
     Content content =
@@ -86,7 +84,6 @@ final class Certificates {
     return sign(serial, content, key);
   }
 
-  /** A positive number that no other certificate has. */
   static BigInteger randomSerial() {
     return new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
   }
@@ -211,9 +208,9 @@ final class Certificates {
   }
 
   /**
-   * The place on the ring that an issuer has given with a certificate: the one that it names, or
-   * else the first 160 bits of SHA-256 over its first DNS name. An issuer other than a ring's key
-   * may be unable to name ids; a name stays when the key is renewed.
+   * Returns the node id that a certificate names, or else the first 160 bits of SHA-256 over its
+   * first DNS name. An external authority may be unable to name ids, and a DNS name survives key
+   * renewal.
    */
   static Optional<Id> admittedId(X509Certificate certificate) {
     try {
@@ -240,7 +237,7 @@ final class Certificates {
     }
   }
 
-  /** The name of the subject, fit for a log. */
+  /** Returns the subject's name, sanitized for logs. */
   static String subject(X509Certificate certificate) {
     String name = certificate.getSubjectX500Principal().getName();
     String common = name.startsWith("CN=") ? name.substring("CN=".length()) : name;

@@ -16,11 +16,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * What a node shows to its peers, and the issuers that it trusts. Immutable.
+ * A node's private key, certificate chain and trusted issuers. Immutable.
  *
- * <p>There are four kinds: a key alone, to which an id belongs by its hash; a key whose id has cost
- * work; a certificate of the ring's key, which gives the id; and one of an authority of the
- * operator's own. The holder of a ring's key, which is no node, shows the certificate of the ring.
+ * <p>There are four kinds: a bare key, whose hash is the id; a key with proof of work; a
+ * certificate from the ring key, which assigns the id; and a certificate from the operator's own
+ * authority. The holder of a ring key is not a node, and presents the ring's certificate.
  */
 public final class Credentials {
   private static final Map<String, String> SIGNATURES =
@@ -49,7 +49,7 @@ public final class Credentials {
     this.asked = asked;
   }
 
-  /** Those of a node that no ring has admitted: its id is the one of its key. */
+  /** Creates self-signed credentials; the id is derived from the key. */
   public static Credentials of(SigningKey key) {
     X509Certificate own = Certificates.ofItself(key, key.id(), Certificates.randomSerial());
     return new Credentials(
@@ -57,10 +57,10 @@ public final class Credentials {
   }
 
   /**
-   * Those of a node of a public ring: its id is that of its key and the nonce.
+   * Creates credentials for a public ring; the id is derived from the key and the nonce.
    *
-   * @param nonce as {@link ProofOfWork#search} has found it; the number of the certificate
-   * @param asked what the node asks of its peers
+   * @param nonce the result of {@link ProofOfWork#search}; becomes the certificate's serial number
+   * @param requiredWork the proof of work that peers need
    */
   public static Credentials worked(SigningKey key, long nonce, ProofOfWork asked) {
     Id id = ProofOfWork.id(key, nonce);
@@ -69,11 +69,10 @@ public final class Credentials {
   }
 
   /**
-   * Those of a node that a ring's key has admitted.
+   * Creates credentials from a certificate that a ring key has issued.
    *
-   * @param admission as {@link RingKey#admit} gives it: the certificate of the node, then that of
-   *     the ring
-   * @throws IllegalArgumentException if it is malformed, or is that of another node; the message
+   * @param admission the result of {@link RingKey#admit}: the node's certificate, then the ring's
+   * @throws IllegalArgumentException if it is malformed, or belongs to another node; the message
    *     continues a sentence that names the file
    */
   public static Credentials admitted(SigningKey key, String admission) {
@@ -100,24 +99,23 @@ public final class Credentials {
     return new Credentials(key, chain, id, issuers.with(ringKeys), asked);
   }
 
-  /** The names of the trusted issuers, sorted. */
   public List<String> issuerNames() {
     return issuers.names();
   }
 
-  /** Those of the holder of a ring's key, which asks no admission of the other side. */
+  /** Creates the credentials of a ring key's holder, which accept any peer. */
   static Credentials ofRing(SigningKey key, X509Certificate ring) {
     return new Credentials(
         key.secretHalf(), List.of(ring), key.id(), Issuers.NONE, Optional.empty());
   }
 
   /**
-   * Those of a node that certificate authorities have admitted.
+   * Creates credentials from a certificate that an external authority has issued.
    *
-   * @param key a private key (PKCS #8) of RSA, an elliptic curve or Ed25519, as PEM
-   * @param chain the certificate of the node, then those between it and an authority, as PEM
-   * @param authorities whose certificates are accepted, as PEM
-   * @throws IllegalArgumentException if one is malformed, or they do not belong together
+   * @param key an RSA, EC or Ed25519 private key (PKCS #8), as PEM
+   * @param chain the node's certificate, then any intermediates, as PEM
+   * @param authorities the trusted authorities, as PEM
+   * @throws IllegalArgumentException if an argument is malformed, or key and chain do not match
    */
   public static Credentials issued(String key, String chain, String authorities) {
     List<X509Certificate> own = Certificates.ofPem(chain);
@@ -165,22 +163,21 @@ public final class Credentials {
     }
   }
 
-  /** The id that they prove. */
   public Id id() {
     return id;
   }
 
-  /** When the certificate expires; for a key alone that is never. */
+  /** Returns when the certificate expires; a self-signed one never does. */
   public Instant until() {
     return chain.get(0).getNotAfter().toInstant();
   }
 
-  /** For how long the certificate is valid in all. */
+  /** Returns the total validity period of the certificate. */
   public Duration validity() {
     return Duration.between(chain.get(0).getNotBefore().toInstant(), until());
   }
 
-  /** Says what a peer proves by a chain of certificates, of which it holds the first key. */
+  /** Verifies the chain of a peer that has proven to hold the first certificate's key. */
   CertificateVerdict check(List<X509Certificate> shown, Revocations revocations, Instant now) {
     return asked
         .map(work -> work.check(shown.get(0)))

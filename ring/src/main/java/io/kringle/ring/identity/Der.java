@@ -12,8 +12,8 @@ import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 
 /**
- * Values of ASN.1 in the Distinguished Encoding Rules (ITU-T X.690): the few that a certificate
- * has. The JDK reads certificates, and has no public class that writes them.
+ * Encodes the ASN.1 values that a certificate needs in DER (ITU-T X.690). The JDK reads
+ * certificates, but has no public class that writes them.
  */
 final class Der {
   private static final int BOOLEAN = 0x01;
@@ -59,7 +59,7 @@ final class Der {
     return value(INTEGER, number.toByteArray());
   }
 
-  /** A bit string whose last {@code unused} bits do not count. */
+  /** Encodes a bit string whose last {@code unused} bits are padding. */
   static byte[] bits(int unused, byte... bytes) {
     return value(BIT_STRING, new byte[] {(byte) unused}, bytes);
   }
@@ -79,7 +79,7 @@ final class Der {
         : value(GENERALIZED_TIME, GENERALIZED.format(time).getBytes(US_ASCII));
   }
 
-  /** An identifier of an object, such as {@code 1.3.101.112}. */
+  /** Encodes an object identifier, such as {@code 1.3.101.112}. */
   static byte[] object(String dotted) {
     int[] arcs = Arrays.stream(dotted.split("\\.")).mapToInt(Integer::parseInt).toArray();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
@@ -104,12 +104,10 @@ final class Der {
     out.write(arc & LOW_BITS | SHORT_LENGTH);
   }
 
-  /** A value within a tag of its context. */
   static byte[] explicit(int tag, byte[] value) {
     return value(CONTEXT | CONSTRUCTED | tag, value);
   }
 
-  /** Bytes with a tag of their context in place of that of their type. */
   static byte[] implicit(int tag, byte[] bytes) {
     return value(CONTEXT | tag, bytes);
   }

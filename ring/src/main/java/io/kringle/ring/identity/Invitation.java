@@ -14,20 +14,18 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 
 /**
- * Lets new machines get their certificates from the holder of a ring's key, while that waits for
- * them. Each of them proves by the secret that it was invited, and by its certificate which key it
- * has. The holder proves first that it has the ring's key: it shows the certificate of the ring
- * itself.
+ * A token with which new machines obtain certificates from the holder of a ring key. The holder
+ * authenticates first, with the ring's own certificate. Each machine then proves its invitation
+ * with the secret, and its key with its certificate.
  *
- * @param at where the holder waits
- * @param ring SHA-256 of the ring's certificate, in Base64 for URLs
- * @param secret random, in Base64 for URLs
+ * @param at where the holder listens
+ * @param ring SHA-256 of the ring's certificate, in URL-safe Base64
+ * @param secret random, in URL-safe Base64
  */
 public record Invitation(Endpoint at, String ring, String secret) {
   private static final int SECRET_BYTES = 16;
   private static final String SEPARATOR = "/";
 
-  /** A new invitation to the ring of a key. */
   public static Invitation to(RingKey key, Endpoint at) {
     byte[] secret = new byte[SECRET_BYTES];
     new SecureRandom().nextBytes(secret);
@@ -47,9 +45,9 @@ public record Invitation(Endpoint at, String ring, String secret) {
   }
 
   /**
-   * Reads an invitation.
+   * Parses the output of {@link #toString}.
    *
-   * @throws IllegalArgumentException if it is anything else than {@link #toString} gives
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static Invitation parse(String text) {
     String[] parts = text.strip().split(SEPARATOR, -1);
@@ -60,8 +58,8 @@ public record Invitation(Endpoint at, String ring, String secret) {
   }
 
   /**
-   * Whether the other side has the key of the ring that this invitation is to. A certificate that
-   * the key has signed proves nothing here, as each node of the ring has one.
+   * Whether the remote side holds this invitation's ring key. A certificate signed by that key is
+   * not enough, since every node has one.
    */
   public boolean isFrom(SSLSession session) {
     try {
@@ -71,7 +69,7 @@ public record Invitation(Endpoint at, String ring, String secret) {
     }
   }
 
-  /** Whether a secret is that of this invitation; takes the same time for each wrong one. */
+  /** Compares a secret with this invitation's, in constant time. */
   public boolean isFor(String shown) {
     return isSame(shown, secret);
   }
@@ -80,12 +78,11 @@ public record Invitation(Endpoint at, String ring, String secret) {
     return MessageDigest.isEqual(shown.getBytes(US_ASCII), expected.getBytes(US_ASCII));
   }
 
-  /** The key that the other side has shown to hold. */
   public static PublicKey keyOf(SSLSession session) throws SSLPeerUnverifiedException {
     return Arrays.asList(session.getPeerCertificates()).get(0).getPublicKey();
   }
 
-  /** One word, which contains the secret. */
+  /** Returns the invitation as one word, including the secret. */
   @Override
   public String toString() {
     return String.join(SEPARATOR, at.toString(), ring, secret);

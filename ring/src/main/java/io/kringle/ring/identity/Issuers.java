@@ -24,11 +24,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Those that admit nodes to a ring: the ring's key, or certificate authorities of the operator's
- * own. Without any, a node is known by its key alone. Immutable.
+ * The trust anchors that admit nodes to a ring: ring keys, or the operator's own certificate
+ * authorities. Without any, a node is identified by its key alone. Immutable.
  */
 final class Issuers {
-  /** Those of a ring that admits no nodes. */
   static final Issuers NONE = new Issuers(List.of());
 
   private final Set<X509Certificate> certificates;
@@ -62,11 +61,7 @@ final class Issuers {
     return certificates.stream().map(Certificates::subject).sorted().toList();
   }
 
-  /**
-   * Says what a chain of certificates proves, of which the peer has shown to hold the first key.
-   *
-   * @param revocations are looked at as well
-   */
+  /** Verifies the chain of a peer that has proven to hold the first certificate's key. */
   CertificateVerdict check(List<X509Certificate> chain, Revocations revocations, Instant now) {
     X509Certificate node = chain.get(0);
     if (anchors.isEmpty()) {
@@ -105,7 +100,6 @@ final class Issuers {
     return new Unproven("the certificate of '%s' %s".formatted(Certificates.subject(node), why));
   }
 
-  /** Returns the issuer that a valid path leads to. */
   private X509Certificate validate(List<X509Certificate> path, Instant now)
       throws GeneralSecurityException {
     PKIXParameters parameters = new PKIXParameters(anchors);

@@ -9,7 +9,7 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.X509ExtendedKeyManager;
 import org.jspecify.annotations.Nullable;
 
-/** Shows the same certificate to every peer, on whichever side of the connection. */
+/** A TLS key manager that presents the node's certificate as both client and server. */
 final class NodeKeyManager extends X509ExtendedKeyManager {
   private static final String ALIAS = "node";
 

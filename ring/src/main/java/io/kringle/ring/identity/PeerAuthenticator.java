@@ -24,12 +24,11 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node proves its identity to its peers, and has them prove theirs: by TLS 1.3 (RFC 8446)
- * with certificates on both sides. Thread-safe.
+ * Authenticates a node and its peers by mutual TLS 1.3 (RFC 8446). Thread-safe.
  *
- * <p>TLS itself proves only that a peer holds the key of the certificate that it shows. {@link
- * #check} says what that certificate is worth. So a peer that is turned away can be told why, over
- * the encrypted connection, where TLS would send a number.
+ * <p>TLS proves only that a peer holds the key of its certificate; {@link #check} then validates
+ * the certificate. So a rejected peer receives a readable reason over the encrypted connection,
+ * instead of a TLS alert code.
  */
 public final class PeerAuthenticator {
 
@@ -42,8 +41,8 @@ public final class PeerAuthenticator {
     /** Dials and accepts with encryption only, and only peers that prove their id. */
     REQUIRE,
     /**
-     * The same in a ring that any machine may join: the credentials of both sides are those of
-     * {@linkplain Credentials#worked work}, and each is where it says that it is.
+     * Like {@code REQUIRE}, for a ring that any machine may join: both sides need {@linkplain
+     * Credentials#withProofOfWork proof of work}, and must connect from their advertised address.
      */
     PUBLIC;
 
@@ -67,14 +66,14 @@ public final class PeerAuthenticator {
   private final AtomicReference<@Nullable Shown> shown = new AtomicReference<>();
   private final AtomicInteger generation = new AtomicInteger();
 
-  /** Credentials and the TLS context that shows them, with the sessions that can be resumed. */
+  /** Credentials and their TLS context, which caches the resumable sessions. */
   private record Shown(Credentials credentials, SSLContext context) {}
 
   /**
-   * For one node.
+   * Creates the authenticator of one node.
    *
-   * @param source gives the credentials when they are first needed
-   * @param clock says which certificates are valid now
+   * @param source supplies the credentials on first use
+   * @param clock decides which certificates are valid
    */
   public PeerAuthenticator(Mode mode, Supplier<Credentials> source, InstantSource clock) {
     this.mode = mode;
@@ -82,7 +81,6 @@ public final class PeerAuthenticator {
     this.clock = clock;
   }
 
-  /** Which connections the node makes and accepts. */
   public Mode mode() {
     return mode;
   }
@@ -99,12 +97,11 @@ public final class PeerAuthenticator {
     return generation.get();
   }
 
-  /** What the node shows now. */
   public Credentials credentials() {
     return shown().credentials();
   }
 
-  /** Of two threads that ask first, one may read the credentials in vain. */
+  /** If two threads race on first use, both may read the credentials. */
   private Shown shown() {
     return shown.updateAndGet(present -> present == null ? firstShown() : present);
   }
@@ -127,14 +124,14 @@ public final class PeerAuthenticator {
     }
   }
 
-  /** TLS with what the node shows; {@link #check} has to follow each handshake. */
+  /** Returns the TLS context. {@link #check} must follow each handshake. */
   public SSLContext tls() {
     return shown().context();
   }
 
   /**
-   * The engine of a connection that this node dials. A later one to the same address resumes its
-   * session, which saves both sides the signatures.
+   * Creates a client engine. A later connection to the same address resumes the session, which
+   * saves both sides the signatures.
    */
   public SSLEngine dialling(String host, int port) {
     SSLEngine engine = shown().context().createSSLEngine(host, port);
@@ -142,7 +139,6 @@ public final class PeerAuthenticator {
     return restricted(engine);
   }
 
-  /** The engine of a connection that this node accepts. */
   public SSLEngine accepting() {
     SSLEngine engine = shown().context().createSSLEngine();
     engine.setUseClientMode(false);
@@ -158,7 +154,7 @@ public final class PeerAuthenticator {
     return engine;
   }
 
-  /** Says what the peer of a connection has proven, as of now. */
+  /** Verifies the certificate of a session's peer, at the current time. */
   public CertificateVerdict check(SSLSession session) {
     try {
       List<X509Certificate> chain =
@@ -173,7 +169,7 @@ public final class PeerAuthenticator {
     return (X509Certificate) certificate;
   }
 
-  /** Whether what a peer has proven has expired, was revoked, or has lost its issuer. */
+  /** Whether a verified certificate has since expired, been revoked, or lost its issuer. */
   public boolean isOver(CertificateVerdict.Proven proof) {
     return clock.instant().isAfter(proof.until())
         || proof
@@ -185,11 +181,7 @@ public final class PeerAuthenticator {
             .isPresent();
   }
 
-  /**
-   * Takes note of revocations, if an issuer of this ring has signed them.
-   *
-   * @return the new ones
-   */
+  /** Adds the revocations that an issuer of this ring has signed, and returns the new ones. */
   public List<Revocation> revoke(Collection<Revocation> told) {
     return revocations.add(told, credentials().issuers());
   }
@@ -199,17 +191,16 @@ public final class PeerAuthenticator {
     return revocations.isInForce(revocation, credentials().issuers());
   }
 
-  /** All revocations known here. */
   public List<Revocation> revocations() {
     return revocations.all();
   }
 
-  /** The present time, as certificates are judged by it. */
+  /** Returns the time against which certificates are validated. */
   public Instant now() {
     return clock.instant();
   }
 
-  /** Accepts every certificate: TLS has the peer prove that it holds the key of it. */
+  /** Accepts every certificate; TLS still makes the peer prove that it holds the key. */
   private static final class ProofOfPossession extends X509ExtendedTrustManager {
     private static final X509Certificate[] ANY = {};
 

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Blocks of bytes in text with a label, as RFC 7468 has them. */
+/** Reads and writes PEM blocks (RFC 7468). */
 final class Pem {
   static final String CERTIFICATE = "CERTIFICATE";
   static final String PRIVATE_KEY = "PRIVATE KEY";
@@ -20,9 +20,7 @@ final class Pem {
 
   private Pem() {}
 
-  /** One block, its content still in Base64. */
   record Block(String label, String content) {
-    /** Throws an IllegalArgumentException if the content is not Base64. */
     byte[] bytes() {
       return Base64.getDecoder().decode(content);
     }
@@ -44,7 +42,7 @@ final class Pem {
   }
 
   /**
-   * The first block with a label.
+   * Returns the content of the first block with a label.
    *
    * @throws IllegalArgumentException if there is none, or it is not Base64
    */

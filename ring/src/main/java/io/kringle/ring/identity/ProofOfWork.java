@@ -13,27 +13,26 @@ import java.util.Optional;
 import java.util.function.LongConsumer;
 
 /**
- * What a public ring asks of the ids of its nodes: that each has cost work. An id is the first 160
- * bits of SHA-256 over a public key and a number, the <em>nonce</em>. It counts if SHA-256 over
- * that whole hash begins with enough zero bits.
+ * The proof of work that a public ring requires for node ids. An id is the first 160 bits of
+ * SHA-256 over a public key and a nonce. It is valid if SHA-256 over that whole hash begins with
+ * enough zero bits.
  *
- * <p>So it is the look at an id that costs, not its use: a node that wants a certain place pays for
- * each id that it rejects.
+ * <p>So generating an id is expensive, and using it is not: a node that wants a particular position
+ * pays for every id that it discards.
  *
- * @param bits how many zero bits; each doubles the work
+ * @param bits the number of zero bits; each doubles the work
  */
 public record ProofOfWork(int bits) {
-  /** More than any node should have to work for: days on one processor. */
+  /** The maximum difficulty: days on one processor. */
   public static final int MAX_BITS = 40;
 
-  /** How many nonces are tried between two looks around. */
+  /** The number of nonces between two progress reports. */
   private static final long ROUND = 1 << 16;
 
   /**
-   * Searches for a nonce that gives a key an id with enough work, on the thread of the caller. The
-   * same key always gets the same one.
+   * Searches for a valid nonce on the caller's thread. The result depends only on the key.
    *
-   * @param tried told now and then how many nonces were in vain
+   * @param tried periodically receives the number of nonces tried
    * @throws InterruptedException if the thread is interrupted
    */
   public long search(SigningKey key, LongConsumer tried) throws InterruptedException {
@@ -51,17 +50,17 @@ public record ProofOfWork(int bits) {
     }
   }
 
-  /** Whether a key has an id with enough work by this nonce. */
+  /** Whether the nonce is valid for the key. */
   public boolean isDone(SigningKey key, long nonce) {
     return check(key.publicHalf(), nonce) instanceof Proven;
   }
 
-  /** The id that a nonce gives to a key, whatever work it has cost. */
+  /** Returns the id for a key and nonce, without checking the work. */
   public static Id id(SigningKey key, long nonce) {
     return new Hashes(key.publicHalf()).id(nonce);
   }
 
-  /** Says what a peer proves by a certificate whose key it holds: the nonce is its number. */
+  /** Verifies a peer's certificate, whose serial number is the nonce. */
   CertificateVerdict check(X509Certificate shown) {
     BigInteger serial = shown.getSerialNumber();
     return serial.signum() > 0 && serial.bitLength() < Long.SIZE
@@ -71,7 +70,6 @@ public record ProofOfWork(int bits) {
                 .formatted(Certificates.subject(shown)));
   }
 
-  /** Says what the holder of a key proves by a nonce. */
   CertificateVerdict check(PublicKey key, long nonce) {
     if (!SigningKey.hasOneOwner(key)) {
       return new Unproven("its key is not of one node alone: any program can sign with it");
@@ -86,7 +84,7 @@ public record ProofOfWork(int bits) {
                 .formatted(id, done, bits));
   }
 
-  /** The hashes of one key with many nonces. They take no memory beyond the first. */
+  /** Hashes one key with many nonces, without allocating. */
   private static final class Hashes {
     private static final int HASH_BYTES = 32;
 

@@ -13,12 +13,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The statement of a ring's key that no certificate of a node key counts any more. It is signed by
- * itself, so that any two sets of them can be joined.
+ * A signed statement by a ring key that revokes all certificates of a node key. Each revocation has
+ * its own signature, so that any two sets can be merged.
  *
- * @param key the public key of the node, as {@link SigningKey#text} gives it
- * @param at when it was revoked
- * @param signature of the ring's key, in Base64 for URLs
+ * @param key the node's public key, in the form of {@link SigningKey#text}
+ * @param at the time of the revocation
+ * @param signature by the ring key, in URL-safe Base64
  */
 public record Revocation(String key, Instant at, String signature) {
   private static final Pattern LINE =
@@ -37,7 +37,7 @@ public record Revocation(String key, Instant at, String signature) {
     return issuers.signer(statement(key, at), Base64.getUrlDecoder().decode(signature));
   }
 
-  /** Finds all revocations in a text, whatever else is in it. Throws for no text. */
+  /** Finds all revocations in a text, and ignores everything else. Never throws. */
   public static List<Revocation> findAll(String text) {
     List<Revocation> found = new ArrayList<>();
     Matcher matcher = LINE.matcher(text);
@@ -45,16 +45,16 @@ public record Revocation(String key, Instant at, String signature) {
       try {
         found.add(parse(matcher.group()));
       } catch (IllegalArgumentException noTime) {
-        // It only looks like one, as its time does not exist.
+        // Not a revocation: the timestamp is invalid.
       }
     }
     return found;
   }
 
   /**
-   * Reads a line.
+   * Parses the output of {@link #toString}.
    *
-   * @throws IllegalArgumentException if {@link #toString} has not written it
+   * @throws IllegalArgumentException if the line is malformed
    */
   public static Revocation parse(String line) {
     Matcher matcher = LINE.matcher(line.strip());

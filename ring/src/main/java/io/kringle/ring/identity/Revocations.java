@@ -22,7 +22,7 @@ final class Revocations {
 
   private final Map<X509Certificate, Map<String, Revocation>> bySigner = new ConcurrentHashMap<>();
 
-  /** Adds those that one of {@code issuers} has signed; returns the new ones. */
+  /** Adds the revocations that one of {@code issuers} has signed; returns the new ones. */
   List<Revocation> add(Collection<Revocation> told, Issuers issuers) {
     return told.stream()
         .filter(each -> !contains(each))

@@ -13,14 +13,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The key of a ring. Its holder, a person rather than a node, decides which nodes belong to the
- * ring, and gives each of them its place there. Immutable.
+ * The certificate authority of a ring. Its holder, a person rather than a node, admits nodes and
+ * assigns their ids. Immutable.
  */
 public final class RingKey {
-  /** What names and tags may consist of. */
   private static final Pattern WORD = Pattern.compile("[A-Za-z0-9._=:-]{1,64}");
 
-  /** Clocks differ, so a certificate is valid a little before it is issued. */
+  /** Certificates are backdated by this much, to allow for clock skew. */
   private static final Duration SKEW = Duration.ofMinutes(5);
 
   private final SigningKey key;
@@ -32,14 +31,14 @@ public final class RingKey {
   }
 
   /**
-   * Draws the key of a new ring.
+   * Generates the key of a new ring.
    *
-   * @param name for people; letters, digits and {@code . _ = : -}
+   * @param name a display name of letters, digits and {@code . _ = : -}
    * @throws IllegalArgumentException if the name has other characters
    */
   public static RingKey create(String name, Instant now) {
     SigningKey key = SigningKey.create();
-    // The key is part of the name: certificates of two rings of one name are told apart by it.
+    // The key id distinguishes the certificates of two rings with the same name.
     String subject = word("name", name) + " ring " + key.id().brief();
     return new RingKey(
         key,
@@ -57,15 +56,17 @@ public final class RingKey {
   }
 
   /**
-   * Reads what {@link #toPem} has written.
+   * Parses the output of {@link #toPem}.
    *
-   * @throws IllegalArgumentException if it is anything else
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static RingKey ofPem(String pem) {
     return new RingKey(SigningKey.ofPem(pem), Certificates.ofPem(pem).get(0));
   }
 
-  /** The key with its certificate: for a file that only its holder can read. */
+  /**
+   * Returns the private key and its certificate. Only the holder may be able to read the result.
+   */
   public String toPem() {
     return key.toPem() + certificatePem();
   }
@@ -74,32 +75,32 @@ public final class RingKey {
     return certificate;
   }
 
-  /** The certificate of the ring, which is no secret. */
+  /** Returns the ring's certificate, which is public. */
   public String certificatePem() {
     return Certificates.toPem(List.of(certificate));
   }
 
-  /** What the holder shows to machines that it has {@linkplain Invitation invited}. */
+  /**
+   * Returns the credentials that the holder presents to {@linkplain Invitation invited} machines.
+   */
   public Credentials credentials() {
     return Credentials.ofRing(key, certificate);
   }
 
-  /** What the ring is called in certificates. */
   public String name() {
     return Certificates.subject(certificate);
   }
 
   /**
-   * Which node is admitted, and how.
+   * The content of a node certificate. Name, tags and hosts follow the rule for ring names.
    *
-   * @param node its public key
-   * @param keptId the id of a node that has its place already; empty: it is drawn at random, so
-   *     that no node chooses a place beside a key
-   * @param name for people; as that of a ring
-   * @param validity until the certificate expires; at least a minute
-   * @param tags for people and programs that read the certificate; as names
-   * @param hosts names and addresses by which clients call the node, so that it can serve HTTPS
-   *     with the same certificate; as names
+   * @param node the node's public key
+   * @param keptId the id of an existing node; if empty, the id is random, so that no node can
+   *     choose a position next to a key
+   * @param validity at least a minute
+   * @param tags for people and programs that read the certificate
+   * @param hosts the names and addresses that clients use, so that the certificate also serves
+   *     HTTPS
    */
   public record Admission(
       PublicKey node,
@@ -108,13 +109,11 @@ public final class RingKey {
       Duration validity,
       List<String> tags,
       List<String> hosts) {
-    /** The same without tags and hosts. */
     public static Admission of(
         PublicKey node, Optional<Id> keptId, String name, Duration validity) {
       return new Admission(node, keptId, name, validity, List.of(), List.of());
     }
 
-    /** Checks the ranges. */
     public Admission {
       // Nodes are listed and revoked by the text of their key, which is unique for Ed25519 only.
       if (!SigningKey.hasOneOwner(node)) {
@@ -132,13 +131,10 @@ public final class RingKey {
   }
 
   /**
-   * A node's admission.
+   * An issued node certificate.
    *
-   * @param id its place on the ring
-   * @param name what it is called
-   * @param serial the number of its certificate
    * @param until when it expires
-   * @param pem the certificate of the node, then that of the ring: the file that the node needs
+   * @param pem the node's certificate, then the ring's: the file that the node needs
    */
   public record Admitted(Id id, String name, BigInteger serial, Instant until, String pem) {}
 

@@ -16,24 +16,20 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * An Ed25519 key (RFC 8032): that of a node, or that of a ring. Immutable; its text form is the
- * only way to see its secret half.
+ * An Ed25519 key pair (RFC 8032) of a node or a ring. Immutable. Only {@link #toPem} exposes the
+ * private key.
  */
 public final class SigningKey {
   private static final String ALGORITHM = "Ed25519";
 
-  /** What stands before the 32 bytes of a public key in a certificate (RFC 8410, section 4). */
+  /** The DER prefix of a public key in a certificate (RFC 8410, section 4). */
   private static final byte[] PREFIX = {
     0x30, 0x2a, 0x30, 0x05, 0x06, 0x03, 0x2b, 0x65, 0x70, 0x03, 0x21, 0x00
   };
 
-  /** The size of a public key. */
   static final int PUBLIC_BYTES = 32;
 
-  /**
-   * Public keys that need no private one: points of small order, as their y in hexadecimal digits.
-   * Any program can write down signatures that count for them.
-   */
+  /** The y coordinates of the points of small order. Anyone can forge signatures for such keys. */
   private static final List<String> WITHOUT_OWNER =
       List.of(
           "0000000000000000000000000000000000000000000000000000000000000000",
@@ -53,7 +49,6 @@ public final class SigningKey {
     this.publicHalf = publicHalf;
   }
 
-  /** Draws a new key. */
   public static SigningKey create() {
     try {
       KeyPair pair = KeyPairGenerator.getInstance(ALGORITHM).generateKeyPair();
@@ -64,9 +59,9 @@ public final class SigningKey {
   }
 
   /**
-   * Reads what {@link #toPem} has written.
+   * Parses the output of {@link #toPem}.
    *
-   * @throws IllegalArgumentException if it is anything else
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static SigningKey ofPem(String pem) {
     try {
@@ -85,33 +80,32 @@ public final class SigningKey {
     }
   }
 
-  /** Both halves, as PKCS #8 and SubjectPublicKeyInfo: for a file that only its owner can read. */
+  /** Returns both keys, as PKCS #8 and SubjectPublicKeyInfo. The result must be kept secret. */
   public String toPem() {
     return Pem.write(Pem.PRIVATE_KEY, secretHalf.getEncoded())
         + Pem.write(Pem.PUBLIC_KEY, publicHalf.getEncoded());
   }
 
-  /** The public half as one word. */
+  /** Returns the public key in hexadecimal. */
   public String publicText() {
     return text(publicHalf);
   }
 
-  /** A public key as one word: 32 bytes in hexadecimal digits. */
+  /** Returns the 32 bytes of a public key in hexadecimal. */
   public static String text(PublicKey key) {
     return HexFormat.of().formatHex(bytes(key));
   }
 
-  /** A public key as it stands at the end of its encoded form. */
+  /** Returns the raw public key, which is the end of its encoded form. */
   static byte[] bytes(PublicKey key) {
     byte[] encoded = key.getEncoded();
     return Arrays.copyOfRange(encoded, encoded.length - PUBLIC_BYTES, encoded.length);
   }
 
   /**
-   * Reads a public half.
+   * Parses the output of {@link #publicText}.
    *
-   * @param text as {@link #publicText} gives it
-   * @throws IllegalArgumentException if it is anything else
+   * @throws IllegalArgumentException if the text is malformed
    */
   public static PublicKey publicKey(String text) {
     if (!FORM.matcher(text).matches()) {
@@ -121,12 +115,7 @@ public final class SigningKey {
     return publicKey(HexFormat.of().parseHex(text));
   }
 
-  /**
-   * Reads a public half.
-   *
-   * @param bytes {@value #PUBLIC_BYTES} of them
-   * @throws IllegalArgumentException if they are no key
-   */
+  /** Parses a raw public key; throws an {@link IllegalArgumentException} if it is invalid. */
   static PublicKey publicKey(byte[] bytes) {
     byte[] encoded = Arrays.copyOf(PREFIX, PREFIX.length + PUBLIC_BYTES);
     System.arraycopy(bytes, 0, encoded, PREFIX.length, PUBLIC_BYTES);
@@ -137,7 +126,7 @@ public final class SigningKey {
     }
   }
 
-  /** Whether a key is of Ed25519, and a signature by it needs its private half. */
+  /** Whether a key is an Ed25519 key whose signatures require the private key. */
   static boolean hasOneOwner(PublicKey key) {
     byte[] encoded = key.getEncoded();
     if (encoded.length != PREFIX.length + PUBLIC_BYTES
@@ -149,7 +138,7 @@ public final class SigningKey {
     return !WITHOUT_OWNER.contains(HexFormat.of().formatHex(y));
   }
 
-  /** The place on the ring that belongs to this key where no admission gives another one. */
+  /** Returns the id derived from this key, which applies unless a certificate assigns another. */
   public Id id() {
     return Certificates.idOf(publicHalf);
   }
@@ -173,7 +162,6 @@ public final class SigningKey {
     }
   }
 
-  /** Whether the holder of a key has signed a message. */
   static boolean isSigned(PublicKey by, byte[] message, byte[] signature) {
     try {
       Signature check = Signature.getInstance(ALGORITHM);
@@ -189,7 +177,7 @@ public final class SigningKey {
     return new IllegalStateException("this Java has no Ed25519", cause);
   }
 
-  /** The public half only. */
+  /** Returns the public key only. */
   @Override
   public String toString() {
     return publicText();

@@ -1,6 +1,6 @@
 /**
- * The identity of a node: its key, the certificate that admits it to a ring, and the check of those
- * that its peers show. Knows no sockets.
+ * Node identity: keys, the certificates that admit nodes to a ring, and peer verification. Uses no
+ * sockets.
  */
 @NullMarked
 package io.kringle.ring.identity;

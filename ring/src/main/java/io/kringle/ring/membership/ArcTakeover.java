@@ -10,13 +10,12 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides whether this node takes over the id of a departed leaf: it does if it is the closest
- * remaining node. When several neighbours die together, the node that seemed closest at first may
- * be dead as well; then this node decides again.
+ * Decides whether this node inherits the id of a departed leaf, as the closest remaining node. When
+ * several neighbours die together, the first heir may be dead too; then this node decides again.
  *
- * <p>Invariant: {@code left} holds departed peers that left their id to another node, oldest first,
- * for as long as it takes to notice that this heir died at the same time. If the heir dies later,
- * only its own id is passed on.
+ * <p>Invariant: {@code left} holds the departed peers with another heir, oldest first, for as long
+ * as it takes to detect that the heir died at the same time. If the heir dies later, only its own
+ * id is passed on.
  */
 final class ArcTakeover {
   private final Map<Peer, Long> left = new LinkedHashMap<>();
@@ -28,7 +27,7 @@ final class ArcTakeover {
     this.window = window.toNanos();
   }
 
-  /** Whether the id of {@code departed} is now this node's, by the leaves that remain. */
+  /** Whether this node inherits the id of {@code departed}. */
   boolean falls(Peer departed, LeafSet remaining, long now) {
     boolean mine = remaining.closest(departed.id()).equals(self);
     if (!mine) {
@@ -37,10 +36,7 @@ final class ArcTakeover {
     return mine;
   }
 
-  /**
-   * The peers that departed shortly before their heir did, so that their ids now belong to this
-   * node.
-   */
+  /** Returns the peers whose heir departed shortly after them, and whose ids this node inherits. */
   List<Peer> claim(LeafSet remaining, long now) {
     List<Peer> mine = new ArrayList<>();
     Iterator<Map.Entry<Peer, Long>> all = left.entrySet().iterator();

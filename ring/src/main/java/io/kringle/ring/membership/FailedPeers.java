@@ -9,11 +9,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The peers that died or left lately, so that gossip which has not heard of it yet does not lead to
- * probing them again.
+ * Remembers the peers that recently died or left, so that stale gossip does not cause new probes.
  *
- * <p>Invariants: at most {@link #CAPACITY}, the oldest first; none older than the memory lasts once
- * {@link #expire} ran.
+ * <p>Invariants: at most {@link #CAPACITY} peers, oldest first; none is expired after {@link
+ * #expire}.
  */
 final class FailedPeers {
   private static final int CAPACITY = 256;
@@ -31,7 +30,7 @@ final class FailedPeers {
     byId.putNewest(peer.id(), new FailedPeer(peer, now));
   }
 
-  /** The peer was heard from. A different life under the same id says nothing of this one. */
+  /** Forgets a peer that was heard from, unless the failed peer is another incarnation. */
   void lives(Peer peer) {
     if (contains(peer)) {
       byId.remove(peer.id());
@@ -43,7 +42,7 @@ final class FailedPeers {
     return failed != null && failed.peer().equals(peer);
   }
 
-  /** The dead peers with ids from {@code first} up to, not including, {@code end}. */
+  /** Returns the dead peers with ids in [first, end). */
   List<Peer> between(Id first, Id end) {
     return byId.values().stream()
         .map(FailedPeer::peer)

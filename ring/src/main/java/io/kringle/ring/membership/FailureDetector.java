@@ -47,7 +47,7 @@ final class FailureDetector {
         });
   }
 
-  /** Starts after a random part of a tick, so that the nodes of a ring do not beat together. */
+  /** Starts after a random fraction of a tick, so that heartbeats do not synchronize. */
   Timer start() {
     Timer beat = Periodic.every(world, () -> tick, this::beat);
     watchFor(config.silence());
@@ -68,16 +68,12 @@ final class FailureDetector {
     }
   }
 
-  /**
-   * A new successor may have died together with the old one, so it is probed after a short time if
-   * it was silent for long.
-   */
+  /** Checks a new successor early, since it may have died together with the old one. */
   private void watchAnother(Timer timer) {
     timer.cancel();
     watchFor(config.probe().timeout());
   }
 
-  /** Looks again when the silence of the successor, as it is now, will have become too long. */
   private void watchFor(Duration delay) {
     watch = Optional.of(world.after(delay, this::watch));
   }

@@ -12,19 +12,18 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Decides which of several nodes that were started with the same seeds, and found no ring at any of
- * them, starts the ring: the one with the lowest id, once it and enough others wait at their
- * addresses among the seeds. The others join it.
+ * Decides which node creates the ring when several start with the same seeds and find no ring: the
+ * seed with the lowest id, once enough seeds are waiting. The others join it.
  *
- * <p>A seed counts as waiting if it has said so lately. Two nodes may both decide to start a ring
- * only where they do not see each other, or one joined the count late; both rings are empty then,
- * and one gives way ({@link OtherRing#provisional}).
+ * <p>A seed counts as waiting if it has said so recently. Two nodes both create a ring only if they
+ * do not see each other, or one was counted late. Both rings are then empty, and one is abandoned
+ * ({@link OtherRing#provisional}).
  *
- * <p>Invariant: {@code waiting} has at most one entry for each seed, and {@code strangers} {@value
- * #MAX_STRANGERS}.
+ * <p>Invariant: {@code waiting} has at most one entry per seed, and {@code nonSeeds} at most
+ * {@value #MAX_NON_SEEDS}.
  */
 final class FoundingQuorum {
-  /** How old an answer may be that counts: longer than the longest pause between two requests. */
+  /** The maximum age of a response that counts; longer than any pause between two requests. */
   static final Duration FRESH = Duration.ofSeconds(5);
 
   private static final int MAX_STRANGERS = 8;
@@ -35,18 +34,11 @@ final class FoundingQuorum {
   private final Id newRingId;
   private final Map<Endpoint, Waiting> waiting = new LinkedHashMap<>();
 
-  /** Where nodes wait that are none of the seeds; for a person. */
+  /** The addresses of waiting nodes that are not seeds, for diagnostics. */
   private final Set<Endpoint> strangers = new LinkedHashSet<>();
 
   private record Waiting(Peer peer, long heardAt) {}
 
-  /**
-   * No other node was heard from yet.
-   *
-   * @param seeds all nodes that may count, this one included if it may start the ring
-   * @param expected how many have to wait, this one included
-   * @param newRingId of the ring, should this node start it
-   */
   FoundingQuorum(Peer self, List<Endpoint> seeds, int expected, Id newRingId) {
     this.self = self;
     this.seeds = new LinkedHashSet<>(seeds);
@@ -62,7 +54,6 @@ final class FoundingQuorum {
     return expected;
   }
 
-  /** A peer has said that it waits as well. */
   void heard(Peer peer, long now) {
     if (!seeds.contains(peer.endpoint())) {
       addStranger(peer.endpoint());
@@ -77,7 +68,6 @@ final class FoundingQuorum {
     }
   }
 
-  /** Whether this node is to start the ring. */
   boolean isDue(long now) {
     waiting.values().removeIf(other -> now - other.heardAt() > FRESH.toNanos());
     return seeds.contains(self.endpoint())
@@ -86,9 +76,9 @@ final class FoundingQuorum {
   }
 
   /**
-   * Which seeds wait, and which are missing, for a person. A seed is recognized by the address that
-   * its node advertises. If the configuration has another name or address for it, the ring never
-   * starts, so this text tells both.
+   * Describes which seeds are waiting and which are missing. A seed is recognized by its advertised
+   * address. If the configuration has another name for it, the ring never starts, so the text shows
+   * both.
    */
   String progress() {
     Set<Endpoint> present = new LinkedHashSet<>(waiting.keySet());

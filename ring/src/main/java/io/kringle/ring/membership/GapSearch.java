@@ -15,28 +15,27 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Looks for missed nodes where a neighbour on the circle is farther away than chance explains.
+ * Searches for missed nodes when a neighbour is improbably far away.
  *
- * <p>When all leaves of one side die together, a node asks its leaves on the other side for the
- * next peers around the circle. It may then take a node for its neighbour although live nodes lie
- * between them. If those nodes do the same, there are two rings, each consistent in itself. The
- * only sign is the gap. A node with a wide gap beside it probes the peers that it remembers in the
- * gap, and the next hop towards an id in it. A live node found there becomes its leaf, and knows
- * the nodes around it.
+ * <p>When all leaves of one side die together, a node asks its remaining leaves for the next peers
+ * around the circle. It may then adopt a neighbour although live nodes lie in between. If those
+ * nodes do the same, two consistent rings exist, and the only symptom is the gap. So a node next to
+ * a wide gap probes the peers that it remembers in the gap, and the next hop towards an id in it. A
+ * live node found there becomes a leaf, and knows the nodes around it.
  *
- * <p>In a ring of random ids a gap of {@value #WIDE} times the median happens once in some ten
- * million. If it is real, the node looks in vain, and ever more rarely.
+ * <p>With random ids, about one gap in ten million is {@value #WIDE} times the median. For a real
+ * gap, the search backs off.
  *
- * <p>Invariant: while there is a wide gap there is a timer.
+ * <p>Invariant: while a wide gap exists, a timer is set.
  */
 final class GapSearch {
-  /** How many times the median distance of its leaves a neighbour has to be away. */
+  /** The minimum width of a suspicious gap, as a multiple of the median distance between leaves. */
   private static final int WIDE = 24;
 
-  /** With fewer leaves, the ring is so small that distances say little. */
+  /** With fewer leaves, the ring is too small for meaningful distances. */
   private static final int MIN_LEAVES = 8;
 
-  /** How many remembered peers in a gap are probed at a time, the nearest first. */
+  /** The number of remembered peers in a gap that are probed concurrently, nearest first. */
   private static final int CONCURRENCY = 4;
 
   private static final Duration FIRST = Duration.ofSeconds(1);
@@ -51,11 +50,6 @@ final class GapSearch {
   private Duration interval = FIRST;
   private boolean running;
 
-  /**
-   * One that does nothing yet.
-   *
-   * @param pathfinder the one to use at that time
-   */
   GapSearch(
       World world,
       LiveLeafSet leafSet,
@@ -93,7 +87,7 @@ final class GapSearch {
     timer = Optional.empty();
   }
 
-  /** Looks a while from now if there is anything to look for. */
+  /** Schedules a search if there is a wide gap. */
   private void schedule() {
     timer.ifPresent(Timer::cancel);
     timer =
@@ -114,11 +108,7 @@ final class GapSearch {
     schedule();
   }
 
-  /**
-   * The ids between this node and a neighbour.
-   *
-   * @param clockwise whether the neighbour is the successor
-   */
+  /** The ids between this node and its successor ({@code clockwise}) or predecessor. */
   private record Gap(Id self, Id neighbour, boolean clockwise) {
     Id length() {
       return clockwise ? neighbour.minus(self) : self.minus(neighbour);
@@ -161,7 +151,7 @@ final class GapSearch {
     return wide;
   }
 
-  /** Of those from one leaf to the next on the same side. */
+  /** Returns the median distance between adjacent leaves of the same side. */
   private static double medianDistance(LeafSet leaves) {
     List<Double> distances = new ArrayList<>();
     for (List<Peer> side : List.of(leaves.clockwise(), leaves.counterClockwise())) {
@@ -173,7 +163,6 @@ final class GapSearch {
     return sorted[sorted.length / 2];
   }
 
-  /** Of the circle. */
   private static double share(Id length) {
     return (length.high() >>> 1) * 0x1p-63;
   }

@@ -12,15 +12,14 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Spreads leaf sets from node to node, in probes and their replies. A mentioned peer is not
- * believed but probed: a peer that would be a leaf, and a leaf that is missing from the leaf set of
- * a peer that should know it.
+ * Exchanges leaf sets in probes and their replies. Hearsay is never trusted: this node probes each
+ * mentioned peer that would be a leaf, and each leaf that a peer should know but does not.
  */
 final class Gossip {
-  /** Changes within this time are sent together. */
+  /** Changes within this time are batched. */
   private static final Duration GATHER = Duration.ofMillis(50);
 
-  /** The largest leaf set that makes sense, both sides, and the sender itself. */
+  /** The maximum size of a leaf set, plus the sender. */
   private static final int LONGEST = 65;
 
   private final World world;
@@ -30,7 +29,7 @@ final class Gossip {
   private final LiveLeafSet leafSet;
   private final FailedPeers failedPeers;
 
-  /** Until a change that waits to be told is told. */
+  /** Set while a change waits to be sent. */
   private Optional<Timer> gathering = Optional.empty();
 
   Gossip(
@@ -49,10 +48,9 @@ final class Gossip {
   }
 
   /**
-   * Compares the digest in a heartbeat with this node's own. The sender is the successor, or a node
-   * that takes this one for its predecessor. If the digests differ, the two nodes exchange their
-   * leaf sets. So neighbours agree on the leaves that they share, and the leaf sets around the ring
-   * are complete within a few heartbeats after losses.
+   * Compares the digest in a heartbeat with this node's own, and exchanges leaf sets if they
+   * differ. So neighbours agree on their shared leaves, and all leaf sets are complete within a few
+   * heartbeats after a loss.
    */
   void agree(Peer other, long shared) {
     LeafSet leaves = leafSet.leaves();
@@ -61,16 +59,12 @@ final class Gossip {
     }
   }
 
-  /** Cancels the changes that wait to be sent. */
   void stop() {
     gathering.ifPresent(Timer::cancel);
     gathering = Optional.empty();
   }
 
-  /**
-   * Probes those of the mentioned peers that would be leaves if all of them were alive; returns
-   * whether there were any.
-   */
+  /** Probes the mentioned peers that would be leaves; returns whether there were any. */
   boolean consider(List<Peer> mentioned) {
     List<Peer> credible = new ArrayList<>();
     for (Peer peer : shortened(mentioned)) {
@@ -88,10 +82,9 @@ final class Gossip {
   }
 
   /**
-   * Compares the leaf set of an active peer with this node's own: a leaf of this node that should
-   * be among the peer's leaves, and is not, may be dead. An exception is a leaf set with room for
-   * more that is at least half full: a leaf beyond its ends is probably one that the peer has not
-   * heard of yet.
+   * Probes each leaf that an active peer should know but does not, since it may be dead. If the
+   * peer's leaf set is at least half full and still growing, leaves beyond its ends are exempt: the
+   * peer has probably not heard of them yet.
    */
   void compare(Peer other, List<Peer> leavesOfOther) {
     LeafSet theirs = leafSet.leaves().aloneFor(other).with(shortened(leavesOfOther));
@@ -109,9 +102,7 @@ final class Gossip {
     return peers.subList(0, Math.min(LONGEST, peers.size()));
   }
 
-  /**
-   * Sends the leaf set to the neighbours soon, as it changed in a way that they may have missed.
-   */
+  /** Schedules sending the leaf set to the neighbours, which may have missed a change. */
   void spread() {
     if (gathering.isEmpty()) {
       gathering = Optional.of(world.after(GATHER, this::tell));
@@ -131,10 +122,7 @@ final class Gossip {
     ends.forEach(probes::tell);
   }
 
-  /**
-   * Replaces a leaf that was dropped: asks the farthest remaining leaf on its side for the next
-   * peers.
-   */
+  /** Replaces a dropped leaf, by asking the farthest remaining leaf on its side for more peers. */
   void repair(LeafSet before, Peer dropped) {
     boolean wasClockwise = before.clockwise().contains(dropped);
     boolean wasCounterClockwise = before.counterClockwise().contains(dropped);

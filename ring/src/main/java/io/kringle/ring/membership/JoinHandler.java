@@ -19,7 +19,7 @@ import java.util.function.Predicate;
 final class JoinHandler {
   private static final int MAX_CONTESTED = 16;
 
-  /** Hops after this many are not written down; prefix routing needs far fewer. */
+  /** Further hops are not recorded; prefix routing needs far fewer. */
   private static final int MAX_PATH = Id.DIGITS;
 
   private final Peer self;
@@ -75,7 +75,7 @@ final class JoinHandler {
     }
   }
 
-  /** The holder of a contested id has answered: the joining node is refused. */
+  /** Refuses the joining node that claims the id of a peer that has responded. */
   void lives(Peer holder) {
     RingMessage.JoinRequest request = contested.remove(holder);
     if (request != null) {
@@ -83,7 +83,7 @@ final class JoinHandler {
     }
   }
 
-  /** The holder of a contested id is dead: the joining node may take the id. */
+  /** Resumes the join request that claims the id of a peer that was found dead. */
   void died(Peer holder, Id ringId) {
     RingMessage.JoinRequest request = contested.remove(holder);
     if (request != null) {
@@ -143,7 +143,7 @@ final class JoinHandler {
     return best.equals(self) ? Optional.empty() : Optional.of(best);
   }
 
-  /** Refuses a joining node for now: it may ask again. */
+  /** Refuses a joining node temporarily; it may retry. */
   void refuse(Peer joiner, String reason) {
     traffic.send(joiner, new RingMessage.JoinRefused(false, reason));
   }

@@ -6,10 +6,7 @@ import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/**
- * Tells an operator what a node waits for on its way into the ring, every few seconds, until it is
- * cancelled: on a slow machine, or where others are down, that may take long.
- */
+/** Logs every few seconds what a joining node is waiting for, until cancelled. */
 final class JoinProgressLog implements Timer {
   static final Duration EVERY = Duration.ofSeconds(5);
 
@@ -18,11 +15,6 @@ final class JoinProgressLog implements Timer {
   private final long since;
   private Timer next;
 
-  /**
-   * Begins now.
-   *
-   * @param waitsFor asked each time, for a person
-   */
   JoinProgressLog(World world, Supplier<String> waitsFor) {
     this.world = world;
     this.waitsFor = waitsFor;

@@ -16,21 +16,18 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Sends join requests to the endpoints of seeds and remembered peers (<em>doors</em>), a few at a
- * time, round after round with growing pauses, until {@link #stop}.
+ * Sends join requests to contact points (seeds and remembered peers), a few at a time, in rounds
+ * with back-off, until {@link #stop}.
  *
- * <p>Invariants: while it runs there is exactly one timer; {@code waiting} holds the doors that
- * were not asked in this round yet.
+ * <p>Invariants: while running, exactly one timer is set; {@code waiting} holds the contact points
+ * that this round has not tried yet.
  */
 final class JoinSearch {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
   private static final int DOUBLINGS = 4;
   private static final Duration LASTING = Duration.ofSeconds(6);
 
-  /**
-   * How many reasons are kept from nodes that are no doors themselves, but answered a forwarded
-   * request.
-   */
+  /** The maximum number of reasons kept from nodes that only received a forwarded request. */
   private static final int MAX_OTHERS = 16;
 
   private final World world;
@@ -38,10 +35,10 @@ final class JoinSearch {
   private final Manner manner;
   private final List<Endpoint> doors;
 
-  /** The latest reason for a failure at each door that has answered, in the order of the doors. */
+  /** The latest failure reason of each contact point. */
   private final Map<Endpoint, String> reasons = new LinkedHashMap<>();
 
-  /** The doors at which a node answers that cannot reach this one. */
+  /** The contact points that cannot reach this node. */
   private final Map<Endpoint, CutOff> cutOff = new LinkedHashMap<>();
 
   private final Deque<Endpoint> waiting = new ArrayDeque<>();
@@ -53,11 +50,11 @@ final class JoinSearch {
   private record CutOff(boolean certain, long since) {}
 
   /**
-   * How to ask.
+   * The order and pace of join requests.
    *
-   * @param shuffled whether doors are asked in random order rather than in the given one
-   * @param concurrency how many doors are asked at the same time
-   * @param timeout how long to wait before the next are asked
+   * @param shuffled whether contact points are tried in random order
+   * @param concurrency the number of concurrent requests
+   * @param timeout the time until the next contact points are tried
    */
   record Manner(boolean shuffled, int concurrency, Duration timeout) {}
 
@@ -78,7 +75,7 @@ final class JoinSearch {
     ask();
   }
 
-  /** Fisher and Yates, with the node's own random generator. */
+  /** Fisher-Yates, with the node's own random generator. */
   private void shuffle(List<Endpoint> order) {
     for (int i = order.size() - 1; i > 0; i--) {
       Collections.swap(order, i, world.random().nextInt(i + 1));
@@ -108,13 +105,12 @@ final class JoinSearch {
     timer = Optional.of(world.after(delay, task));
   }
 
-  /** The node at a door has answered, over a connection that it let this node make. */
+  /** Records a refusal by a contact point that has accepted this node's connection. */
   void answered(Endpoint door, String reason) {
     isReached = true;
     refused(door, reason);
   }
 
-  /** The node at a door cannot reach this one. */
   void cannotReach(Endpoint door, boolean certain, String reason) {
     CutOff before = cutOff.get(door);
     cutOff.put(door, new CutOff(certain, before == null ? world.now() : before.since()));
@@ -122,8 +118,8 @@ final class JoinSearch {
   }
 
   /**
-   * Whether each door was asked, and no node that answered can reach this one. Where that may
-   * change, as with a host name that is not known everywhere yet, it has to last for some time.
+   * Whether all contact points were tried, and none that responded can reach this node. A failure
+   * that may be transient, such as an unknown host name, must persist for some time.
    */
   boolean isCutOff() {
     long now = world.now();
@@ -135,8 +131,7 @@ final class JoinSearch {
   }
 
   /**
-   * A door does not answer, or its node refuses for now. When all doors that were asked have
-   * failed, the next ones are asked.
+   * Records a temporary failure. When all outstanding requests have failed, sends the next ones.
    */
   void refused(Endpoint door, String reason) {
     if (doors.contains(door) || reasons.size() < doors.size() + MAX_OTHERS) {
@@ -150,20 +145,18 @@ final class JoinSearch {
     }
   }
 
-  /** This node itself listens at a door, under another host name: the door is dropped. */
+  /** Drops a contact point that is an alias of this node. */
   void isSelf(Endpoint door) {
     doors.remove(door);
     waiting.remove(door);
   }
 
-  /** Asks a member at once, out of turn: it has probed this node, so it is in the ring. */
+  /** Sends a request out of turn to a member that has probed this node. */
   void ask(Peer member) {
     world.send(member, request);
   }
 
-  /**
-   * Sends no more requests, and ignores the outcome of those under way; {@link #start} begins anew.
-   */
+  /** Stops sending, and ignores outstanding requests. {@link #start} may be called again. */
   void stop() {
     timer.ifPresent(Timer::cancel);
     timer = Optional.empty();
@@ -171,7 +164,6 @@ final class JoinSearch {
     outstanding = 0;
   }
 
-  /** The latest reason at each door, for an operator. */
   String reasons() {
     Map<Endpoint, String> all = new LinkedHashMap<>();
     doors.forEach(door -> all.put(door, "no answer"));

@@ -11,10 +11,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reports which neighbours come and go, for an operator to read.
+ * Logs the arrival and departure of neighbours.
  *
- * <p>Invariant: {@code absent} are leaves that died or left and did not come back, at most {@link
- * #CAPACITY}, the oldest first. {@code diedAt} has the same bound and order.
+ * <p>Invariant: {@code absent} holds the leaves that died or left and have not returned. It and
+ * {@code diedAt} have at most {@link #CAPACITY} entries, oldest first.
  */
 final class LeafReporter {
   private static final int CAPACITY = 256;
@@ -28,17 +28,11 @@ final class LeafReporter {
     this.world = world;
   }
 
-  /** The node itself is in the ring. */
   void entered(Id ring, LeafSet leaves) {
     world.report(Event.of("ring-entered").with("ring", ring).with("leaves", leaves.peers().size()));
   }
 
-  /**
-   * A peer has become a leaf.
-   *
-   * @param between whether it lies between leaves, so that it is new; a leaf beyond them replaces a
-   *     lost one
-   */
+  /** Logs a new leaf. One that is not {@code between} other leaves only replaces a lost leaf. */
   void arrived(Peer peer, boolean between) {
     diedAt
         .keySet()
@@ -50,20 +44,17 @@ final class LeafReporter {
     }
   }
 
-  /** A leaf was found dead. */
   void died(Peer peer, String reason) {
     gone(peer);
     diedAt.put(peer, world.now());
     world.report(Event.of("node-dead").with(peer).with("reason", reason));
   }
 
-  /** See {@link Ring#recentlyDead}. */
   List<Peer> recentlyDead() {
     diedAt.values().removeIf(time -> world.now() - time > RECENT.toNanos());
     return List.copyOf(diedAt.keySet());
   }
 
-  /** A leaf has left the ring. */
   void left(Peer peer) {
     gone(peer);
     world.report(Event.of("node-left").with(peer));

@@ -9,10 +9,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Sends the ring's messages, and knows when a message was last sent to, and received from, a leaf.
+ * Sends membership messages, and tracks the last message to and from each leaf.
  *
- * <p>Invariant: after {@link #forgetStrangers}, both maps hold at most as many peers as there are
- * leaves.
+ * <p>Invariant: after {@link #forgetNonLeaves}, neither map is larger than the leaf set.
  */
 final class LeafTraffic {
   private final World world;
@@ -32,12 +31,12 @@ final class LeafTraffic {
     heard.put(from, world.now());
   }
 
-  /** Nanoseconds since something was sent; very long if nothing ever was. */
+  /** Returns the nanoseconds since the last message to a peer; the maximum if there was none. */
   long quietTowards(Peer peer) {
     return since(sent, peer);
   }
 
-  /** Nanoseconds since something was heard; very long if nothing ever was. */
+  /** Returns the nanoseconds since the last message from a peer; the maximum if there was none. */
   long silenceOf(Peer peer) {
     return since(heard, peer);
   }

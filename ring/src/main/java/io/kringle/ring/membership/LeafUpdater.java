@@ -5,9 +5,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.World;
 import java.util.List;
 
-/**
- * Adds and drops leaves as peers show that they are alive, leave or die, and tells the neighbours.
- */
+/** Adds and drops leaves as peers respond, leave or die, and notifies the neighbours. */
 final class LeafUpdater {
   private final World world;
   private final LeafTraffic traffic;
@@ -50,9 +48,9 @@ final class LeafUpdater {
   }
 
   /**
-   * A probe from a peer. It shows that the peer is alive, so an active node takes it for an answer
-   * to its own probe. A joining node does so only if the peer names it among its leaves: otherwise
-   * the joining node would be active before that peer has told others of it.
+   * Handles a probe. An active node also counts it as the reply to its own probe. A joining node
+   * does so only if the peer lists it as a leaf; otherwise it would become active before that peer
+   * has announced it.
    */
   void asked(Peer from, RingMessage.Probe probe) {
     if (membership.isActive() || probe.leaves().contains(leafSet.leaves().self())) {
@@ -61,16 +59,15 @@ final class LeafUpdater {
     spokeUp(from, probe.active(), probe.active(), probe.leaves());
   }
 
-  /** The reply to a probe: the peer knows this node. */
+  /** Handles a probe reply, which shows that the peer knows this node. */
   void answered(Peer from, RingMessage.ProbeReply reply) {
     probes.answered(from);
     spokeUp(from, reply.active(), true, reply.leaves());
   }
 
   /**
-   * The peer is alive. {@code untold} says that its other leaves may not know it: if it lies
-   * between leaves of this node, those are told of it; if it lies beyond them, it only replaces a
-   * leaf that died.
+   * Records that a peer is alive. If it is {@code unannounced} and lies between this node's leaves,
+   * they are notified; a peer beyond them only replaces a dead leaf.
    */
   private void spokeUp(Peer from, boolean active, boolean untold, List<Peer> leaves) {
     traffic.heard(from);
@@ -95,7 +92,7 @@ final class LeafUpdater {
     }
   }
 
-  /** A heartbeat from the successor, or from a node that takes this one for its predecessor. */
+  /** Handles a heartbeat from a node that considers this node its predecessor. */
   void heartBeat(Peer from, RingMessage.Heartbeat beat) {
     traffic.heard(from);
     failedPeers.lives(from);
@@ -103,7 +100,6 @@ final class LeafUpdater {
     gossip.agree(from, beat.shared());
   }
 
-  /** A leaf has left the ring. */
   void left(Peer from, RingMessage.Leaving leaving) {
     probes.end(from);
     if (leafSet.isLeaf(from)) {
@@ -116,7 +112,7 @@ final class LeafUpdater {
     gossip.consider(leaving.leaves());
   }
 
-  /** A peer did not answer any probe; {@code alive} says that it was heard from otherwise. */
+  /** Handles a peer that answered no probe; {@code alive} if another message came from it. */
   void unanswered(Peer peer, boolean alive, String reason) {
     if (alive) {
       admission.lives(peer);
@@ -139,8 +135,8 @@ final class LeafUpdater {
   }
 
   /**
-   * Tells the leaves that this node's neighbour is dead, and the dead peers beyond it: a node that
-   * had found those dead before did not announce it, as it still had a live neighbour in between.
+   * Announces a dead neighbour to the leaves, and the dead peers beyond it. This node did not
+   * announce those earlier, while a live neighbour lay in between.
    */
   private void announceGap() {
     List<Peer> dead =

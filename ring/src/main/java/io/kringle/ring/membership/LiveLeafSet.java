@@ -10,11 +10,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * The leaf set as it changes, and the upcalls that tell of it. Upcalls come after the change is
- * complete.
+ * Holds the current leaf set, and notifies listeners after each change.
  *
- * <p>Invariant: each leaf has itself shown that it is alive, by a {@link RingMessage.Probe} or a
- * {@link RingMessage.ProbeReply}, and has not been found dead since.
+ * <p>Invariant: each leaf has sent a {@link RingMessage.Probe} or {@link RingMessage.ProbeReply}
+ * itself, and has not been found dead since.
  */
 final class LiveLeafSet {
   private final World world;
@@ -36,10 +35,7 @@ final class LiveLeafSet {
     listeners.add(listener);
   }
 
-  /**
-   * Whether {@code peer} would change the leaf set: a new leaf, or another life or address of a
-   * known one.
-   */
+  /** Whether {@code peer} is a new leaf, or a new incarnation or address of a known leaf. */
   boolean wants(Peer peer) {
     Optional<Peer> known = leaves.find(peer.id());
     return known.isPresent() ? !known.get().equals(peer) : leaves.wants(peer);
@@ -49,20 +45,17 @@ final class LiveLeafSet {
     return leaves.self().id().equals(peer.id());
   }
 
-  /** The leaves on either side of a leaf; empty for other peers. */
+  /** Returns the leaves on either side of a leaf; empty for other peers. */
   List<Peer> besides(Peer peer) {
     return isLeaf(peer) ? leaves.besides(peer.id()) : List.of();
   }
 
-  /** Whether this very peer is a leaf; the node itself is none. */
+  /** Whether exactly this peer is a leaf. The node itself is not. */
   boolean isLeaf(Peer peer) {
     return !isSelf(peer) && leaves.find(peer.id()).filter(peer::equals).isPresent();
   }
 
-  /**
-   * Adds a peer that has just shown that it is alive, if it is near enough; returns whether the
-   * leaf set changed.
-   */
+  /** Adds a live peer if it is near enough; returns whether the leaf set changed. */
   boolean admit(Peer peer) {
     if (peer.id().equals(leaves.self().id()) || !wants(peer)) {
       return false;
@@ -78,7 +71,6 @@ final class LiveLeafSet {
     return true;
   }
 
-  /** Drops a leaf that died or left. */
   void drop(Peer peer, boolean active) {
     change(leaves.without(peer.id()));
     boolean inherited = inheritance.falls(peer, leaves, world.now()) && active;
@@ -88,7 +80,7 @@ final class LiveLeafSet {
     }
   }
 
-  /** Drops all leaves, as the node did not get into the ring. */
+  /** Drops all leaves after a failed join. */
   void forget() {
     change(leaves.aloneFor(leaves.self()));
   }
@@ -99,7 +91,7 @@ final class LiveLeafSet {
     each(listener -> listener.leafSetChanged(before, after));
   }
 
-  /** Tells every listener, those added meanwhile included from the next upcall on. */
+  /** Calls every listener. A listener added meanwhile receives the next upcall. */
   void each(Consumer<RingListener> upcall) {
     List.copyOf(listeners).forEach(upcall);
   }

@@ -6,19 +6,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Finds the next hop on the way to an id. The ring itself knows its leaves only; routing knows
- * shorter ways.
+ * Finds the next hop towards an id. The ring knows only its leaves; routing knows shorter paths.
  */
 @FunctionalInterface
 public interface NextHopFinder {
 
-  /**
-   * The next hop from this node.
-   *
-   * @param target where to
-   * @param usable the peers that may be chosen
-   * @return a peer closer to the target, or empty if this node is the closest of all that are
-   *     usable
-   */
+  /** Returns a usable peer that is closer to the target than this node, if there is one. */
   Optional<Peer> towards(Id target, Predicate<Peer> usable);
 }

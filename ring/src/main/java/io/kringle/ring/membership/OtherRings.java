@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The seeds that belong to another ring, for the operator, as one deployment has then become two
- * rings. A seed is dropped when it shows up in this ring, or after an hour without news.
+ * Tracks the seeds that belong to another ring, which means that one deployment has split into two.
+ * A seed is dropped when it appears in this ring, or after an hour without news.
  *
- * <p>Invariant: at most one entry for each seed.
+ * <p>Invariant: at most one entry per seed.
  */
 final class OtherRings implements RingListener {
   private static final Duration REMEMBERED = Duration.ofHours(1);
@@ -36,7 +36,6 @@ final class OtherRings implements RingListener {
     seen.remove(peer.endpoint());
   }
 
-  /** A line for each such seed. */
   List<String> lines() {
     seen.values().removeIf(other -> world.now() - other.at() > REMEMBERED.toNanos());
     return seen.entrySet().stream()

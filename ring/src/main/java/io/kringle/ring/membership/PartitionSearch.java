@@ -13,29 +13,26 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Looks for parts of the ring that this node does not see: it asks, through a seed or a remembered
- * peer that is no leaf, for the way to its own id, exactly as if it joined. In a whole ring the
- * answer names no new peer. In a ring that was cut it names the neighbours on the other side, and
- * both sides close up from there.
+ * Detects and heals network partitions. Sends a join request for this node's own id through a seed
+ * or a remembered peer that is not a leaf. In a whole ring the reply names no new peer. After a
+ * partition it names the neighbours on the other side, and the two sides merge from there.
  *
- * <p>It asks often after it lost a part of its leaves at once, and ever more rarely while the
- * answers name no new peer. It alternates between endpoints that did not answer lately, which may
- * be on the other side of a cut, and endpoints that did. In a large ring each node asks more
- * rarely, so that the ring as a whole asks about as often whatever its size: once one node has
- * found the other side, its neighbours learn of it.
+ * <p>The search runs often after many leaves were lost together, and backs off while replies name
+ * no new peer. It alternates between endpoints that recently failed, which may be beyond a
+ * partition, and endpoints that responded. In a large ring each node searches less often, so the
+ * ring's total rate is independent of its size: once one node finds the other side, its neighbours
+ * follow.
  *
- * <p>Invariant: {@code asked} holds the endpoints of this round, so that each has its turn.
+ * <p>Invariant: {@code asked} holds the endpoints of this round, so that each gets a turn.
  */
 final class PartitionSearch {
-  /** In large rings a node looks around at most this many times as rarely as in small ones. */
+  /** The maximum factor by which a large ring lengthens the interval. */
   private static final int RAREST = 32;
 
-  /** A node that has room for more leaves looks at most this many times as rarely as at first. */
+  /** The maximum factor by which the interval grows while the leaf set is not full. */
   private static final int FEW = 2;
 
-  /**
-   * Losing one leaf in so many within {@link #CONCURRENCY} is more than the usual coming and going.
-   */
+  /** Losing one leaf in this many within {@link #LOSS_WINDOW} is more than normal churn. */
   private static final int ONE_IN = 4;
 
   private static final Duration CONCURRENCY = Duration.ofSeconds(30);
@@ -49,12 +46,12 @@ final class PartitionSearch {
   private List<Endpoint> seeds = List.of();
   private Duration interval;
 
-  /** Where it was asked last, until that is known to have failed or worked. */
+  /** The endpoint of the last request, until its outcome is known. */
   private Optional<Endpoint> latest = Optional.empty();
 
   private boolean elsewhereIsNext;
 
-  /** When leaves were lost, within {@link #CONCURRENCY} of each other; at most one leaf set's. */
+  /** The times of the leaf losses within {@link #LOSS_WINDOW}; at most a leaf set's worth. */
   private final Deque<Long> losses = new ArrayDeque<>();
 
   private Optional<Timer> timer = Optional.empty();
@@ -74,10 +71,7 @@ final class PartitionSearch {
     this.interval = config.partitionHealing().shortest();
   }
 
-  /**
-   * Begins; at once if the node is alone although it knows of others, at leisure if it was let in
-   * by them.
-   */
+  /** Starts searching: soon if the node has no leaves, otherwise at the longest interval. */
   void start(List<Endpoint> seedsToTry) {
     seeds = List.copyOf(seedsToTry);
     running = true;
@@ -90,7 +84,7 @@ final class PartitionSearch {
     timer.ifPresent(Timer::cancel);
   }
 
-  /** A leaf was lost. With enough others lately, it may be the ring that was cut. */
+  /** Records the loss of a leaf. Many recent losses suggest a partition. */
   void lost() {
     losses.addLast(world.now());
     while (world.now() - losses.getFirst() > CONCURRENCY.toNanos()
@@ -103,7 +97,6 @@ final class PartitionSearch {
     }
   }
 
-  /** There may be more to find. */
   private void lookSoon() {
     boolean wasSlow = interval.compareTo(config.partitionHealing().shortest()) > 0;
     interval = config.partitionHealing().shortest();
@@ -112,7 +105,7 @@ final class PartitionSearch {
     }
   }
 
-  /** A member has answered with the neighbours of this node's id. */
+  /** Handles a join reply; {@code news} if it named a new peer. */
   void answered(boolean news) {
     latest.ifPresent(remembered::reachedAt);
     latest = Optional.empty();
@@ -123,7 +116,6 @@ final class PartitionSearch {
     }
   }
 
-  /** No node answered at this endpoint. */
   void failed(Endpoint endpoint) {
     remembered.failed(endpoint);
     latest = latest.filter(door -> !door.equals(endpoint));
@@ -154,10 +146,7 @@ final class PartitionSearch {
     world.contact(door, request);
   }
 
-  /**
-   * The next endpoint of one kind: those that did not answer lately ({@code elsewhere}), or those
-   * that did.
-   */
+  /** Returns the next endpoint that recently failed ({@code elsewhere}), or that did not. */
   private Optional<Endpoint> next(boolean elsewhere) {
     Set<Endpoint> doors = elsewhere ? new LinkedHashSet<>(seeds) : new LinkedHashSet<>();
     for (RememberedPeers.Remembered known : remembered.snapshot()) {
@@ -175,19 +164,14 @@ final class PartitionSearch {
     return doors.stream().filter(door -> !asked.contains(door)).findFirst();
   }
 
-  /**
-   * A node with room for more leaves may be in a part of the ring, and looks for the rest often.
-   */
+  /** A node whose leaf set is not full may be in a partition, and searches often. */
   private Duration rarest() {
     return leafSet.leaves().isWholeRing()
         ? config.partitionHealing().shortest().multipliedBy(FEW)
         : config.partitionHealing().longest().multipliedBy(factor());
   }
 
-  /**
-   * How many times as rarely a node looks as it would in a ring of one leaf set, by the density of
-   * its leaves.
-   */
+  /** Estimates the size of the ring in leaf sets, from the density of the leaves. */
   private int factor() {
     double span = leafSet.leaves().span();
     return span == 0 ? 1 : (int) Math.max(1, Math.min(RAREST, 1 / span));

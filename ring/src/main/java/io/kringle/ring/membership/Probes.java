@@ -10,14 +10,14 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * The probes under way: each peer is asked a few times, one timeout after the other, until it
- * answers or is given up.
+ * Tracks outstanding liveness probes. Each peer is probed repeatedly until it responds or its tries
+ * are exhausted.
  *
- * <p>Invariants: at most one probe for a peer and {@link #CAPACITY} in all; each has a timer that
- * runs, and at most the configured number of tries behind it.
+ * <p>Invariants: at most one probe per peer, and {@link #CAPACITY} in total; each has a running
+ * timer, and has used at most the configured number of tries.
  */
 final class Probes {
-  /** The most probes at a time; a peer beyond that is probed when it is mentioned again. */
+  /** The maximum number of probes. A peer beyond it is probed when it is mentioned again. */
   static final int CAPACITY = 512;
 
   private final World world;
@@ -27,17 +27,14 @@ final class Probes {
   private final Verdict verdict;
   private final Map<Peer, Probe> inFlight = new LinkedHashMap<>();
 
-  /** Decides on a peer that did not answer. */
+  /** Receives the peers that answered no probe. */
   interface Verdict {
-    /** The peer did not answer; {@code alive} if another message came from it meanwhile. */
+    /** {@code alive} is true if another message came from the peer meanwhile. */
     void unanswered(Peer peer, boolean alive, String reason);
   }
 
   /**
-   * The state of one probe.
-   *
-   * @param triesLeft after the one that is being waited for
-   * @param refusals lost connections, 0 or 1
+   * {@code triesLeft} excludes the current try; {@code refusals} counts lost connections, 0 or 1.
    */
   private record Probe(long startedAt, Timer timer, int triesLeft, int refusals) {}
 
@@ -54,7 +51,7 @@ final class Probes {
     this.verdict = verdict;
   }
 
-  /** Probes {@code peer}, unless that is being done already. */
+  /** Probes a peer, unless a probe is outstanding. */
   void begin(Peer peer) {
     if (!inFlight.containsKey(peer) && inFlight.size() < CAPACITY) {
       ask(peer, world.now(), config.probe().tries() - 1, 0);
@@ -62,8 +59,8 @@ final class Probes {
   }
 
   /**
-   * Probes a peer that another node has found dead: fewer tries are enough, and the first refused
-   * connection counts as the second one.
+   * Probes a peer that another node has found dead: with fewer tries, and one refused connection is
+   * conclusive.
    */
   void beginDoubting(Peer peer) {
     if (!inFlight.containsKey(peer) && inFlight.size() < CAPACITY) {
@@ -71,7 +68,7 @@ final class Probes {
     }
   }
 
-  /** Sends the peer what this node knows now, as a probe. */
+  /** Sends the current leaf set to a peer, as a probe. */
   void tell(Peer peer) {
     if (inFlight.containsKey(peer)) {
       traffic.send(peer, request.get());
@@ -86,10 +83,7 @@ final class Probes {
     traffic.send(peer, request.get());
   }
 
-  /**
-   * The peer has answered. Probes of other nodes at the same endpoint end too: only one process can
-   * listen there.
-   */
+  /** Ends all probes to the peer's endpoint, since only one process can listen there. */
   void answered(Peer peer) {
     for (Peer probed : List.copyOf(inFlight.keySet())) {
       if (probed.endpoint().equals(peer.endpoint())) {
@@ -98,7 +92,6 @@ final class Probes {
     }
   }
 
-  /** A peer that is not looked for any more. */
   void end(Peer peer) {
     Probe probe = inFlight.remove(peer);
     if (probe != null) {
@@ -122,8 +115,7 @@ final class Probes {
   }
 
   /**
-   * The connection to a peer under probe was lost: the first time it is asked anew, the second time
-   * it is dead.
+   * Handles a lost connection: the first loss causes a retry, the second means the peer is dead.
    */
   void unreachable(Peer peer, String reason) {
     Probe probe = inFlight.remove(peer);

@@ -12,26 +12,22 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The peers that a node reached lately and often, most promising first: its way back into the ring
- * when it has lost all its leaves. Not thread-safe; it belongs to a node's steps, and {@link
- * #snapshot} is what leaves them.
+ * A ranked cache of the peers that a node reached recently and often, through which it rejoins
+ * after losing all its leaves. Not thread-safe; other threads get a {@link #snapshot}.
  *
- * <p>A peer's heat is the number of contacts with it, each of which counts half after {@value
- * #HALF_LIFE} contacts with any peer; a failure halves the heat. When the memory is full the
- * coldest is forgotten. Failures alone do not make it forget, since after a long cut the peers that
- * failed are the only ones worth asking.
+ * <p>A peer's heat is its number of contacts, which decays by half every {@value #HALF_LIFE}
+ * contacts with any peer. A failure halves the heat. When the cache is full, the coldest peer is
+ * evicted. Failures alone evict nothing, since after a long partition only the failed peers are
+ * worth trying.
  *
- * <p>A peer that was not reached for {@value #FORGOTTEN_AFTER} hours, two weeks, is forgotten. Only
- * hours count in which the node ran and reached a peer: so a node that is cut off, or switched off,
- * forgets no peer however long that takes.
+ * <p>A peer expires after {@value #FORGOTTEN_AFTER} hours (two weeks) without contact. Only hours
+ * in which the node reached some peer count, so an isolated or stopped node forgets nothing. A peer
+ * that announces its permanent departure is removed immediately.
  *
- * <p>A peer that leaves for good announces that, and is forgotten at once.
- *
- * <p>Invariants: at most {@link #CAPACITY} peers; no two of one id, none of two at one endpoint;
- * {@code byEndpoint} names exactly the ids in {@code entries}.
+ * <p>Invariants: at most {@link #CAPACITY} peers; ids and endpoints are unique; {@code byEndpoint}
+ * holds exactly the ids in {@code entries}.
  */
 public final class RememberedPeers {
-  /** How many peers are remembered. */
   public static final int CAPACITY = 256;
 
   /** A peer is forgotten after this many hours in which other peers were reached and it was not. */
@@ -39,30 +35,26 @@ public final class RememberedPeers {
 
   private static final int HALF_LIFE = 64;
 
-  /**
-   * In the order of the last contact, the latest last, which is what decides between equal heats.
-   */
+  /** Ordered by last contact, latest last, which breaks ties in heat. */
   private final Map<Id, Entry> entries = new LinkedHashMap<>();
 
   private final Map<Endpoint, Id> byEndpoint = new LinkedHashMap<>();
   private long contacts;
   private long version;
 
-  /** Hours that counted since this memory was made, and the contacts when the last one was over. */
+  /** The hours counted since this cache was created. */
   private int hours;
 
   private long contactsAtTheHour;
 
   /**
-   * A peer and how promising it is.
+   * A peer and its ranking.
    *
-   * @param peer the peer
-   * @param heat contacts, the later ones counting more; not negative
-   * @param failures how often in a row it could not be reached
-   * @param hoursSilent hours in which others were reached since it was last reached itself
+   * @param heat its decayed number of contacts; not negative
+   * @param failures consecutive failures to reach it
+   * @param hoursSilent hours since its last contact in which other peers were reached
    */
   public record Remembered(Peer peer, double heat, int failures, int hoursSilent) {
-    /** Checks the ranges. */
     public Remembered {
       if (!(heat >= 0) || Double.isInfinite(heat) || failures < 0 || hoursSilent < 0) {
         throw new IllegalArgumentException(
@@ -73,11 +65,11 @@ public final class RememberedPeers {
   }
 
   /**
-   * What is remembered of a peer.
+   * A cached peer.
    *
-   * @param heat as of the contact number {@code at}
-   * @param reachedIn the hour of the last contact with it; negative if that was in an earlier life
-   * @param warmth what puts entries in the order of their heats, at whatever contact
+   * @param heat as of contact number {@code at}
+   * @param reachedIn the hour of the last contact; negative if that was before a restart
+   * @param warmth a sort key that orders entries by heat at any contact number
    */
   private record Entry(
       Peer peer, double heat, long at, int failures, int reachedIn, double warmth) {
@@ -94,14 +86,11 @@ public final class RememberedPeers {
     }
   }
 
-  /** An empty memory. */
   public RememberedPeers() {
     this(List.of());
   }
 
-  /**
-   * Remembers what an earlier {@link #snapshot} held; what is too much is left out from the end.
-   */
+  /** Restores a {@link #snapshot}, truncated to the capacity. */
   public RememberedPeers(List<Remembered> snapshot) {
     List<Remembered> kept = new ArrayList<>();
     for (Remembered saved : snapshot) {
@@ -130,7 +119,7 @@ public final class RememberedPeers {
     return removed;
   }
 
-  /** The peer has just proven to be alive. */
+  /** Records a contact with a live peer. */
   public void reached(Peer peer) {
     contacts++;
     version++;
@@ -145,12 +134,12 @@ public final class RememberedPeers {
     put(new Entry(peer, heat + 1, contacts, 0, hours));
   }
 
-  /** A node answered at this endpoint. Nothing changes if no peer is remembered there. */
+  /** Records a contact with the peer at this endpoint, if one is remembered. */
   public void reachedAt(Endpoint endpoint) {
     at(endpoint).map(Entry::peer).ifPresent(this::reached);
   }
 
-  /** No node answered at this endpoint. Nothing changes if no peer is remembered there. */
+  /** Records a failure to reach the peer at this endpoint, if one is remembered. */
   public void failed(Endpoint endpoint) {
     at(endpoint)
         .ifPresent(
@@ -163,7 +152,7 @@ public final class RememberedPeers {
             });
   }
 
-  /** The peer has left for good. */
+  /** Removes a peer that has left permanently. */
   public void forget(Peer peer) {
     Entry known = entries.get(peer.id());
     if (known != null && known.peer().equals(peer)) {
@@ -172,7 +161,7 @@ public final class RememberedPeers {
     }
   }
 
-  /** The node has run for another hour. If it reached a peer in that hour, all others have aged. */
+  /** Ages all peers by an hour, if any peer was reached in that hour. */
   public void anHourPassed() {
     if (contacts == contactsAtTheHour) {
       return;
@@ -187,12 +176,11 @@ public final class RememberedPeers {
     }
   }
 
-  /** The peer of this id, if it is remembered. */
   public Optional<Peer> find(Id id) {
     return Optional.ofNullable(entries.get(id)).map(Entry::peer);
   }
 
-  /** Everything remembered, most promising first, to be kept or to be tried in this order. */
+  /** Returns all remembered peers, most promising first. */
   public List<Remembered> snapshot() {
     List<Remembered> all = new ArrayList<>(entries.size());
     for (Entry entry : entries.values()) {
@@ -205,12 +193,11 @@ public final class RememberedPeers {
     return List.copyOf(all);
   }
 
-  /** A count of changes, which tells whether the snapshot has to be saved again. */
+  /** Returns a modification count, which shows whether the snapshot must be saved again. */
   public long version() {
     return version;
   }
 
-  /** How many peers are remembered. */
   public int size() {
     return entries.size();
   }
@@ -219,7 +206,7 @@ public final class RememberedPeers {
     return Optional.ofNullable(byEndpoint.get(endpoint)).map(entries::get);
   }
 
-  /** Of the equally cold the one that was reached first. */
+  /** Among equally cold peers, returns the least recently reached. */
   private Id coldest() {
     Entry coldest = entries.values().iterator().next();
     for (Entry entry : entries.values()) {

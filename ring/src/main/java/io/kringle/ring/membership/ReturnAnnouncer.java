@@ -14,15 +14,13 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Announces this node to its former leaves after they may have found it dead by mistake, or it
- * them. That is so when its event loop stood still for as long as probes last, as in a suspended
- * process; or when all its leaves fell silent within a short time, which suggests that this node
- * was cut off. It then sends a probe to each of those leaves once a second, until that peer answers
- * or no longer remembers this node as dead. The leaves themselves would not do it: they do not
- * probe a node that they have found dead.
+ * Announces this node to its former leaves after either side may have wrongly declared the other
+ * dead: when its event loop stalled for as long as a probe lasts, or when it lost all leaves within
+ * a short time. Probes each of those leaves once a second, until the leaf responds or no longer
+ * remembers this node as dead. The leaves never probe a node that they have found dead.
  *
- * <p>Invariants: {@code lately} holds at most one leaf set's peers; {@code untold} at most two; a
- * timer runs while there are any untold.
+ * <p>Invariants: {@code recentLosses} holds at most one leaf set's worth of peers, and {@code
+ * unannounced} two; a timer runs while {@code unannounced} is not empty.
  */
 final class ReturnAnnouncer {
   private static final Duration AGAIN = Duration.ofSeconds(1);
@@ -35,10 +33,10 @@ final class ReturnAnnouncer {
   private final LiveLeafSet leafSet;
   private final Supplier<RingMessage.Probe> sign;
 
-  /** Leaves that were found dead lately, the latest last. */
+  /** Latest last. */
   private final Deque<Loss> lately = new ArrayDeque<>();
 
-  /** Since when each of these is told that this node is there. */
+  /** The peers that must hear from this node, with the time of the first attempt. */
   private final Map<Peer, Long> untold = new LinkedHashMap<>();
 
   private Optional<Timer> watch = Optional.empty();
@@ -60,7 +58,7 @@ final class ReturnAnnouncer {
     this.sign = sign;
   }
 
-  /** Begins to watch the node's own loop. */
+  /** Starts watching the event loop for stalls. */
   void start() {
     due = world.now() + GLANCE.toNanos();
     watch = Optional.of(world.after(GLANCE, this::look));
@@ -83,7 +81,7 @@ final class ReturnAnnouncer {
     start();
   }
 
-  /** A leaf was found dead. When it was the last of several, this node was probably cut off. */
+  /** Records a dead leaf. If it was the last of several, this node was probably disconnected. */
   void lost(Peer leaf) {
     lately.addLast(new Loss(leaf, world.now()));
     while (lately.size() > config.leafSetSize()
@@ -95,7 +93,7 @@ final class ReturnAnnouncer {
     }
   }
 
-  /** The peer is there, and has been shown by that that this node is. */
+  /** Stops announcing to a peer that has responded. */
   void heard(Peer peer) {
     untold.remove(peer);
     if (!lately.isEmpty()) {

@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A node's place in the ring: how it joins, which nodes are its neighbours, and how it notices that
- * one has failed. After the consistent join of MSPastry (Castro, Costa, Rowstron 2004, section
- * 3.1). It is entered by one step at a time.
+ * The membership protocol of a node: joining, tracking neighbours and detecting their failure.
+ * Follows the consistent join of MSPastry (Castro, Costa, Rowstron 2004, section 3.1). Not
+ * thread-safe.
  *
- * <p>A node starts outside, and enters once: by {@link #create}, {@link #join} or {@link #resume}.
- * A node that has lost all its neighbours stays active, and goes on looking for them.
+ * <p>A node enters a ring once, by {@link #create}, {@link #join} or {@link #resume}. A node that
+ * has lost all its neighbours stays active, and keeps searching for them.
  */
 public final class Ring implements RingView {
   private final Peer self;
@@ -38,20 +38,15 @@ public final class Ring implements RingView {
   private final OtherRings otherRings;
   private final LeafReporter reporter;
 
-  /**
-   * A node outside any ring.
-   *
-   * @param remembered peers known from earlier lives of the node; kept up to date from now on
-   */
+  /** Creates a node outside any ring. Updates {@code remembered}, the peers of earlier runs. */
   public Ring(World world, RingConfig config, Peer self, RememberedPeers remembered) {
     this(world, config, self, remembered, SubnetCounter.ANY_NUMBER);
   }
 
   /**
-   * The same in a ring that any machine may join.
+   * Creates a node for a public ring.
    *
-   * @param leavesOfANetwork how many of its neighbours may come from one {@link
-   *     io.kringle.ring.Subnet}, at least 2; the same at all nodes of a ring
+   * @param maxLeavesPerSubnet at least 2, and equal on all nodes of the ring
    */
   public Ring(
       World world, RingConfig config, Peer self, RememberedPeers remembered, int leavesOfANetwork) {
@@ -108,30 +103,24 @@ public final class Ring implements RingView {
     return new RingMessage.Probe(isActive(), leafSet().peers());
   }
 
-  // Entering and leaving.
-
-  /** Starts a ring of this one node. It is active when this returns. */
+  /** Creates a ring with only this node, which is active on return. */
   public void create(Id newRingId) {
     create(newRingId, List.of());
   }
 
   /**
-   * Starts a ring, of this node alone; it is active when this returns.
-   *
-   * @param seeds nodes that it was meant to join, if it starts a ring for want of them: it goes on
-   *     asking for them, and {@link RingListener#anotherRing} is told when one of them turns up in
-   *     a ring of its own
+   * Creates a ring with only this node, because no seed responded. The node keeps contacting the
+   * seeds, and calls {@link RingListener#anotherRing} if one turns up in a ring of its own.
    */
   public void create(Id newRingId, List<Endpoint> seeds) {
     membership.create(newRingId, seeds);
   }
 
   /**
-   * Enters a ring for the first time.
+   * Joins a ring for the first time.
    *
-   * @param seeds nodes to ask for the way, asked one after the other in random order, again and
-   *     again
-   * @param done the id of the ring, once the node is active; or a failure that names the seeds and
+   * @param seeds tried one at a time, in random order, repeatedly
+   * @param done receives the ring id once the node is active, or a failure that names the seeds and
    *     the last reason
    */
   public void join(List<Endpoint> seeds, Consumer<Result<Id>> done) {
@@ -139,14 +128,13 @@ public final class Ring implements RingView {
   }
 
   /**
-   * Enters a ring for the first time, or starts it together with others: while there is no ring at
-   * the seeds, the nodes at these addresses wait until enough do, and the one with the lowest id
-   * starts the ring that the others join. For nodes that are all started with the same seeds.
+   * Joins a ring for the first time, or creates it with other nodes that have the same seeds. If no
+   * ring exists, the seeds wait until enough of them are up, and the one with the lowest id creates
+   * it.
    *
-   * @param newRingId the id of the ring, should this node start it
-   * @param seeds nodes to ask for the way; this node starts a ring only if its own address is among
-   *     them
-   * @param expected how many of them have to wait, this one included; more than half of the seeds
+   * @param newRingId the ring id if this node creates the ring
+   * @param seeds this node creates a ring only if its own address is among them
+   * @param expected the number of seeds that must be up, including this node; more than half
    * @param done as for {@link #join}
    */
   public void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
@@ -154,35 +142,32 @@ public final class Ring implements RingView {
   }
 
   /**
-   * Enters the ring that this node was part of before; if no node answers, it serves alone, and
-   * goes on looking.
+   * Rejoins the ring that this node's data belongs to. If no node responds, this node serves alone
+   * and keeps searching.
    *
-   * @param knownRingId the ring that its data belongs to
-   * @param seeds nodes to ask besides those that are remembered
-   * @param done the id of the ring, once the node is active; or why the others refuse it
+   * @param seeds tried in addition to the remembered peers
+   * @param done receives the ring id once the node is active, or the reason of a refusal
    */
   public void resume(Id knownRingId, List<Endpoint> seeds, Consumer<Result<Id>> done) {
     membership.resume(knownRingId, seeds, done);
   }
 
   /**
-   * Leaves the ring, and tells the leaves. From then on nothing is sent or received, except that a
-   * pending join fails.
+   * Leaves the ring and notifies the leaves. Afterwards nothing is sent or received, and a pending
+   * join fails.
    *
-   * @param whenDone called when the last messages have had the time to be sent
+   * @param whenDone called after the last messages have had time to be sent
    */
   public void leave(Runnable whenDone) {
     membership.leave(false, whenDone);
   }
 
-  /** The same for a node that will not come back: the other nodes forget it. */
+  /** Like {@link #leave}, and the other nodes forget this node. */
   public void leaveForGood(Runnable whenDone) {
     membership.leave(true, whenDone);
   }
 
-  // What the world tells.
-
-  /** A message from a peer that belongs to this ring, or is joining it. */
+  /** Handles a message from a member of this ring, or from a joining node. */
   public void received(Peer from, RingMessage message) {
     if (membership.hasLeft() || isFromADouble(from, message)) {
       return;
@@ -195,7 +180,7 @@ public final class Ring implements RingView {
     membership.settle();
   }
 
-  /** Whether the sender has this node's id. Only refusals to join pass between two such nodes. */
+  /** Whether to ignore a sender with this node's id. Only join requests and refusals are exempt. */
   private boolean isFromADouble(Peer from, RingMessage message) {
     boolean aboutJoining =
         message instanceof RingMessage.JoinRequest || message instanceof RingMessage.JoinRefused;
@@ -222,7 +207,7 @@ public final class Ring implements RingView {
       updater.left(from, leaving);
     } else if (!(message instanceof RingMessage.JoinRefused
         || message instanceof RingMessage.Expecting)) {
-      // A refusal that comes late, or answers a look around, changes nothing.
+      // A late refusal, or one in response to a partition search, changes nothing.
       throw new IllegalStateException("no case for " + message);
     }
   }
@@ -256,7 +241,7 @@ public final class Ring implements RingView {
     membership.settle();
   }
 
-  /** The connection to a peer was lost or refused. */
+  /** See {@link io.kringle.ring.Inbound} for this and the following network events. */
   public void unreachable(Peer peer, String reason) {
     if (membership.isMember()) {
       if (probes.isInFlight(peer)) {
@@ -267,7 +252,6 @@ public final class Ring implements RingView {
     }
   }
 
-  /** No node of this ring answers at this endpoint. */
   public void contactFailed(Endpoint endpoint, String reason) {
     membership.contactFailed(endpoint, reason);
     if (isActive()) {
@@ -275,7 +259,6 @@ public final class Ring implements RingView {
     }
   }
 
-  /** This node itself listens at this endpoint, under a name that is not its own. */
   public void contactIsSelf(Endpoint endpoint) {
     membership.contactIsSelf(endpoint);
     if (isActive()) {
@@ -283,7 +266,6 @@ public final class Ring implements RingView {
     }
   }
 
-  /** The node at this endpoint cannot reach this one at its advertised address. */
   public void cannotBeReached(Endpoint endpoint, boolean certain, String reason) {
     membership.cannotBeReached(endpoint, certain, reason);
     if (isActive()) {
@@ -292,14 +274,13 @@ public final class Ring implements RingView {
   }
 
   /**
-   * The node at this endpoint refuses this node for good. If it is a seed, the configuration is
-   * wrong, and joining ends; any other node may have taken over the address of a remembered peer.
+   * A permanent refusal by a seed is a configuration error, and ends the join. Any other node may
+   * simply have taken over the address of a remembered peer.
    */
   public void contactRefused(Endpoint endpoint, String reason) {
     refused(endpoint, Optional.empty(), reason);
   }
 
-  /** The same, as the node belongs to another ring. */
   public void otherRing(Endpoint endpoint, OtherRing ring, String reason) {
     refused(endpoint, Optional.of(ring), reason);
   }
@@ -325,15 +306,15 @@ public final class Ring implements RingView {
     return reporter.recentlyDead();
   }
 
-  /** The seeds that are of another ring than this node, one line each. */
+  /** Describes each seed that belongs to another ring, in one line. */
   public List<String> otherRings() {
     return otherRings.lines();
   }
 
   /**
-   * Another process with this node's id and incarnation is alive. If this node is joining, it gives
-   * up. If it serves alone, its listeners are told, as it must end. If it has leaves, it goes on:
-   * then the ring knows this process, and the other one will be refused.
+   * Handles another live process with this node's identity. A joining node gives up. A node without
+   * leaves notifies its listeners, and must stop. A node with leaves continues: the ring knows this
+   * process, and refuses the other.
    */
   public void isDouble(String reason) {
     membership.isDouble(reason);
@@ -342,14 +323,12 @@ public final class Ring implements RingView {
     }
   }
 
-  /** Sets a way to forward join requests in fewer hops than along the leaves. */
+  /** Installs a faster route for join requests than along the leaves. */
   public void pathfinder(NextHopFinder better) {
     admission.pathfinder(better);
   }
 
-  // What the layers above ask.
-
-  /** The ring that this node is part of, or was and returns to; empty until it is known. */
+  /** Returns the id of this node's ring; empty until it is known. */
   public Optional<Id> ringId() {
     return membership.ringId();
   }
@@ -405,20 +384,16 @@ public final class Ring implements RingView {
     leafSet.listen(listener);
   }
 
-  /** How many peers are being probed at the moment. */
   public int probing() {
     return probes.size();
   }
 
-  /** How many peers are remembered as dead or gone. */
   public int failed() {
     return failedPeers.size();
   }
 
   /**
-   * Checks what has to hold after every step.
-   *
-   * @throws IllegalStateException naming what is not
+   * Throws an {@link IllegalStateException} if an invariant is violated. Holds after every step.
    */
   public void checkInvariants() {
     probes.checkInvariants(self);

@@ -8,16 +8,13 @@ import io.kringle.ring.Ranges;
 import java.time.Duration;
 
 /**
- * How a node keeps its place in the ring. All nodes of a ring should agree on {@code leafSetSize}
- * and {@code heartbeat}.
+ * Membership settings. All nodes of a ring should agree on {@code leafSetSize} and {@code
+ * heartbeat}.
  *
  * @param leafSetSize Pastry's l: the leaves of both sides together; even, 2 to 64
- * @param heartbeat how often a node is heard from by its predecessor at least
- * @param probe how a node finds out whether a silent peer lives
- * @param joinTimeout how long a node tries to find its way into a ring
- * @param resumeAlone how long a node that returns with its data looks for the others before it
- *     serves alone
- * @param partitionHealing how often a node looks for parts of the ring that it does not see
+ * @param heartbeat the maximum interval between two messages to the predecessor
+ * @param joinTimeout how long a node tries to join
+ * @param resumeAlone how long a restarted node searches for its ring before it serves alone
  */
 public record RingConfig(
     int leafSetSize,
@@ -28,13 +25,12 @@ public record RingConfig(
     Reunion partitionHealing) {
   private static final int MAX_LEAF_SET = 64;
 
-  /** By how many times {@link Probe#timeout} a heartbeat may be late. */
+  /** The allowed delay of a heartbeat, as a multiple of {@link Probe#timeout}. */
   private static final int LATE = 4;
 
   /**
-   * What suits most rings: a neighbour that falls silent is noticed and dropped within twenty
-   * seconds if no node sends to it, and within two and a half seconds of the first message that it
-   * does not acknowledge.
+   * The defaults: a silent neighbour is dropped within 20 seconds without traffic, and within 2.5
+   * seconds of the first message that it does not acknowledge.
    */
   public static final RingConfig DEFAULT =
       new RingConfig(
@@ -45,7 +41,6 @@ public record RingConfig(
           Duration.ofSeconds(3),
           Reunion.DEFAULT);
 
-  /** Checks the ranges. */
   public RingConfig {
     require(
         leafSetSize >= 2 && leafSetSize <= MAX_LEAF_SET && leafSetSize % 2 == 0,
@@ -58,50 +53,46 @@ public record RingConfig(
   }
 
   /**
-   * How a node finds out whether a silent peer lives.
+   * Settings for probing a silent peer.
    *
-   * @param timeout how long each try waits for an answer before there is another; an answer to an
-   *     earlier try counts as well, so the way there and back may take longer than this
-   * @param tries how many tries there are, 1 to 10
-   * @param rememberDead how long a dead peer is remembered, and not probed again because another
-   *     node names it
+   * @param timeout the time between two tries; a late reply to an earlier try also counts
+   * @param tries 1 to 10
+   * @param rememberDead how long gossip about a dead peer is ignored
    */
   public record Probe(Duration timeout, int tries, Duration rememberDead) {
     private static final int MAX_TRIES = 10;
 
     /**
-     * As in {@code reference.conf}. Six tries make one wrong verdict in a million when one message
-     * in twenty is lost.
+     * As in {@code reference.conf}. Six tries give one false positive in a million at 5 % message
+     * loss.
      */
     public static final Probe DEFAULT =
         new Probe(Duration.ofMillis(400), 6, Duration.ofSeconds(20));
 
-    /** Checks the ranges. */
     public Probe {
       requireTime("timeout", timeout);
       Ranges.within("tries", tries, 1, MAX_TRIES);
       requireTime("remember-dead", rememberDead);
     }
 
-    /** How many tries a peer gets that another node has found dead by all of them. */
+    /** Returns the number of tries for a peer that another node has found dead. */
     int triesInDoubt() {
       return Math.max(1, tries / 3);
     }
   }
 
   /**
-   * How often a node looks for parts of the ring that it does not see.
+   * The intervals of the search for partitions.
    *
-   * @param shortest how soon after it lost many of its leaves at once
-   * @param longest how often when all is well; in a ring of more than a few nodes each does so more
-   *     rarely, so that the ring as a whole looks about as often whatever its size
+   * @param shortest applies after many leaves were lost together
+   * @param longest applies in a healthy ring; grows with the ring, so that the total rate is
+   *     constant
    */
   public record Reunion(Duration shortest, Duration longest) {
     /** As in {@code reference.conf}. */
     public static final Reunion DEFAULT =
         new Reunion(Duration.ofSeconds(5), Duration.ofSeconds(30));
 
-    /** Checks the ranges. */
     public Reunion {
       requireTime("shortest", shortest);
       requireTime("longest", longest);
@@ -109,29 +100,25 @@ public record RingConfig(
     }
   }
 
-  /** The same with another patience on the way into a ring. */
   public RingConfig withJoinTimeout(Duration timeout) {
     return new RingConfig(leafSetSize, heartbeat, probe, timeout, resumeAlone, partitionHealing);
   }
 
-  /** The same for a node that looks for others so long when it returns. */
   public RingConfig withResumeAlone(Duration time) {
     return new RingConfig(leafSetSize, heartbeat, probe, joinTimeout, time, partitionHealing);
   }
 
-  /** How long a successor may be silent before it is probed: a heartbeat may be a little late. */
+  /** Returns how long a successor may be silent before it is probed. */
   Duration silence() {
     return heartbeat.plus(probe.timeout().multipliedBy(LATE));
   }
 
-  /**
-   * A node that stands still for this long may be taken for dead, as a probe may have begun before.
-   */
+  /** Returns the shortest stall after which peers may have declared this node dead. */
   Duration standstill() {
     return probe.timeout().multipliedBy(Math.max(1, probe.tries() / 2));
   }
 
-  /** How long it takes at most, from a death, until the predecessor has noticed it. */
+  /** Returns the maximum time until a predecessor detects a death. */
   Duration detection() {
     return silence().plus(probe.timeout().multipliedBy(probe.tries()));
   }

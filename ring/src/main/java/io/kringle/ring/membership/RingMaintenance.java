@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The periodic tasks of an active node. */
+/** Starts and stops the periodic tasks of an active node. */
 final class RingMaintenance {
   private static final Duration HOUR = Duration.ofHours(1);
 
@@ -38,11 +38,6 @@ final class RingMaintenance {
     this.returnAnnouncer = returnAnnouncer;
   }
 
-  /**
-   * Begins.
-   *
-   * @param seeds where to look for parts of the ring that this node does not see
-   */
   void start(List<Endpoint> seeds) {
     timers.add(detector.start());
     timers.add(Periodic.every(world, () -> HOUR, remembered::anHourPassed));

@@ -17,49 +17,45 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * How a node gets into a ring, and out of it: the consistent join of MSPastry (Castro, Costa,
+ * The state machine for joining and leaving a ring: the consistent join of MSPastry (Castro, Costa,
  * Rowstron 2004, section 3.1).
  *
  * <ol>
- *   <li>{@link #join} or {@link #resume}: the node asks seeds and remembered peers for the way to
- *       its own id ({@link JoinSearch}).
- *   <li>{@link #shownIn}: the owner of that id answers with its leaves; the node probes them, and
- *       the peers that their replies mention ({@link Gossip}).
- *   <li>{@link #settle}: when no probe is outstanding, all nodes around it know it, and it is
+ *   <li>{@link #join} or {@link #resume}: the node sends join requests for its own id through seeds
+ *       and remembered peers ({@link JoinSearch}).
+ *   <li>{@link #onJoinReply}: the owner of that id replies with its leaves. The node probes them,
+ *       and the peers that their replies mention ({@link Gossip}).
+ *   <li>{@link #settle}: when no probe is outstanding, all neighbours know the node, and it is
  *       active.
  * </ol>
  *
- * <p>Invariants: {@code joining} is present while seeking or announcing, and only then; {@code
- * ringId} is known from the start when the node returns, and always while it announces itself or is
- * active.
+ * <p>Invariants: {@code joining} is present exactly while seeking or announcing; {@code ringId} is
+ * known from the start on a rejoin, and always while announcing or active.
  */
 final class RingMembership {
   private static final JoinSearch.Manner NEWCOMER =
       new JoinSearch.Manner(true, 1, Duration.ofSeconds(1));
 
-  /** Several seeds, since each has to be heard from in every round. */
+  /** Contacts many seeds concurrently, since each must be heard from in every round. */
   private static final JoinSearch.Manner EXPECTING =
       new JoinSearch.Manner(false, 16, Duration.ofMillis(300));
 
   private static final JoinSearch.Manner RETURNING =
       new JoinSearch.Manner(false, 3, Duration.ofMillis(300));
 
-  /** How long it takes to send a node's last messages. */
+  /** The time allowed for sending a node's last messages. */
   private static final Duration FAREWELL = Duration.ofMillis(100);
 
   private enum State {
-    /** The node was not told to join yet, or joining has failed. */
+    /** Has not started to join, or has failed to. */
     OUTSIDE,
-    /** Looks for a member that shows it the way to its own id. */
+    /** Sends join requests. */
     SEEKING,
-    /**
-     * Knows its place and announces itself to the nodes around it; it has leaves, and is a leaf of
-     * others.
-     */
+    /** Probes its future neighbours; it has leaves, and is a leaf of other nodes. */
     ANNOUNCING,
-    /** Answers for its arc. */
+    /** Serves its arc. */
     ACTIVE,
-    /** Has left; never comes back. */
+    /** Has left; final. */
     LEFT
   }
 
@@ -79,20 +75,19 @@ final class RingMembership {
   private State state = State.OUTSIDE;
   private Optional<Id> ringId = Optional.empty();
 
-  /** The seeds that the node was given to join by. */
   private List<Endpoint> seeds = List.of();
 
-  /** The seeds that have refused this node on its way in. */
+  /** The seeds that have refused this node's join permanently. */
   private final Set<Endpoint> refusing = new LinkedHashSet<>();
 
   private Optional<JoinSearch> joining = Optional.empty();
 
-  /** Present while the node seeks a ring that it may start with others. */
+  /** Present while the node seeks a ring that it may create with other seeds. */
   private Optional<FoundingQuorum> founding = Optional.empty();
 
   private Consumer<Result<Id>> done = result -> {};
 
-  /** Whether the node may serve alone now if it finds no other node. */
+  /** Whether the node may now serve alone if it finds no other node. */
   private boolean mayBeAlone;
 
   RingMembership(
@@ -119,8 +114,6 @@ final class RingMembership {
     this.upkeep = upkeep;
     this.reporter = reporter;
   }
-
-  // ---- the way in
 
   void create(Id newRingId, List<Endpoint> seeds) {
     expectOutside();
@@ -166,7 +159,7 @@ final class RingMembership {
     timers.add(world.after(config.resumeAlone(), this::serveAlone));
   }
 
-  /** The seeds, and then the remembered peers. */
+  /** Returns the seeds, then the remembered peers. */
   List<Endpoint> knownDoors() {
     List<Endpoint> all = new ArrayList<>(seeds);
     remembered.snapshot().forEach(known -> all.add(known.peer().endpoint()));
@@ -190,7 +183,7 @@ final class RingMembership {
     search.start();
   }
 
-  /** What the node is waiting for on its way into the ring, for an operator. */
+  /** Describes what the joining node is waiting for. */
   private String missing() {
     if (state == State.ANNOUNCING) {
       return "answers of " + probes.size() + " nodes to which it has announced itself";
@@ -227,8 +220,8 @@ final class RingMembership {
   }
 
   /**
-   * Called at the end of each step that may have ended a probe: when no probe is outstanding, a
-   * joining node becomes active.
+   * Activates a joining node once no probe is outstanding. Called after each step that may end a
+   * probe.
    */
   void settle() {
     if (state == State.ANNOUNCING && probes.isEmpty()) {
@@ -259,7 +252,7 @@ final class RingMembership {
     callback.accept(result);
   }
 
-  /** A message that comes while this node has no place yet. */
+  /** Handles a message while this node is not a member. */
   void receivedOutside(Peer from, RingMessage message) {
     if (message instanceof RingMessage.JoinRequest request) {
       notYet(request.joiner());
@@ -304,10 +297,7 @@ final class RingMembership {
     gossip.consider(reply.leaves());
   }
 
-  /**
-   * Whether the reply comes from the ring that this node is part of, or from any if it is part of
-   * none.
-   */
+  /** Whether the reply is from this node's ring; true if the node has no ring yet. */
   boolean isOurs(RingMessage.JoinReply reply) {
     return ringId.isEmpty() || ringId.get().equals(reply.ringId());
   }
@@ -320,18 +310,11 @@ final class RingMembership {
     }
   }
 
-  /** Whether one other node can end joining. In a public ring that node may be hostile. */
+  /** Whether one node's refusal ends the join. In a public ring that node may be hostile. */
   private boolean isOneNodeEnough() {
     return !leafSet.leaves().isLimited();
   }
 
-  // ---- the way out
-
-  /**
-   * Leaves the ring.
-   *
-   * @param forGood whether the other nodes may forget this one
-   */
   void leave(boolean forGood, Runnable whenDone) {
     sayGoodbye(forGood);
     state = State.LEFT;
@@ -361,12 +344,10 @@ final class RingMembership {
     founding = Optional.empty();
   }
 
-  /** Whether it is a leaf of others: on its way in, or active. */
+  /** Whether this node is a leaf of other nodes. */
   boolean isMember() {
     return state == State.ANNOUNCING || state == State.ACTIVE;
   }
-
-  // ---- what it is
 
   boolean isActive() {
     return state == State.ACTIVE;
@@ -380,14 +361,15 @@ final class RingMembership {
     return ringId;
   }
 
-  /** No node answers at a door. */
   void contactFailed(Endpoint endpoint, String reason) {
     if (state == State.SEEKING) {
       joining.ifPresent(search -> search.refused(endpoint, reason));
     }
   }
 
-  /** This node itself listens at a door. If that is so at all doors, a joining node gives up. */
+  /**
+   * Drops a contact point that is an alias of this node. A joining node gives up if none is left.
+   */
   void contactIsSelf(Endpoint endpoint) {
     if (state == State.SEEKING) {
       joining.ifPresent(search -> search.isSelf(endpoint));
@@ -400,10 +382,7 @@ final class RingMembership {
     }
   }
 
-  /**
-   * The node at a door cannot reach this one. If that is so at all doors that answer, a joining
-   * node gives up.
-   */
+  /** Gives up joining if no responding contact point can reach this node. */
   void cannotBeReached(Endpoint endpoint, boolean certain, String reason) {
     if (state == State.SEEKING && joining.isPresent()) {
       JoinSearch search = joining.get();
@@ -428,9 +407,8 @@ final class RingMembership {
   }
 
   /**
-   * Handles a refusal for good; returns whether it has ended joining. The refusal of a seed does,
-   * except that a node which comes back to its ring, or joins a public one, goes on while another
-   * seed may be of that ring.
+   * Handles a permanent refusal; returns whether it ended the join. A seed's refusal does, except
+   * that a node that rejoins, or joins a public ring, continues while other seeds remain.
    */
   boolean contactRefused(Endpoint endpoint, String reason) {
     boolean ends = false;
@@ -445,8 +423,8 @@ final class RingMembership {
   }
 
   /**
-   * Another process with this node's identity is alive. This node ends without a {@link
-   * RingMessage.Leaving}, which other nodes would take for one of that process.
+   * Aborts the join without a {@link RingMessage.Leaving}, which peers would attribute to the other
+   * process with this node's identity.
    */
   void isDouble(String reason) {
     if (state == State.SEEKING || state == State.ANNOUNCING) {

@@ -5,14 +5,10 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Schema;
 import io.kringle.ring.SignedPeer;
 
-/**
- * The numbers of the ring's messages on the wire, 1 to 49, and of the records that every layer's
- * messages contain.
- */
+/** Registers the wire numbers 1 to 49: membership messages, and records that all layers use. */
 public final class RingWireNumbers {
   private RingWireNumbers() {}
 
-  /** Adds them to {@code schema}. */
   public static void register(Schema schema) {
     schema
         .add(1, Endpoint.class)

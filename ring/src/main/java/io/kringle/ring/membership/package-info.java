@@ -1,6 +1,6 @@
 /**
- * Which nodes form the ring: join, leave, failure detection, repair, and finding a ring again that
- * was cut in two. {@link io.kringle.ring.membership.Ring} is the face.
+ * Ring membership: join, leave, failure detection, repair and partition healing. The entry point is
+ * {@link io.kringle.ring.membership.Ring}.
  */
 @NullMarked
 package io.kringle.ring.membership;

@@ -7,17 +7,14 @@ import java.net.InetAddress;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where a node of a public ring says that it is. Other nodes count how many are in one network, so
- * none may say that it is elsewhere; nor that a stranger's machine is a node, which others would
- * dial then.
+ * Verifies that a node of a public ring connects from its advertised address. Otherwise it could
+ * evade the subnet limits, or make other nodes dial a third party's machine.
  */
 final class AddressCheck {
   private AddressCheck() {}
 
   /**
-   * Throws if a node advertises another address than it has.
-   *
-   * @param at the address that the connection with it leads to
+   * Throws unless the advertised address matches {@code at}, the remote address of the connection.
    */
   static void check(Hello hello, InetAddress at) throws HandshakeException {
     Endpoint advertised = hello.advertised();
@@ -34,7 +31,7 @@ final class AddressCheck {
     }
   }
 
-  /** One machine has many loopback addresses, and many in its network of IPv6. */
+  /** One machine has many loopback addresses, and many addresses in its IPv6 network. */
   static boolean isSame(InetAddress one, InetAddress other) {
     return one.isLoopbackAddress() && other.isLoopbackAddress()
         || HandshakeRate.network(one).equals(HandshakeRate.network(other));

@@ -13,12 +13,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks whether a node listens at the address that it advertises: sends the node's own hello to
- * that address. Only the process that made the hello knows the session in it, and refuses it as
- * {@linkplain TransportContext#ITSELF its own}; any other node refuses it as {@linkplain
- * TransportContext#NOT_MEANT meant for another}. So neither side keeps a connection.
+ * Checks that a node listens at its advertised address, by sending the node's own hello there. Only
+ * the process that created the hello knows its session, and refuses it as {@linkplain
+ * TransportContext#ITSELF its own}; any other node refuses it as {@linkplain
+ * TransportContext#NOT_MEANT misdirected}. So neither side keeps a connection.
  */
-// Justification: a failed write closes the channel, and that is what is listened for.
+// Justification: a failed write closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class AddressProbe extends ByteToMessageDecoder {
   private final Hello hello;
@@ -27,11 +27,7 @@ final class AddressProbe extends ByteToMessageDecoder {
   private @Nullable ChannelHandlerContext open;
   private boolean over;
 
-  /**
-   * To be connected.
-   *
-   * @param outcome called once: empty if the node listens there
-   */
+  /** {@code outcome} is called once, with empty if the node listens there. */
   AddressProbe(Hello hello, PeerProof proof, Consumer<Optional<Unreachable>> outcome) {
     this.proof = proof;
     this.hello = hello;
@@ -74,7 +70,7 @@ final class AddressProbe extends ByteToMessageDecoder {
     } else if (refusal.reason().equals(TransportContext.ITSELF)) {
       end(Optional.empty());
     } else {
-      // One that is full, or shutting down, may be the newcomer all the same.
+      // A node that is full or shutting down may still be the newcomer.
       failed(refusal.reason().startsWith(TransportContext.NOT_MEANT), refusal.reason());
     }
   }

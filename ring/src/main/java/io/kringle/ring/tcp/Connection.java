@@ -29,19 +29,16 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** One TCP connection: an {@link HandshakeHandler}, then frames. */
-// Justification: a failed write or close closes the channel, and that is what is listened for.
+/** One TCP connection to a peer: a handshake ({@link HandshakeHandler}), then frames. */
+// Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Connection extends ByteToMessageDecoder {
   private static final Logger log = LoggerFactory.getLogger(Connection.class);
 
-  /** The state of a connection; it only ever moves down this list. */
+  /** The state of a connection; it only moves down this list. */
   private enum Phase {
     GREETING,
-    /**
-     * The hello of the other side has come. This node finds out whether the advertised address is
-     * reachable, and whether another process with the same id is alive.
-     */
+    /** The peer's hello has arrived; the dial-back or the duplicate check is running. */
     ON_TRIAL,
     OPEN,
     RETIRING,
@@ -96,7 +93,7 @@ final class Connection extends ByteToMessageDecoder {
     return phase == Phase.GREETING || phase == Phase.ON_TRIAL;
   }
 
-  /** Whether this connection is being closed in order. */
+  /** Whether this connection is closing gracefully. */
   boolean isRetiring() {
     return phase == Phase.RETIRING;
   }
@@ -105,7 +102,6 @@ final class Connection extends ByteToMessageDecoder {
     return phase == Phase.OPEN;
   }
 
-  /** Whether this node dialled, rather than accepted, this connection. */
   boolean isDialled() {
     return dialled.isPresent();
   }
@@ -114,12 +110,12 @@ final class Connection extends ByteToMessageDecoder {
     return dialled;
   }
 
-  /** Why this connection has ended, or is about to. */
+  /** Returns why this connection has ended, or is about to. */
   ConnectionEnd end() {
     return end;
   }
 
-  /** Whether the hello of the other side named the ring of this node. */
+  /** Whether the peer's hello named this node's ring. */
   boolean isOfOwnRing() {
     return hello().ring().equals(context.ring().ringId());
   }
@@ -129,7 +125,7 @@ final class Connection extends ByteToMessageDecoder {
     return partedInOrder;
   }
 
-  /** The other side; only after the handshake. */
+  /** Returns the remote node; only after the handshake. */
   Peer peer() {
     if (peer == null) {
       peer = hello().peer();
@@ -142,7 +138,7 @@ final class Connection extends ByteToMessageDecoder {
     return isDialled() ? Optional.empty() : otherEnd();
   }
 
-  /** The address that the connection leads to; empty if the channel is closed. */
+  /** Returns the remote address; empty if the channel is closed. */
   Optional<InetAddress> otherEnd() {
     return channel().remoteAddress() instanceof InetSocketAddress end
         ? Optional.of(end.getAddress())
@@ -171,16 +167,18 @@ final class Connection extends ByteToMessageDecoder {
     return remote != null;
   }
 
-  /** When the last message, rather than a ping, was sent or received; in nanoseconds. */
+  /**
+   * Returns the time of the last message in either direction, in nanoseconds. Pings do not count.
+   */
   long lastUse() {
     return activity.lastUse();
   }
 
   /**
-   * Whether this connection, rather than {@code other} between the same two nodes, is kept. Both
-   * nodes reach the same verdict. Of two connections dialled by the same node the newer is kept. Of
-   * two that crossed, the one dialled by the node with the lower id is kept; unless the other node
-   * dialled after it had accepted that one, which shows that it has lost it since.
+   * Whether to keep this connection rather than {@code other} between the same two nodes. Both
+   * nodes decide alike. Of two connections dialled by the same node, the newer wins. Of two that
+   * crossed, the one dialled by the lower id wins, unless the other node dialled after accepting
+   * it, and so must have lost it.
    */
   boolean isPreferredTo(Connection other) {
     if (isDialledByLower() == other.isDialledByLower()) {
@@ -204,9 +202,6 @@ final class Connection extends ByteToMessageDecoder {
     return isDialled() == context.self().id().compareTo(hello().id()) < 0;
   }
 
-  // Handshake.
-
-  /** The handshake; nothing comes of it any more once the connection is open or has ended. */
   HandshakeHandler introduction() {
     return introduction;
   }
@@ -233,7 +228,7 @@ final class Connection extends ByteToMessageDecoder {
     super.userEventTriggered(ctx, event);
   }
 
-  /** Reads nothing until the trial of the other side is over. */
+  /** Suspends reading until the peer is verified. */
   void beginTrial() {
     phase = Phase.ON_TRIAL;
     channel().config().setAutoRead(false);
@@ -244,10 +239,10 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   /**
-   * Both sides know each other: frames may come, and may have come during the trial.
+   * Completes the handshake. Frames may have arrived during the verification.
    *
-   * @param dialling the number of this connection among those of the node that dialled it
-   * @param answering how many connections the other node had dialled before it answered
+   * @param dialling this connection's number among the dials of the node that dialled it
+   * @param answering the number of connections that the other node had dialled before it answered
    */
   void open(Hello hello, int dialling, int answering) {
     boolean wasOnTrial = phase == Phase.ON_TRIAL;
@@ -263,11 +258,11 @@ final class Connection extends ByteToMessageDecoder {
     }
   }
 
-  /** The handshake has failed, on this side or the other. */
+  /** Records that either side has rejected the handshake. */
   void turnedAway(ConnectionEnd why) {
     String reason = why.reason();
     String line = "handshake with " + remoteAddress() + " failed: " + reason;
-    // A refusal that a retry does not cure is usually a configuration error.
+    // A permanent refusal is usually a configuration error.
     if (why.isForGood() || why instanceof ConnectionEnd.Untrusted) {
       context.warnings().log(System.nanoTime(), line);
     } else {
@@ -278,7 +273,7 @@ final class Connection extends ByteToMessageDecoder {
     over(why);
   }
 
-  /** Nothing is read any more. The channel closes by itself, or at the latest when time is up. */
+  /** Stops reading. The channel closes by itself, or at the handshake timeout. */
   void over(ConnectionEnd why) {
     phase = Phase.FAILED;
     end = why;
@@ -289,8 +284,6 @@ final class Connection extends ByteToMessageDecoder {
         .map(Endpoint::toString)
         .orElseGet(() -> String.valueOf(channel().remoteAddress()));
   }
-
-  // Frames in.
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> none) {
@@ -360,8 +353,6 @@ final class Connection extends ByteToMessageDecoder {
     super.channelReadComplete(ctx);
   }
 
-  // Frames out.
-
   /** Writes all of {@code queue}; {@code done} runs when the bytes are written or lost. */
   void write(FrameQueue queue, Runnable done) {
     activity.writing();
@@ -379,9 +370,7 @@ final class Connection extends ByteToMessageDecoder {
         .writeAndFlush(Unpooled.buffer(FrameQueue.HEADER).writeInt(0), channel().voidPromise());
   }
 
-  // The end.
-
-  /** Sends a {@link GoAway} and nothing after it; reads until that of the other side. */
+  /** Sends a {@link GoAway} as the last message, and reads until the peer's arrives. */
   void retire() {
     if (phase == Phase.OPEN) {
       phase = Phase.RETIRING;
@@ -390,7 +379,7 @@ final class Connection extends ByteToMessageDecoder {
     }
   }
 
-  /** The side that sent its farewell first closes: by now it has read everything. */
+  /** The side that sent its GoAway first closes, since it has now read everything. */
   private void farewell() {
     partedInOrder = true;
     if (phase == Phase.OPEN) {
@@ -405,7 +394,6 @@ final class Connection extends ByteToMessageDecoder {
     return Unpooled.buffer().writeInt(farewell.length).writeBytes(farewell);
   }
 
-  /** Closes at once. */
   void fail(String why) {
     if (phase != Phase.FAILED) {
       phase = Phase.FAILED;
@@ -416,7 +404,7 @@ final class Connection extends ByteToMessageDecoder {
     }
   }
 
-  /** Closes after everything written has been sent. */
+  /** Closes after all written data has been sent. */
   void finish() {
     if (isGreeting()) {
       fail("shutting down");
@@ -444,7 +432,7 @@ final class Connection extends ByteToMessageDecoder {
     fail("connection broke: " + cause.getMessage());
   }
 
-  /** Checks the timeouts; called a few times within the shortest of them. */
+  /** Checks the timeouts; called several times within the shortest one. */
   void tick(long now) {
     TcpConfig.Timeouts timeouts = context.config().timeouts();
     if (channel == null) {

@@ -4,24 +4,21 @@ import io.netty.channel.Channel;
 import java.time.Duration;
 import java.util.Optional;
 
-/** When a connection was last read from and written to, and the timeouts that follow from that. */
+/**
+ * Tracks the last reads and writes of a connection, in nanoseconds, and derives timeouts from them.
+ */
 final class ConnectionActivity {
   private final WriteStallDetector writes;
   private long lastRead;
   private long lastWrite;
 
-  /** The last message, rather than a ping, in either direction. */
+  /** The last message in either direction. Pings do not count. */
   private long lastUse;
 
   private long frameBegun;
   private boolean midFrame;
   private boolean messageRead;
 
-  /**
-   * No activity yet.
-   *
-   * @param now in nanoseconds, as all times here
-   */
   ConnectionActivity(long now) {
     writes = new WriteStallDetector(now);
     lastRead = now;
@@ -38,13 +35,12 @@ final class ConnectionActivity {
     lastUse = System.nanoTime();
   }
 
-  /** A whole frame was read. */
   void frameRead(boolean isMessage) {
     midFrame = false;
     messageRead |= isMessage;
   }
 
-  /** Everything that had arrived was read; {@code isPartial} if it ended within a frame. */
+  /** Records the end of a read; {@code isPartial} if it ended within a frame. */
   void readComplete(boolean isPartial) {
     lastRead = System.nanoTime();
     if (isPartial && !midFrame) {
@@ -66,12 +62,11 @@ final class ConnectionActivity {
     lastWrite = System.nanoTime();
   }
 
-  /** A batch of frames was written to its end. */
   void written() {
     writes.written();
   }
 
-  /** Why the other side counts as unreachable; empty while it does not. */
+  /** Returns why the peer counts as unreachable, if it does. */
   Optional<String> failure(Channel channel, TcpConfig.Timeouts timeouts, long now) {
     if (midFrame && isOver(frameBegun, timeouts.frame(), now)) {
       return Optional.of("did not finish a frame in time");
@@ -87,7 +82,6 @@ final class ConnectionActivity {
     return isOver(lastWrite, timeouts.ping(), now);
   }
 
-  /** Whether {@code timeout} has passed since {@code start}. */
   static boolean isOver(long start, Duration timeout, long now) {
     return now - start > timeout.toNanos();
   }

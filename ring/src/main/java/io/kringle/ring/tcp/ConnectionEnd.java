@@ -3,18 +3,17 @@ package io.kringle.ring.tcp;
 import io.kringle.ring.tcp.Greeting.InUse;
 import io.kringle.ring.tcp.Greeting.Refusal;
 
-/** Why a connection has ended, or is about to. */
+/** The reason why a connection has ended, or is about to. */
 sealed interface ConnectionEnd {
 
-  /** The reason in words. */
   String reason();
 
-  /** Whether another attempt would end in the same way. */
+  /** Whether a retry would end in the same way. */
   default boolean isForGood() {
     return true;
   }
 
-  /** It was closed, was lost, or was refused for now. */
+  /** The connection was closed, lost, or refused temporarily. */
   record Broken(String reason) implements ConnectionEnd {
     @Override
     public boolean isForGood() {
@@ -22,12 +21,12 @@ sealed interface ConnectionEnd {
     }
   }
 
-  /** One side refused the other for good. */
+  /** One side refused the other permanently. */
   record Refused(String reason) implements ConnectionEnd {}
 
   /**
-   * The handshake failed with a peer that this node has no reason to believe. For the node, this is
-   * the same as no answer: the reason is logged, and no decision follows from it.
+   * The handshake with an unauthenticated peer failed. The node logs the reason, and otherwise
+   * treats this like no response.
    */
   record Untrusted(String reason) implements ConnectionEnd {
     @Override
@@ -58,7 +57,7 @@ sealed interface ConnectionEnd {
     }
   }
 
-  /** The end that follows from a greeting by which the other side refused. */
+  /** Converts the peer's refusal. */
   static ConnectionEnd refusedBy(Greeting greeting) {
     if (greeting instanceof InUse copy) {
       return new Copy(copy.reason());

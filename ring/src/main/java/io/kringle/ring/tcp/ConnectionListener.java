@@ -8,8 +8,7 @@ import io.kringle.ring.wire.RevocationsKnown;
 import java.util.Optional;
 
 /**
- * What a connection reports to its transport, and what it asks: one connection knows nothing of the
- * others. Called on the event loop.
+ * Connects one connection to its transport, which knows all connections. Called on the event loop.
  */
 interface ConnectionListener {
 
@@ -17,21 +16,19 @@ interface ConnectionListener {
   void accepted(Connection connection);
 
   /**
-   * Whether the handshake has to wait for a trial of the other side, which ends with {@link
-   * Connection#letIn} or a refusal.
+   * Starts any verification that the peer needs; returns whether the handshake must wait for it.
+   * The verification ends with {@link HandshakeHandler#admit} or a refusal.
    */
   boolean isOnTrial(Connection connection, Hello hello);
 
-  /** Why there is no room for an accepted connection of this node; empty if there is. */
+  /** Returns why there is no capacity for an accepted connection, if there is none. */
   Optional<String> refusal(Connection connection, Id id);
 
-  /** How many connections this node has dialled. */
   int dials();
 
-  /** The handshake is complete. */
   void opened(Connection connection);
 
-  /** The other side has sent its farewell. */
+  /** The peer has sent its {@link io.kringle.ring.wire.GoAway}. */
   void parting(Connection connection);
 
   /** A connection has ended, or a dial has failed. */

@@ -15,12 +15,11 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Bounds the number of connections. Leaves and members of common arcs are <em>kept</em>: a quarter
- * of all connections is reserved for them, and none of theirs is closed for a stranger's. Strangers
- * make room for each other: the one idle for longest is closed first; while none is idle, the next
- * is refused. One that is being closed in order counts until it is closed, and is closed at once
- * where there would be too many otherwise. Connections that have not shaken hands are counted by
- * themselves, and of them the oldest goes first of the address that has most.
+ * Limits the number of connections. Leaves and members of common arcs are <em>pinned</em>: a
+ * quarter of the connections is reserved for them, and theirs are never closed for an unpinned
+ * peer. Among unpinned peers the longest idle connection is evicted; if none is idle, the new one
+ * is refused. A gracefully closing connection counts until it is closed, and is aborted if its slot
+ * is needed. Connections in their handshake have a separate limit.
  */
 final class ConnectionQuota {
   private static final int RESERVED_PART = 4;
@@ -31,27 +30,21 @@ final class ConnectionQuota {
   private final HandshakeRate rate = new HandshakeRate();
   private Map<Id, Peer> kept = new LinkedHashMap<>();
 
-  /** Closes connections for this class. */
+  /** Closes connections on behalf of the quota. */
   interface Closing {
-    /** Whether nothing waits to be sent over it. */
+    /** Whether nothing is queued for the connection. */
     boolean isIdle(Connection connection);
 
-    /** Closes it in order. */
+    /** Closes the connection gracefully. */
     void part(Connection connection);
   }
 
-  /**
-   * ConnectionQuota for a transport's connections.
-   *
-   * @param connections all there are, the oldest first
-   */
   ConnectionQuota(TcpConfig config, Collection<Connection> connections, Closing closing) {
     this.config = config;
     this.connections = connections;
     this.closing = closing;
   }
 
-  /** Sets the peers that are kept. */
   void keep(Collection<Peer> peers) {
     Map<Id, Peer> next = new LinkedHashMap<>();
     peers.forEach(peer -> next.put(peer.id(), peer));
@@ -62,7 +55,6 @@ final class ConnectionQuota {
     return !kept.containsKey(id);
   }
 
-  /** The peer of this id, if it is kept. */
   Optional<Peer> kept(Id id) {
     return Optional.ofNullable(kept.get(id));
   }
@@ -73,8 +65,8 @@ final class ConnectionQuota {
   }
 
   /**
-   * Makes room for one more handshake: if there are too many, the oldest is refused of the address
-   * that has most. So one that floods this node takes the room of none but itself.
+   * Frees a slot for a handshake if necessary, by refusing the oldest handshake of the address that
+   * has the most. So a flooding address displaces only itself.
    */
   void beginHandshake() {
     Map<Optional<InetAddress>, List<Connection>> greeting =
@@ -96,11 +88,10 @@ final class ConnectionQuota {
   }
 
   /**
-   * Why there is no room for one more connection with a peer; empty if there is, perhaps because
-   * another one was closed for it.
+   * Returns why there is no capacity for another connection, after trying to evict one.
    *
-   * @param id of the peer; empty if that is not known before the handshake
-   * @param from the address that an accepted connection comes from
+   * @param id the peer's id; empty if it is unknown before the handshake
+   * @param from the remote address of an accepted connection
    */
   Optional<String> refusal(Optional<Id> id, Optional<InetAddress> from) {
     boolean isStranger = id.map(this::isStranger).orElse(true);
@@ -121,10 +112,7 @@ final class ConnectionQuota {
     return Optional.empty();
   }
 
-  /**
-   * Closes the oldest connection that is being closed in order, so that a slow peer does not hold
-   * its room.
-   */
+  /** Aborts the oldest gracefully closing connection, so that a slow peer cannot hold its slot. */
   private void hurryOldestParting() {
     for (Connection connection : connections) {
       if (connection.isRetiring()) {
@@ -162,7 +150,7 @@ final class ConnectionQuota {
     return count;
   }
 
-  /** Closes the connection that was unused for longest, if any was unused for a while. */
+  /** Closes the longest idle connection, if any has been idle for a ping interval. */
   private boolean closeIdle(Predicate<Connection> which) {
     Connection idlest = null;
     long before = System.nanoTime() - config.timeouts().ping().toNanos();
@@ -181,10 +169,7 @@ final class ConnectionQuota {
     return idlest != null;
   }
 
-  /**
-   * Makes room for a kept peer: closes a busy stranger, or else an idle connection of another kept
-   * peer.
-   */
+  /** Frees a slot for a pinned peer: closes a busy unpinned peer, or else an idle pinned one. */
   private boolean closeAny() {
     for (Connection connection : connections) {
       if (stranger().test(connection)) {

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Messages to endpoints of which only the address is known, not the node. A contact exists while
- * its dial is under way; its messages move to the link of the node that answers.
+ * Queues messages for endpoints whose node is not known yet. A contact exists while its dial is in
+ * progress; its messages then move to the link of the node that answers.
  */
 final class Contacts {
   private final TransportContext context;
@@ -18,17 +18,12 @@ final class Contacts {
 
   private record Contact(Endpoint endpoint, Connection connection, FrameQueue queue) {}
 
-  /**
-   * No contacts.
-   *
-   * @param dial begins a connection to the node at an endpoint, whichever that is
-   */
   Contacts(TransportContext context, Function<Endpoint, Connection> dial) {
     this.context = context;
     this.dial = dial;
   }
 
-  /** Queues a frame; returns whether there was room. */
+  /** Queues a frame; returns false if the queue is full. */
   boolean send(Endpoint to, byte[] message, int length) {
     Contact contact = contacts.get(to);
     if (contact == null) {
@@ -45,12 +40,12 @@ final class Contacts {
     return fits;
   }
 
-  /** Ends the contact of a connection, if it has one; returns what waits to be sent over it. */
+  /** Ends the contact of a connection, if any, and returns its queued frames. */
   Optional<FrameQueue> answered(Connection connection) {
     return take(connection).map(Contact::queue);
   }
 
-  /** Ends the contact of a dial that has failed, if it has one; returns where it led. */
+  /** Ends the contact of a failed dial, if any, and returns its endpoint. */
   Optional<Endpoint> failed(Connection connection) {
     Optional<Contact> contact = take(connection);
     contact.ifPresent(failed -> failed.queue().clear());
@@ -66,7 +61,7 @@ final class Contacts {
     return Optional.of(contact);
   }
 
-  /** Tells the node how a contact has failed. */
+  /** Reports a failed contact to the node. */
   void report(Endpoint endpoint, ConnectionEnd end) {
     Inbound inbound = context.inbound();
     if (end instanceof ConnectionEnd.OtherRing other) {

@@ -12,17 +12,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
 /**
- * Dials the addresses that joining nodes advertise: a node that others cannot reach would wait for
- * answers that never arrive. Its handshake waits for the outcome, and is refused with {@link
- * Unreachable} if this node cannot reach it.
+ * Dials back the advertised address of each joining node, which would otherwise wait for replies
+ * that cannot reach it. Its handshake waits for the result, and is refused with {@link Unreachable}
+ * on failure.
  *
- * <p>Bounds: an address is dialled once in {@link #FRESH}, however often it is claimed, and at most
- * {@value #MAX_SIZE} addresses are within that time, so that a node cannot be used to flood or scan
- * others. Beyond that a newcomer is accepted without a trial. So is a newcomer that claims an
- * address which is being dialled, or was reached, for another node. A trial takes {@link
- * TcpConfig.Timeouts#duplicateCheck} at most.
+ * <p>Bounds: each address is dialled once per {@link #TTL}, and at most {@value #MAX_ADDRESSES}
+ * addresses in that time, so that a node cannot be used to flood or scan others. Beyond that, a
+ * newcomer is accepted unverified, as is one whose address is being dialled, or was reached, for
+ * another node. A dial-back takes at most {@link TcpConfig.Timeouts#duplicateCheck}.
  */
-// Justification: the cancelled timeout of a trial that is over has nothing to say.
+// Justification: the timeout of a finished dial-back has no effect.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DialBacks {
   private static final int MAX_SIZE = 64;
@@ -82,21 +81,13 @@ final class DialBacks {
     }
   }
 
-  /**
-   * No trial so far.
-   *
-   * @param reached called with each newcomer that waited and was reached at its advertised address
-   */
   DialBacks(TransportContext context, Sockets sockets, BiConsumer<Connection, Hello> reached) {
     this.context = context;
     this.sockets = sockets;
     this.reached = reached;
   }
 
-  /**
-   * Begins a trial if there has to be one; returns whether the newcomer has to wait for its
-   * outcome.
-   */
+  /** Starts a dial-back if one is needed; returns whether the newcomer must wait for it. */
   boolean begin(Connection newcomer, Hello hello) {
     if ((hello.features() & Handshake.WANTS_DIAL_BACK) == 0) {
       return false;
@@ -118,8 +109,8 @@ final class DialBacks {
   }
 
   /**
-   * Applies a trial that was begun for another connection. A failed trial counts for every node
-   * that claims the address, a successful one only for the same node.
+   * Reuses the dial-back of another connection. A failure counts for every node that claims the
+   * address, a success only for the same node.
    */
   private boolean join(Trial known, Connection newcomer, Hello hello) {
     if (!known.over) {
@@ -129,7 +120,6 @@ final class DialBacks {
     return known.verdict.isPresent();
   }
 
-  /** The connection of a newcomer was closed during its trial. */
   void closed(Connection newcomer) {
     trials.values().forEach(trial -> trial.newcomers.remove(newcomer));
   }

@@ -13,14 +13,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 
 /**
- * Decides between two processes that claim the same id and incarnation at different addresses: they
- * run on copies of one data directory, or one node has moved. The newcomer waits in its handshake
- * while this node asks the process known first whether it is alive. If that answers, the newcomer
- * is refused. If it cannot be reached, or does not answer within {@link
- * TcpConfig.Timeouts#duplicateCheck}, the node has moved, and the newcomer is accepted.
+ * Decides between two processes that claim the same id and incarnation at different addresses:
+ * either they run on copies of one data directory, or the node has moved. The newcomer's handshake
+ * waits while this node probes the known process. If that responds within {@link
+ * TcpConfig.Timeouts#duplicateCheck}, the newcomer is refused; otherwise it is accepted.
  *
- * <p>Bounds: every contest is one of the connections in their handshake; the latest {@value
- * #MAX_MOVED} that have moved are remembered.
+ * <p>Bounds: each check belongs to a connection in its handshake; the last {@value #MAX_MOVED}
+ * moves are remembered.
  */
 final class DuplicateIdResolver {
   private static final int MAX_MOVED = 1_024;
@@ -29,18 +28,14 @@ final class DuplicateIdResolver {
   private final Asking asking;
   private final List<Contest> open = new ArrayList<>();
 
-  /** The new addresses of nodes that have moved: other nodes may still know the old ones. */
+  /** The new addresses of moved nodes. Other nodes may still report the old ones. */
   private final BoundedMap<Id, Endpoint> moved = new BoundedMap<>(MAX_MOVED);
 
-  /** Finds and asks the process that was known first. */
+  /** Finds and probes the process that was known first. */
   interface Asking {
-    /** The peer that this node knows under an id. */
     Optional<Peer> known(Id id);
 
-    /**
-     * Asks the process at this endpoint whether it is alive; {@link #lives} or {@link #isGone} is
-     * called with the outcome.
-     */
+    /** Probes an endpoint; the outcome goes to {@link #onAlive} or {@link #onUnreachable}. */
     void ask(Endpoint at);
   }
 
@@ -51,9 +46,7 @@ final class DuplicateIdResolver {
     this.asking = asking;
   }
 
-  /**
-   * Begins a contest if there has to be one; returns whether the newcomer has to wait for its end.
-   */
+  /** Starts a check if one is needed; returns whether the newcomer must wait for it. */
   boolean begin(Connection newcomer, Hello hello) {
     Optional<Peer> known = asking.known(hello.id()).filter(peer -> isContested(peer, hello));
     if (known.isEmpty()) {
@@ -74,7 +67,6 @@ final class DuplicateIdResolver {
         && !hello.advertised().equals(moved.get(hello.id()));
   }
 
-  /** A peer has shown that it is alive. */
   void lives(Peer peer) {
     for (Contest duplicateCheck : take(each -> each.first().equals(peer))) {
       duplicateCheck
@@ -84,7 +76,6 @@ final class DuplicateIdResolver {
     }
   }
 
-  /** No process can be reached at an endpoint. */
   void isGone(Endpoint endpoint) {
     for (Contest duplicateCheck : take(each -> each.first().endpoint().equals(endpoint))) {
       Hello hello = duplicateCheck.hello();
@@ -100,7 +91,6 @@ final class DuplicateIdResolver {
     return taken;
   }
 
-  /** The connection of a newcomer was closed during its contest. */
   void closed(Connection newcomer) {
     take(duplicateCheck -> duplicateCheck.newcomer() == newcomer);
   }

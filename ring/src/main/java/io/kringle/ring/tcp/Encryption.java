@@ -19,21 +19,18 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 
 /**
- * Puts TLS in front of the connections of a transport, as its {@link PeerAuthenticator} says.
+ * Adds TLS to the connections of a transport, according to its {@link PeerAuthenticator}.
  *
- * <p>A handshake costs milliseconds of signatures, in which the event loop would serve no peer, so
- * one thread of its own computes them. It ends when it had nothing to do for a while.
+ * <p>The signatures of a handshake take milliseconds, so a separate thread computes them. That
+ * thread ends when it is idle.
  *
- * <p>Bound: no more signatures wait than there may be connections; beyond that handshakes fail. The
- * work for connections that were closed meanwhile waits as well.
+ * <p>Bound: at most one queued task per allowed connection; beyond that, handshakes fail. Tasks of
+ * closed connections stay queued.
  */
 final class Encryption {
   private static final Duration IDLE = Duration.ofSeconds(10);
 
-  /**
-   * How long a closing connection may take to say so. The other side learns it from the end of the
-   * connection just as well.
-   */
+  /** The timeout for sending close_notify. The peer also notices the TCP close. */
   private static final long FAREWELL_MILLIS = 200;
 
   private final PeerAuthenticator identification;
@@ -59,7 +56,6 @@ final class Encryption {
     signatures.allowCoreThreadTimeOut(true);
   }
 
-  /** Adds the handler of a connection that this node dials. */
   void dial(Channel channel, Endpoint to, ChannelHandler connection) {
     if (identification.mode() != Mode.OPEN) {
       channel.pipeline().addLast(tls(identification.dialling(to.host(), to.port())));
@@ -67,7 +63,6 @@ final class Encryption {
     channel.pipeline().addLast(connection);
   }
 
-  /** Adds the handler of a connection that this node accepts. */
   void accept(Channel channel, ChannelHandler connection) {
     channel.pipeline().addLast(new FirstByte(), connection);
   }
@@ -75,7 +70,9 @@ final class Encryption {
   private SslHandler tls(SSLEngine engine) {
     SslHandler tls =
         new SslHandler(engine, signatures) {
-          /** The other side may be gone before its signature was checked: then it is no news. */
+          /**
+           * Ignores errors after a close: the peer may be gone before its signature is verified.
+           */
           @Override
           public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) throws Exception {
             if (ctx.channel().isActive()) {
@@ -88,12 +85,11 @@ final class Encryption {
     return tls;
   }
 
-  /** Whether the bytes of a connection go through TLS. */
   static boolean isOn(Channel channel) {
     return channel.pipeline().get(SslHandler.class) != null;
   }
 
-  /** Has the handler of a connection look again at the bytes that it has left unread. */
+  /** Makes the connection's handler decode the bytes that it has left unread. */
   static void readAgain(Channel channel) {
     ChannelPipeline pipeline = channel.pipeline();
     ChannelHandlerContext tls = pipeline.context(SslHandler.class);
@@ -104,7 +100,7 @@ final class Encryption {
     }
   }
 
-  /** Finds out whether the other side speaks TLS: its records begin with a byte of their own. */
+  /** Detects TLS by the first byte of a connection. */
   private final class FirstByte extends ByteToMessageDecoder {
     private static final byte HANDSHAKE_RECORD = 0x16;
 

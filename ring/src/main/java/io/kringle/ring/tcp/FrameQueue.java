@@ -8,12 +8,13 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Frames on their way out, put together in a few large buffers: one write carries many messages.
+ * Packs outgoing frames into a few large buffers, so that one write carries many messages. Bytes
+ * count against the {@link SendBudget} until they are written or dropped.
  */
-// Justification: a failed write or close closes the channel, and that is what is listened for.
+// Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class FrameQueue {
-  /** Bytes of the length in front of each frame. */
+  /** The size of the length prefix of each frame, in bytes. */
   static final int HEADER = 4;
 
   /** Small enough for the pool's thread-local cache, large enough for a hundred small messages. */
@@ -25,16 +26,11 @@ final class FrameQueue {
   private final Deque<ByteBuf> chunks = new ArrayDeque<>();
   private long bytes;
 
-  /**
-   * An empty one.
-   *
-   * @param budget where it accounts for all bytes, until they are written or dropped
-   */
   FrameQueue(SendBudget budget) {
     this.budget = budget;
   }
 
-  /** How much is waiting, frame headers included. */
+  /** Returns the queued bytes, including frame headers. */
   long bytes() {
     return bytes;
   }
@@ -43,7 +39,6 @@ final class FrameQueue {
     return bytes == 0;
   }
 
-  /** Appends a frame. */
   void add(byte[] message, int length) {
     ByteBuf chunk = room(HEADER + length);
     chunk.writeInt(length);
@@ -61,7 +56,7 @@ final class FrameQueue {
     return last;
   }
 
-  /** Appends all that waits in another one, which is empty then. */
+  /** Moves all frames of another queue to the end of this one. */
   void takeAll(FrameQueue other) {
     chunks.addAll(other.chunks);
     bytes += other.bytes;
@@ -88,7 +83,6 @@ final class FrameQueue {
             });
   }
 
-  /** Drops everything. */
   void clear() {
     chunks.forEach(ByteBuf::release);
     chunks.clear();

@@ -6,26 +6,22 @@ import io.kringle.ring.OtherRing;
 import io.kringle.ring.Peer;
 import java.util.Optional;
 
-/** What two nodes send each other before the first message. */
+/** A handshake message, which two nodes exchange before the first frame. */
 sealed interface Greeting {
 
   /**
-   * The identity of the sender: the first greeting of the node that dialled, and the answer of the
-   * node that accepts.
+   * The sender's identity: the first greeting of the dialling node, and the accepting node's
+   * answer.
    *
-   * @param answer whether it is an answer
-   * @param minVersion lowest protocol version supported; in an answer, the one chosen
-   * @param maxVersion highest one; in an answer, the one chosen
-   * @param features optional abilities, one bit each; what both have is used
-   * @param id the speaker's id
-   * @param incarnation the speaker's incarnation
-   * @param session drawn at every start of a transport, so that a restart is told from a second
+   * @param minVersion the lowest supported protocol version; in an answer, the chosen one
+   * @param maxVersion the highest supported version; in an answer, the chosen one
+   * @param features optional capabilities, one bit each
+   * @param session random for each start of a transport; distinguishes a restart from a second
    *     connection
-   * @param dial counts the connections that the speaker has begun: this one is the latest; in an
-   *     answer, those before it
-   * @param ring the speaker's ring; absent: it wants to join one
-   * @param wanted the node that the speaker means to reach; absent: any
-   * @param advertised where the speaker can be reached
+   * @param dial the number of connections that the sender has dialled, including this one unless it
+   *     is an answer
+   * @param ring the sender's ring; empty if it wants to join one
+   * @param wanted the node that the sender intends to reach; empty for any
    */
   record Hello(
       boolean answer,
@@ -45,7 +41,7 @@ sealed interface Greeting {
       return new Peer(id, advertised, incarnation);
     }
 
-    /** The same hello, addressed to the speaker itself and without optional features. */
+    /** Returns the same hello, addressed to its own sender and without optional features. */
     Hello meantForItself() {
       return new Hello(
           answer,
@@ -65,10 +61,8 @@ sealed interface Greeting {
   /**
    * Refuses the connection.
    *
-   * @param forGood whether trying again is of no use
-   * @param ring the speaker's ring, where that it is another one is the reason; told to a node that
-   *     has {@link Handshake#TELLS_RINGS}
-   * @param reason why, for a person
+   * @param permanent whether a retry is useless
+   * @param ring the sender's ring, if the reason is that the rings differ
    */
   record Refusal(boolean forGood, Optional<OtherRing> ring, String reason) implements Greeting {
     Refusal(boolean forGood, String reason) {
@@ -76,21 +70,13 @@ sealed interface Greeting {
     }
   }
 
-  /**
-   * Refuses a copy of a node, which must not serve: another process with the same id and
-   * incarnation is alive. Sent to a node that has {@link Handshake#KNOWS_DOUBLES}; to others it is
-   * a {@link Refusal} for good.
-   *
-   * @param reason which one and where, for a person
-   */
+  /** Refuses a node because another live process has the same id and incarnation. */
   record InUse(String reason) implements Greeting {}
 
   /**
-   * Refuses a node that cannot be reached at its advertised address. Sent to a node that
-   * {@linkplain Handshake#WANTS_DIAL_BACK wants to know}.
+   * Refuses a node whose {@linkplain Handshake#WANTS_DIAL_BACK dial-back} has failed.
    *
-   * @param certain whether trying again is of no use: another program, or none, listens there
-   * @param reason how it could not be reached, for a person
+   * @param certain whether a retry is useless: nothing, or another program, listens at its address
    */
   record Unreachable(boolean certain, String reason) implements Greeting {}
 }

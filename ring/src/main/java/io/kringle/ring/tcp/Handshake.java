@@ -25,10 +25,10 @@ import java.util.Optional;
  * </pre>
  */
 final class Handshake {
-  /** Largest greeting, all told. */
+  /** The maximum size of a greeting, including the header. */
   static final int MAX_BYTES = 1024;
 
-  /** The version spoken here: the only one so far. */
+  /** The protocol version; the only one so far. */
   static final int VERSION = 1;
 
   /** A feature: understands the refusal that names the other ring. */
@@ -38,8 +38,8 @@ final class Handshake {
   static final long KNOWS_DOUBLES = 2;
 
   /**
-   * A feature of the node that dials: it is on its way into a ring, and wants to be dialled back at
-   * the address that it advertises before it is let in.
+   * A feature bit: the dialling node is joining, and requests a dial-back to its advertised
+   * address.
    */
   static final long WANTS_DIAL_BACK = 4;
 
@@ -99,7 +99,7 @@ final class Handshake {
     out.writeBoolean(id.isPresent()).writeBytes(id.orElse(Id.ZERO).toBytes());
   }
 
-  /** Reads a greeting, once all of it is there. */
+  /** Reads a greeting; empty until all of it has arrived. */
   static Optional<Greeting> read(ByteBuf in) throws HandshakeException {
     if (in.readableBytes() >= Integer.BYTES && in.getInt(in.readerIndex()) != MAGIC) {
       throw new HandshakeException("not a Kringle node");
@@ -179,7 +179,7 @@ final class Handshake {
     return new Endpoint(host, port);
   }
 
-  /** Reasons come from other nodes and go into logs, so control characters are replaced. */
+  /** Replaces control characters and truncates, since reasons are untrusted and get logged. */
   static String printable(String reason) {
     String clean = reason.replaceAll("[\\p{Cc}\\p{Zl}\\p{Zp}]", "?");
     return clean.length() > MAX_REASON ? clean.substring(0, MAX_REASON) : clean;

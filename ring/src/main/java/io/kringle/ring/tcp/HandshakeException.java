@@ -3,13 +3,13 @@ package io.kringle.ring.tcp;
 import io.kringle.ring.OtherRing;
 import java.util.Optional;
 
-/** The other side of a connection is refused; the message says why. */
+/** Thrown to refuse the remote side of a connection; the message is the reason. */
 final class HandshakeException extends Exception {
   private static final long serialVersionUID = 1L;
 
   private final boolean forGood;
 
-  /** The refusing node's own ring, where the other side is of another one. */
+  /** This node's ring, if the reason is that the rings differ. */
   private final transient Optional<OtherRing> ring;
 
   HandshakeException(String reason) {
@@ -22,12 +22,12 @@ final class HandshakeException extends Exception {
     this.ring = ring;
   }
 
-  /** A refusal for good: trying again is of no use. */
+  /** Creates a permanent refusal. */
   static HandshakeException forGood(String reason) {
     return new HandshakeException(true, Optional.empty(), reason);
   }
 
-  /** The other side is of another ring than this node, which is of {@code own}. */
+  /** Creates a refusal because the peer is not in this node's ring, {@code own}. */
   static HandshakeException otherRing(OtherRing own, String reason) {
     return new HandshakeException(true, Optional.of(own), reason);
   }

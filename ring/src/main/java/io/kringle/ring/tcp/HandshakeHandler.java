@@ -13,14 +13,14 @@ import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.Optional;
 
 /**
- * The handshake of a connection. The node that has dialled says hello, once the connection is
- * encrypted where it is to be; the other one tries it out if there is reason to, and answers.
- * Either may refuse instead, and says why.
+ * Performs the handshake of a connection. The dialling node sends a hello, after TLS if that is
+ * used. The accepting node verifies the peer if necessary, and answers. Either side may refuse
+ * instead, with a reason.
  *
  * <p>Invariant: a failed handshake can stop a node, or make it leave its ring, only if the node
- * dialled the connection and, where that is encrypted, the peer is authenticated ({@link #fail}).
+ * dialled the connection and, with TLS, the peer is authenticated ({@link #fail}).
  */
-// Justification: a failed write or close closes the channel, and that is what is listened for.
+// Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HandshakeHandler {
   private final TransportContext context;
@@ -31,12 +31,6 @@ final class HandshakeHandler {
   private final PeerProof proof;
   private boolean hasGreeted;
 
-  /**
-   * A handshake that has not begun.
-   *
-   * @param wanted the node that this one means to reach; empty: any
-   * @param dial the number of this connection, if this node dials it
-   */
   HandshakeHandler(
       TransportContext context,
       ConnectionListener listener,
@@ -55,7 +49,6 @@ final class HandshakeHandler {
     return connection.channel();
   }
 
-  /** The channel is open. */
   void begin() {
     if (!connection.isDialled()) {
       listener.accepted(connection);
@@ -64,7 +57,7 @@ final class HandshakeHandler {
     }
   }
 
-  /** Greets over an encrypted connection as soon as the other side has shown its certificate. */
+  /** Continues after the TLS handshake, in which the peer has presented its certificate. */
   void secured(SslHandshakeCompletionEvent event) {
     if (!event.isSuccess()) {
       fail(new ConnectionEnd.Broken("cannot encrypt the connection: " + reason(event.cause())));
@@ -87,7 +80,7 @@ final class HandshakeHandler {
     channel().writeAndFlush(bytes, channel().voidPromise());
   }
 
-  /** Reads the greeting of the other side; returns whether all of it was there. */
+  /** Reads the peer's greeting; returns whether it was complete. */
   boolean read(ByteBuf in) {
     try {
       Optional<Greeting> greeting = Handshake.read(in);
@@ -150,7 +143,7 @@ final class HandshakeHandler {
     }
   }
 
-  /** Accepts the other side after its trial. */
+  /** Accepts the peer after its verification. */
   void letIn(Hello hello) {
     if (connection.isOnTrial()) {
       open(hello);
@@ -172,7 +165,7 @@ final class HandshakeHandler {
     }
   }
 
-  /** Refuses a copy of a node: the original is alive at {@code original}. */
+  /** Refuses a duplicate of the live node at {@code original}. */
   void refuseDouble(Hello hello, Endpoint original) {
     if (connection.isGreeting()) {
       boolean understands = (hello.features() & Handshake.KNOWS_DOUBLES) != 0;
@@ -184,7 +177,6 @@ final class HandshakeHandler {
     }
   }
 
-  /** Refuses a node that cannot be reached at the address that it advertises. */
   void refuseUnreachable(Greeting.Unreachable verdict) {
     if (connection.isOnTrial()) {
       say(verdict);
@@ -192,7 +184,7 @@ final class HandshakeHandler {
     }
   }
 
-  /** Refuses the other side for now, and tells it why. */
+  /** Refuses the peer temporarily. */
   void refuse(String why) {
     refuse(new Refusal(false, why));
   }
@@ -229,9 +221,8 @@ final class HandshakeHandler {
   }
 
   /**
-   * Tells the other side the reason, while that still waits for a greeting. A node that was greeted
-   * and is refused for its answer only sees the connection close. A node that was dialled may still
-   * be checking signatures when the refusal arrives, so it is that node which closes.
+   * Sends a refusal if the peer still waits for a greeting; otherwise just closes. The accepting
+   * node always closes first, since it may still be verifying signatures when a refusal arrives.
    */
   private void say(Greeting refusal) {
     if (hasGreeted) {
@@ -246,7 +237,7 @@ final class HandshakeHandler {
     }
   }
 
-  /** Whether the certificate of the other side has expired or was revoked since it was shown. */
+  /** Whether the peer's certificate has expired or been revoked since the handshake. */
   boolean isProofOver() {
     return proof.isOver();
   }

@@ -9,11 +9,11 @@ import java.util.Arrays;
 import java.util.Map;
 
 /**
- * Bounds how often an address may begin a handshake, as each costs this node milliseconds of
- * signatures: {@value #CONCURRENCY} at once, then one every {@link #EVERY}. Addresses of IPv6 count
- * by their first 64 bits, as one customer has all of the others.
+ * Rate-limits handshakes per address, since each costs milliseconds of signatures: a burst of
+ * {@value #BURST}, then one per {@link #INTERVAL}. IPv6 addresses count by their /64, which one
+ * customer controls.
  *
- * <p>Bounds: the {@value #MAX_SIZE} addresses that came last are remembered.
+ * <p>Bound: the last {@value #MAX_ADDRESSES} addresses are remembered.
  */
 final class HandshakeRate {
   static final int CONCURRENCY = 100;
@@ -21,10 +21,10 @@ final class HandshakeRate {
   private static final int MAX_SIZE = 4_096;
   private static final int NETWORK_BYTES = 8;
 
-  /** When the handshakes of an address will be paid for, in nanoseconds; the latest last. */
+  /** The time at which each address has its full burst again, in nanoseconds; latest last. */
   private final Map<InetAddress, Long> paidAt = new BoundedMap<>(MAX_SIZE);
 
-  /** Counts a handshake, unless the address has begun too many. */
+  /** Counts a handshake; returns false if the address is over its limit. */
   boolean mayBegin(InetAddress from, long now) {
     InetAddress network = network(from);
     Long before = paidAt.remove(network);
@@ -34,7 +34,7 @@ final class HandshakeRate {
     return isAllowed;
   }
 
-  /** What counts as one address. */
+  /** Returns the /64 of an IPv6 address, or the IPv4 address itself. */
   static InetAddress network(InetAddress address) {
     if (!(address instanceof Inet6Address)) {
       return address;

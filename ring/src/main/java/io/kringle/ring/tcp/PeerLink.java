@@ -6,11 +6,10 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messages that wait to be sent to one peer, and the connections to it.
+ * The send queue and the connections for one peer.
  *
- * <p>Messages go out over the current connection. When another one takes its place, the old one is
- * retired, and new messages wait until the other side has read all of the old one: so messages keep
- * their order, and none is lost.
+ * <p>Messages use the current connection. When another replaces it, the old one is retired, and new
+ * messages wait until the peer has read it to the end. So messages are neither reordered nor lost.
  */
 final class PeerLink {
   private final FrameQueue queue;
@@ -34,7 +33,7 @@ final class PeerLink {
     return peer;
   }
 
-  /** Whether {@code length} bytes more, and the header of a frame, may wait. */
+  /** Whether a frame with {@code length} bytes of payload fits. */
   boolean hasRoom(int length, boolean isStranger) {
     long bytes = FrameQueue.HEADER + (long) length;
     return queuedBytes() + bytes <= maxQueuedBytes && budget.hasRoom(bytes, isStranger);
@@ -49,15 +48,15 @@ final class PeerLink {
   }
 
   /**
-   * Adds a frame; returns whether the caller has to schedule a flush, which is so for the first
-   * frame since the last one.
+   * Adds a frame; returns true for the first frame since the last flush, so the caller schedules
+   * one.
    */
   boolean add(byte[] message, int length) {
     queue.add(message, length);
     return markDirty();
   }
 
-  /** Adds all frames of a contact, or drops them all if there is no room. */
+  /** Adds all frames of a contact, or drops them all if they do not fit. */
   void takeAll(FrameQueue other) {
     if (queuedBytes() + other.bytes() <= maxQueuedBytes) {
       queue.takeAll(other);
@@ -72,7 +71,6 @@ final class PeerLink {
     return first;
   }
 
-  /** Writes the queue to the current connection, if there is one. */
   void flush() {
     dirty = false;
     if (current != null && current.isOpen() && retired.isEmpty()) {
@@ -80,7 +78,6 @@ final class PeerLink {
     }
   }
 
-  /** Writes the queue to this connection. */
   void writeTo(Connection connection) {
     if (!queue.isEmpty()) {
       long bytes = queue.bytes();
@@ -98,18 +95,17 @@ final class PeerLink {
     peer = connection.peer();
   }
 
-  /** There is no current connection for now. */
   void clearCurrent() {
     current = null;
   }
 
-  /** Waits for {@code connection} to be read to its end by the other side. */
+  /** Closes a connection gracefully, and holds back new messages until the peer has read it. */
   void retire(Connection connection) {
     retired.add(connection);
     connection.retire();
   }
 
-  /** Forgets a connection that is closed; returns whether it was the current one. */
+  /** Removes a closed connection; returns whether it was the current one. */
   boolean remove(Connection connection) {
     retired.remove(connection);
     boolean wasCurrent = current == connection;

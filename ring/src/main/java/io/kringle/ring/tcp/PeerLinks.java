@@ -27,9 +27,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * All connections of a transport, and the link to each peer. On the event loop only.
+ * Manages all connections of a transport, and the link to each peer. Confined to the event loop.
  *
- * <p>Bounds: connections by configuration. A link exists while it has a connection or a dial.
+ * <p>Bounds: the configuration limits connections. A link exists while it has a connection or a
+ * dial.
  */
 final class PeerLinks implements ConnectionListener {
   private static final Logger log = LoggerFactory.getLogger(PeerLinks.class);
@@ -78,7 +79,6 @@ final class PeerLinks implements ConnectionListener {
             message -> List.copyOf(links.values()).forEach(link -> sendOwn(link.peer(), message)));
   }
 
-  /** Finds the first of two processes that claim to be the same node. */
   private final class FirstKnown implements DuplicateIdResolver.Asking {
     @Override
     public Optional<Peer> known(Id id) {
@@ -94,15 +94,13 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
-  /** Reserves connections for these peers, which are asked for at each tick. */
+  /** Reserves connections for these peers. The supplier is polled at each tick. */
   void keep(Supplier<? extends Collection<Peer>> peers) {
     kept = peers;
     quota.keep(peers.get());
   }
 
-  // Sending.
-
-  /** Queues a frame; returns whether there was room. */
+  /** Queues a frame; returns false if the queue is full. */
   boolean send(Peer to, byte[] message, int length) {
     PeerLink link = links.get(to.id());
     if (link == null) {
@@ -128,7 +126,7 @@ final class PeerLinks implements ConnectionListener {
     return new PeerLink(peer, context.budget(), context.config().limits().maxQueuedBytes());
   }
 
-  /** Queues a frame for the node at an endpoint; returns whether there was room. */
+  /** Queues a frame for the node at an endpoint; returns false if the queue is full. */
   boolean contact(Endpoint to, byte[] message, int length) {
     Optional<PeerLink> known = find(to);
     return known.isPresent()
@@ -148,10 +146,7 @@ final class PeerLinks implements ConnectionListener {
     return Optional.empty();
   }
 
-  /**
-   * All that is sent within one turn of the event loop leaves at its end, in one write for each
-   * peer.
-   */
+  /** Batches all frames of one turn of the event loop into one write per peer. */
   private void flushLater(PeerLink link) {
     if (dirty.isEmpty()) {
       context.loop().execute(this::flushDirty);
@@ -173,7 +168,7 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
-  /** Sends a message of the wire itself. */
+  /** Sends a message of the transport itself. */
   private void sendOwn(Peer peer, Message message) {
     int length = context.codec().encodeToBuffer(message);
     send(peer, context.codec().buffer(), length);
@@ -199,7 +194,7 @@ final class PeerLinks implements ConnectionListener {
     revocations.learn(revoked);
   }
 
-  /** Passes on revocations that this node has learned of by itself. */
+  /** Spreads revocations that this node has learned of locally. */
   void revoked(List<Revocation> fresh) {
     revocations.pass(fresh);
   }
@@ -215,16 +210,11 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
-  // Dialling.
-
   private void dial(PeerLink link, Endpoint to) {
     link.setDialling(newDial(to, Optional.of(link.peer().id())));
   }
 
-  /**
-   * The dial begins in a turn of its own, so that its failure is never reported within the call
-   * that caused it.
-   */
+  /** Dials in a later turn, so that a failure is never reported within the call that caused it. */
   private Connection newDial(Endpoint to, Optional<Id> wanted) {
     Connection connection = Connection.dialled(context, this, to, wanted, ++dials);
     context.loop().execute(() -> begin(connection, to, wanted));
@@ -255,7 +245,7 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
-  /** Whether an address may dial this node once more. */
+  /** Whether an address may open another connection. */
   boolean isWelcome(InetAddress from) {
     boolean isWelcome = quota.mayBeginHandshake(from);
     if (!isWelcome) {
@@ -264,7 +254,6 @@ final class PeerLinks implements ConnectionListener {
     return isWelcome;
   }
 
-  /** A connection for another node that dials this one. */
   Connection accept() {
     return Connection.accepted(context, this);
   }
@@ -284,7 +273,7 @@ final class PeerLinks implements ConnectionListener {
     return quota.refusal(Optional.of(id), connection.remote());
   }
 
-  /** Ends a connection in order. */
+  /** Closes a connection gracefully. */
   private void partFrom(Connection connection) {
     PeerLink link = links.get(connection.peer().id());
     if (link != null && link.current() == connection) {
@@ -294,7 +283,6 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
-  /** Ends a link's connection in order. */
   private static void part(PeerLink link) {
     Connection current = link.current();
     link.clearCurrent();
@@ -304,7 +292,7 @@ final class PeerLinks implements ConnectionListener {
   }
 
   /**
-   * Ends, in order, each connection with a handshake that named no ring or another one. The next
+   * Gracefully closes each connection whose handshake named no ring or another ring. The next
    * message dials again, and that handshake compares the rings.
    */
   void enteredRing() {
@@ -315,8 +303,6 @@ final class PeerLinks implements ConnectionListener {
       }
     }
   }
-
-  // Connections come and go.
 
   @Override
   public void opened(Connection connection) {
@@ -334,7 +320,7 @@ final class PeerLinks implements ConnectionListener {
     link.flush();
   }
 
-  /** Chooses the current connection of a link between the one before and a new one. */
+  /** Chooses between a link's current connection and a new one. */
   private void settle(PeerLink link, Connection connection) {
     Connection current = link.current();
     if (current == null) {
@@ -352,10 +338,7 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
-  /**
-   * {@inheritDoc} What waits is sent while the other side still reads; then this side sends its own
-   * farewell.
-   */
+  /** {@inheritDoc} Sends the queued frames while the peer still reads, then this side's GoAway. */
   @Override
   public void parting(Connection connection) {
     PeerLink link = links.get(connection.peer().id());
@@ -443,7 +426,7 @@ final class PeerLinks implements ConnectionListener {
     return links.values().stream().filter(link -> link.dialling() == connection).findFirst();
   }
 
-  /** Checks the timeouts of all connections, and ends unused and outdated ones in order. */
+  /** Checks the timeouts of all connections, and gracefully closes idle and outdated ones. */
   void tick() {
     long now = System.nanoTime();
     quota.keep(kept.get());
@@ -469,9 +452,7 @@ final class PeerLinks implements ConnectionListener {
     return connections.size();
   }
 
-  /**
-   * Writes out what can be written, and closes. {@code done} runs when the last connection is gone.
-   */
+  /** Flushes and closes all connections. {@code done} runs when the last one is closed. */
   void close(Runnable done) {
     closed = true;
     whenEmpty = done;
@@ -489,7 +470,7 @@ final class PeerLinks implements ConnectionListener {
     }
   }
 
-  /** Closes all connections at once; what waits to be sent is dropped. */
+  /** Closes all connections immediately, and drops queued frames. */
   void abort() {
     Collection<Connection> left = List.copyOf(connections);
     left.forEach(connection -> connection.fail("shutting down"));

@@ -12,9 +12,7 @@ import io.netty.handler.ssl.SslHandler;
 import java.net.InetAddress;
 import java.util.Optional;
 
-/**
- * What the other side of a connection has proven of its identity, and whether that suffices here.
- */
+/** The authentication state of a connection's peer, checked against the security mode. */
 final class PeerProof {
   private static final CertificateVerdict NOT_ADMITTED =
       new Unproven(
@@ -30,14 +28,13 @@ final class PeerProof {
   private final int generation;
   private CertificateVerdict verdict;
 
-  /** Each connection begins as a plain one. */
   PeerProof(PeerAuthenticator identification) {
     this.identification = identification;
     this.generation = identification.generation();
     this.verdict = identification.mode() == Mode.PUBLIC ? NOT_PUBLIC : NOT_ADMITTED;
   }
 
-  /** The other side of a channel has shown its certificate, and that it holds the key. */
+  /** Verifies the certificate that the peer has presented over TLS. */
   void shown(Channel channel) {
     verdict = identification.check(channel.pipeline().get(SslHandler.class).engine().getSession());
   }
@@ -47,7 +44,7 @@ final class PeerProof {
     return verdict instanceof Proven proven ? Optional.of(proven.id()) : Optional.empty();
   }
 
-  /** Why this node has nothing to do with the other side. */
+  /** Returns why the peer must be refused, if authentication is required and has failed. */
   Optional<String> objection() {
     return isRequired() && verdict instanceof Unproven unproven
         ? Optional.of(Handshake.printable(unproven.reason()))
@@ -55,9 +52,9 @@ final class PeerProof {
   }
 
   /**
-   * Throws if the other side is not the node that it introduces itself as.
+   * Throws if the peer is not the node that its hello claims.
    *
-   * @param at the address that the connection leads to; empty if it is closed
+   * @param at the remote address; empty if the connection is closed
    */
   void check(Hello hello, Optional<InetAddress> at) throws HandshakeException {
     if (isRequired() && verdict instanceof Proven proven && !proven.id().equals(hello.id())) {
@@ -70,7 +67,7 @@ final class PeerProof {
     }
   }
 
-  /** Whether the certificate has expired or was revoked since it was shown. */
+  /** Whether the certificate has expired or been revoked since the handshake. */
   boolean isOver() {
     return isRequired() && verdict instanceof Proven proven && identification.isOver(proven);
   }

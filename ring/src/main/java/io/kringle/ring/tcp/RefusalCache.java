@@ -7,11 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The nodes that have refused this one for good lately, or failed to authenticate. The ring looks
- * for a lost peer again and again, and such a node would give the same answer each time, and write
- * it into its log.
+ * Caches recent permanent refusals and authentication failures. The ring redials a lost peer
+ * repeatedly, and that peer would give, and log, the same refusal each time.
  *
- * <p>Bounds: a refusal counts for {@link #FRESH}, and the latest {@value #MAX_SIZE} are remembered.
+ * <p>Bounds: an entry lasts for {@link #TTL}, and the last {@value #MAX_ENTRIES} are kept.
  */
 final class RefusalCache {
   private static final Duration FRESH = Duration.ofSeconds(2);
@@ -21,7 +20,6 @@ final class RefusalCache {
 
   private record Refused(ConnectionEnd end, long at) {}
 
-  /** Takes note of how a dial has ended. */
   void note(Endpoint to, ConnectionEnd end, long now) {
     boolean isLasting =
         end instanceof ConnectionEnd.Refused || end instanceof ConnectionEnd.Untrusted;
@@ -30,7 +28,6 @@ final class RefusalCache {
     }
   }
 
-  /** What a node would answer, if it has refused this one lately. */
   Optional<ConnectionEnd> recent(Endpoint to, long now) {
     Refused known = refused.get(to);
     if (known != null && now - known.at() > FRESH.toNanos()) {

@@ -13,30 +13,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Spreads revocations of certificates through the ring: each node passes on what is new to it, and
- * two nodes that connect compare what they know. So a node that was cut off learns of them as soon
- * as it returns.
+ * Spreads certificate revocations through the ring. Each node forwards new revocations, and two
+ * nodes compare their sets when they connect, so a disconnected node catches up when it returns.
  */
 final class RevocationGossip {
   private static final Logger log = LoggerFactory.getLogger(RevocationGossip.class);
 
-  /** How many revocations are in one message: some 150 kB. */
+  /** The maximum number of revocations per message: about 150 kB. */
   private static final int IN_ONE_MESSAGE = 1_000;
 
   private final PeerAuthenticator identification;
   private final Consumer<Message> toAll;
 
-  /**
-   * Begins with what the node knows.
-   *
-   * @param toAll sends a message to all peers
-   */
   RevocationGossip(PeerAuthenticator identification, Consumer<Message> toAll) {
     this.identification = identification;
     this.toAll = toAll;
   }
 
-  /** What a node tells each peer first. */
+  /** Returns the digest that a node sends to each new peer. */
   RevocationsKnown known() {
     return new RevocationsKnown(digest());
   }
@@ -47,16 +41,14 @@ final class RevocationGossip {
         .sum();
   }
 
-  /**
-   * A peer knows other revocations, fewer or more: it is told all, and tells this node the same.
-   */
+  /** Sends all revocations to a peer whose digest differs. That peer does the same. */
   void compare(RevocationsKnown told, Consumer<Message> answer) {
     if (told.digest() != digest()) {
       send(identification.revocations(), answer);
     }
   }
 
-  /** Takes note of what a peer has told, and passes on what is new. */
+  /** Adds a peer's revocations, and forwards the new ones. */
   void learn(CertificatesRevoked told) {
     List<Revocation> read = new ArrayList<>();
     try {
@@ -68,7 +60,7 @@ final class RevocationGossip {
     pass(identification.revoke(read));
   }
 
-  /** Passes on what this node has learned in another way. */
+  /** Logs new revocations, and sends them to all peers. */
   void pass(List<Revocation> fresh) {
     fresh.forEach(each -> log.info("node key {} was revoked at {}", each.key(), each.at()));
     send(fresh, toAll);

@@ -3,17 +3,14 @@ package io.kringle.ring.tcp;
 import io.kringle.ring.Id;
 import java.util.Optional;
 
-/** The ring that a node belongs to; asked at each handshake, on the transport's loop. */
+/** Supplies a node's ring id for each handshake, on the transport's event loop. */
 @FunctionalInterface
 public interface RingIdSource {
 
-  /** The ring, as soon as there is one. */
+  /** Returns the ring id; empty until the node has a ring. */
   Optional<Id> ringId();
 
-  /**
-   * Whether the node is joining: the nodes that it contacts then check whether they can reach it at
-   * its advertised address.
-   */
+  /** Whether the node is joining, and so requests a dial-back from the nodes that it contacts. */
   default boolean isOnItsWay() {
     return ringId().isEmpty();
   }

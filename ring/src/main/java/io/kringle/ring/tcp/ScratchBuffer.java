@@ -1,6 +1,6 @@
 package io.kringle.ring.tcp;
 
-/** One array into which all connections of a transport copy a frame to decode it. */
+/** A reusable array into which all connections of a transport copy frames for decoding. */
 final class ScratchBuffer {
   private static final int FIRST_BYTES = 4 * 1024;
 

@@ -1,9 +1,8 @@
 package io.kringle.ring.tcp;
 
 /**
- * The bytes that all outgoing queues of a transport may hold together. Strangers share one half of
- * it, so that a stranger that does not read leaves room for messages to leaves and members of
- * common arcs.
+ * Limits the total size of a transport's send queues. Unpinned peers share half of the budget, so
+ * that they cannot starve leaves and members of common arcs.
  *
  * <p>Invariant: 0 ≤ {@code queued} ≤ {@code max}.
  */
@@ -15,7 +14,6 @@ final class SendBudget {
     this.max = max;
   }
 
-  /** Whether so many bytes more may wait. */
   boolean hasRoom(long bytes, boolean forStranger) {
     return queued + bytes <= (forStranger ? max / 2 : max);
   }
@@ -28,7 +26,6 @@ final class SendBudget {
     queued -= bytes;
   }
 
-  /** How much waits, for all peers. */
   long queued() {
     return queued;
   }

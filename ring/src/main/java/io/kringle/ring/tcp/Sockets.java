@@ -27,8 +27,8 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Makes channels of the kind that the event loop drives: epoll or NIO. */
-// Justification: a failed write or close closes the channel, and that is what is listened for.
+/** Creates the channels that match the event loop: epoll or NIO. */
+// Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Sockets {
   private final EventLoop loop;
@@ -44,11 +44,10 @@ final class Sockets {
   }
 
   /**
-   * Listens.
+   * Binds the server socket.
    *
-   * @param isWelcome says whether a connection from there is accepted; the others are closed before
-   *     anything is done for them
-   * @param accept makes the handler of a new connection
+   * @param isWelcome filters by remote address; rejected connections are closed before any work
+   * @param accept creates the handler of a new connection
    */
   ChannelFuture listen(
       Endpoint at, Predicate<InetAddress> isWelcome, Supplier<? extends ChannelHandler> accept) {
@@ -80,12 +79,7 @@ final class Sockets {
         .bind(at.host(), at.port());
   }
 
-  /**
-   * Why there is no connection.
-   *
-   * @param isRefused whether the machine is there, and has nothing that listens
-   * @param reason for a person
-   */
+  /** A failure to connect; {@code isRefused} if the host is up and nothing listens on the port. */
   record Unconnected(boolean isRefused, String reason) {
     static Unconnected by(Throwable cause) {
       boolean isRefused =
@@ -98,7 +92,7 @@ final class Sockets {
     }
   }
 
-  /** Connects; {@code failed} learns why it did not work. */
+  /** Connects, and reports a failure to {@code failed}. */
   void connect(Endpoint to, ChannelHandler handler, Consumer<Unconnected> failed) {
     if (NetUtil.isValidIpV4Address(to.host()) || NetUtil.isValidIpV6Address(to.host())) {
       connect(new InetSocketAddress(to.host(), to.port()), to, handler, failed);
@@ -107,7 +101,7 @@ final class Sockets {
     }
   }
 
-  /** Asking for a name may take long, so it is not done on the event loop. */
+  /** Resolves a host name off the event loop, since that may block. */
   private static CompletableFuture<InetSocketAddress> resolve(Endpoint endpoint) {
     return CompletableFuture.supplyAsync(
         () -> new InetSocketAddress(endpoint.host(), endpoint.port()));

@@ -11,27 +11,24 @@ import java.util.List;
 /**
  * Settings of a node's TCP transport.
  *
- * @param listen where it accepts connections; port 0 for one that the system chooses
- * @param limits bounds of its resources
- * @param timeouts how long it waits for other nodes
+ * @param listen the address to bind; port 0 lets the system choose
  */
 public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
 
   /**
-   * Bounds.
+   * Resource limits of a transport.
    *
-   * @param maxFrameBytes largest message, encoded, in either direction
-   * @param maxQueuedBytes how much may wait for one peer; beyond it messages are dropped
-   * @param maxQueuedInAll how much may wait for all peers together; half of it for strangers
-   * @param maxHandshakes accepted connections that have not shaken hands yet; beyond it the oldest
-   *     of them is closed
-   * @param maxConnections all others; three quarters of them for strangers. Beyond it the stranger
-   *     unused for longest goes; while none is unused for the time of a ping, the new one is turned
-   *     away
-   * @param maxPerAddress connections of strangers from one address; beyond it as beyond {@code
-   *     maxConnections}
-   * @param sparesLoopback whether it does not hold for this machine's loopback addresses, which
-   *     many nodes may share
+   * @param maxFrameBytes the maximum encoded message size, in either direction
+   * @param maxQueuedBytes the maximum send queue per peer; further messages are dropped
+   * @param maxQueuedInAll the maximum for all send queues together; unpinned peers get half
+   * @param maxHandshakes the maximum of accepted connections in their handshake; beyond it the
+   *     oldest is closed
+   * @param maxConnections the maximum of all other connections; unpinned peers get three quarters.
+   *     The longest idle one is evicted; if none has been idle for a ping interval, the new one is
+   *     rejected
+   * @param maxPerAddress the maximum of unpinned connections per address, enforced in the same way
+   * @param exemptsLoopback whether loopback addresses, which many nodes may share, are exempt from
+   *     that
    */
   public record Limits(
       int maxFrameBytes,
@@ -54,7 +51,6 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
             128,
             true);
 
-    /** Checks the ranges. */
     public Limits {
       if (maxFrameBytes < 1 || maxHandshakes < 1 || maxConnections < 1 || maxPerAddress < 1) {
         throw new IllegalArgumentException("limits must be at least 1");
@@ -74,23 +70,20 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
   }
 
   /**
-   * Patience. All are checked a few times within the shortest of them, so they may be over by a
-   * quarter of that.
+   * Timeouts of a transport. They are polled, so each may fire late by a quarter of the shortest.
    *
-   * @param connect until a TCP connection stands
-   * @param handshake until both sides have shaken hands; also, until a connection that is being
-   *     closed in order is closed
-   * @param duplicateCheck how long a node may take to show that it lives, when another one claims
-   *     to be it; shorter than {@code handshake}
+   * @param connect for establishing a TCP connection
+   * @param handshake for the handshake, and for a graceful close
+   * @param duplicateCheck for a node to respond when another claims its identity; shorter than
+   *     {@code handshake}
    * @param frame from the first byte of a frame to its last
-   * @param ping how long a connection may be without traffic before an empty frame is sent
-   * @param stalled how long a peer may take nothing of what waits for it before it counts as
-   *     unreachable
+   * @param ping the idle time before an empty frame is sent
+   * @param stalled how long a peer may read nothing before it counts as unreachable
    * @param silence how long a peer may send nothing before it counts as unreachable; longer than
    *     {@code ping}
-   * @param idle how long a connection may carry no message before it is closed in order, so that
-   *     only nodes that exchange messages pay for pings; the next message dials again
-   * @param close how long {@link TcpTransport#close} waits for what is queued
+   * @param idle how long a connection may carry no message before it is closed gracefully, which
+   *     saves pings; the next message dials again
+   * @param close how long {@link TcpTransport#close} waits for queued messages
    */
   public record Timeouts(
       Duration connect,
@@ -115,7 +108,6 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
             Duration.ofMinutes(1),
             Duration.ofSeconds(3));
 
-    /** Checks the ranges. */
     public Timeouts {
       requireTime("connect", connect);
       requireTime("duplicate-check", duplicateCheck);

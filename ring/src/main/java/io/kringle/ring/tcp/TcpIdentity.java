@@ -6,13 +6,10 @@ import io.kringle.ring.identity.PeerAuthenticator;
 import java.util.Optional;
 
 /**
- * A node as it introduces itself in a handshake.
+ * The identity that a node presents in handshakes.
  *
- * @param id its place on the ring
- * @param incarnation as {@link io.kringle.ring.Peer#incarnation}
- * @param advertised where others reach it; absent: where it listens
- * @param identification proves to other nodes that it is the one of this id, and has them prove
- *     theirs
+ * @param incarnation see {@link io.kringle.ring.Peer#incarnation}
+ * @param advertised the address for other nodes; by default the listen address
  */
 public record TcpIdentity(
     Id id, long incarnation, Optional<Endpoint> advertised, PeerAuthenticator identification) {}

@@ -3,20 +3,18 @@ package io.kringle.ring.tcp;
 import java.util.Optional;
 
 /**
- * Counts of a transport since it was made, and what waits now.
+ * Statistics of a transport since its creation.
  *
- * @param connections open ones, and those being made
- * @param queuedBytes waiting to be written, for all peers
- * @param framesIn messages received
- * @param framesOut messages taken for sending
- * @param bytesIn received, all told
- * @param bytesOut taken for sending, with frame headers
+ * @param connections currently open or being established
+ * @param queuedBytes currently waiting to be written, for all peers
+ * @param framesOut messages accepted for sending
+ * @param bytesOut accepted for sending, including frame headers
  * @param droppedFull messages dropped because a peer's queue was full
- * @param droppedTooLarge messages dropped because they are larger than a frame
- * @param malformed frames that were no message; each ended the connection of its sender
- * @param dialBacks newcomers' addresses that were tried out
- * @param refusedHandshakes connections refused, by this node or by the other side
- * @param lastRefusal why the latest of them was
+ * @param droppedTooLarge messages dropped because they exceed the frame size
+ * @param malformed invalid frames; each closed its connection
+ * @param dialBacks advertised addresses that this node has dialled back
+ * @param refusedHandshakes connections refused by either side
+ * @param lastRefusal the reason of the latest refusal
  */
 public record TcpStats(
     int connections,

@@ -32,15 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node's network: messages to and from peers over TCP, wholly on one event loop. Every method is
- * called on that loop, and so is the {@link Inbound}; it is never called from within {@link #send}
+ * Sends and receives a node's messages over TCP, on one event loop. All methods, and the {@link
+ * Inbound}, are called on that loop. The {@code Inbound} is never called from within {@link #send}
  * or {@link #contact}.
  *
- * <p>There is one connection for each peer, used in both directions, no matter which node dialled.
- * Two that were dialled at the same time become one without loss. A peer that restarts is reported
- * unreachable once, and its new connection is used from then on.
+ * <p>Each peer has one bidirectional connection, whichever node dialled. Two simultaneous
+ * connections are merged without loss. A peer that restarts is reported unreachable once, and its
+ * new connection is used from then on.
  */
-// Justification: a failed write or close closes the channel, and that is what is listened for.
+// Justification: a failed write or close closes the channel, and the close is handled.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class TcpTransport {
   private static final Logger log = LoggerFactory.getLogger(TcpTransport.class);
@@ -66,19 +66,17 @@ public final class TcpTransport {
         context.loop().scheduleAtFixedRate(links::tick, period, period, TimeUnit.MILLISECONDS);
   }
 
-  /** Event loops on epoll, where the system has it. The caller shuts them down. */
+  /** Creates event loops, on epoll if available. The caller shuts them down. */
   public static EventLoopGroup eventLoops(int threads) {
     return Epoll.isAvailable() ? new EpollEventLoopGroup(threads) : new NioEventLoopGroup(threads);
   }
 
   /**
-   * Begins to listen. May be called on any thread.
+   * Starts listening. May be called on any thread.
    *
-   * @param loop where everything happens from then on
-   * @param ring the ring that the node belongs to, as soon as it does
    * @param codec used by this transport only
-   * @return the transport, on the event loop; or the exception that says why it cannot listen
-   * @throws IllegalArgumentException if the codec lacks the messages of the wire itself
+   * @return the transport, or the bind failure; completes on the event loop
+   * @throws IllegalArgumentException if the codec lacks the transport's own messages
    */
   public static CompletionStage<TcpTransport> bind(
       EventLoop loop,
@@ -96,8 +94,7 @@ public final class TcpTransport {
   }
 
   /**
-   * Nothing is accepted before this turn of the loop is over, so the links are there for the first
-   * one.
+   * No connection is accepted before this turn of the loop ends, so the links are ready in time.
    */
   private static void listen(
       EventLoop loop,
@@ -146,36 +143,37 @@ public final class TcpTransport {
     return new Endpoint(asked.host(), ((InetSocketAddress) server.localAddress()).getPort());
   }
 
-  /** This node, as it introduces itself. */
   public Peer self() {
     return context.self();
   }
 
   /**
-   * Names the peers that the node cannot do without, leaves and members of common arcs. They are
-   * asked for about once a second. Connections are reserved for them, and room in the queues.
+   * Pins the peers that the node depends on: leaves and members of common arcs. Connections and
+   * queue capacity are reserved for them. The supplier is polled about once a second.
    */
   public void keep(Supplier<? extends Collection<Peer>> peers) {
     links.keep(peers);
   }
 
-  /** Where it listens, with the port that the system has chosen. */
+  /** Returns the bound address, with the port that the system has chosen. */
   public Endpoint listening() {
     return endpoint(context.config().listen(), server);
   }
 
-  /** To be called when the node has entered or started a ring: its connections are of that ring. */
+  /**
+   * Must be called when the node has joined or created a ring; closes connections of other rings.
+   */
   public void enteredRing() {
     links.enteredRing();
   }
 
   /**
-   * Sends over the connection to a peer, which is made if there is none. A message to this node
-   * itself comes back in a turn of its own.
+   * Sends a message to a peer, connecting if necessary. A message to this node itself is delivered
+   * in a later turn.
    *
-   * @return false if the message was dropped here: too much waits already, it is larger than a
-   *     frame, or the transport is closing
-   * @throws IllegalArgumentException if the message's type was never registered
+   * @return false if the message was dropped: the queue is full, the message exceeds the frame
+   *     size, or the transport is closing
+   * @throws IllegalArgumentException if the message's type is not registered
    */
   public boolean send(Peer to, Message message) {
     if (closing) {
@@ -206,9 +204,9 @@ public final class TcpTransport {
   }
 
   /**
-   * Contacts the endpoint where this node was before. If a process with its identity still answers
-   * there, this one runs on a copy of its data directory, and {@link Inbound#isDouble} is called.
-   * The copy of a node that is alone would not find that out otherwise.
+   * Contacts this node's previous address. If a process with its identity still responds there,
+   * this node runs on a copy of its data directory, and {@link Inbound#duplicateDetected} is
+   * called. The copy of a single-node ring could not detect that otherwise.
    */
   public void lookBack(Endpoint before) {
     contact(before, new LivenessProbe());
@@ -232,7 +230,7 @@ public final class TcpTransport {
     return true;
   }
 
-  /** The encoded length, or -1 if it is too much for a frame. */
+  /** Returns the encoded length, or -1 if it exceeds the frame size. */
   private int encode(Message message) {
     int limit = context.config().limits().maxFrameBytes();
     String size;
@@ -266,22 +264,21 @@ public final class TcpTransport {
     return taken;
   }
 
-  /** To be called when the node has learned of revocations other than by a peer. */
+  /** Spreads revocations that the node has learned of locally, not from a peer. */
   public void revoked(List<Revocation> fresh) {
     links.revoked(fresh);
   }
 
-  /** The counts of this transport, and what waits now. */
   public TcpStats stats() {
     return context.counters().snapshot(links.size(), context.budget().queued());
   }
 
   /**
-   * Stops listening, writes out what waits for connected peers, and closes; after {@link
-   * TcpConfig.Timeouts#close} at the latest. What waits for a connection that is not there yet is
-   * dropped. Nothing is reported to the {@link Inbound} any more.
+   * Stops listening, flushes the queues of connected peers, and closes within {@link
+   * TcpConfig.Timeouts#close}. Messages for unconnected peers are dropped. The {@link Inbound} is
+   * not called again.
    *
-   * @return when everything is closed, on the event loop
+   * @return completes on the event loop when everything is closed
    */
   public CompletionStage<Void> close() {
     if (!closing) {

@@ -12,20 +12,10 @@ import io.netty.channel.EventLoop;
 import java.util.Optional;
 
 /**
- * What all parts of one transport share.
+ * The state that all parts of one transport share.
  *
- * @param loop the one thread on which everything happens
- * @param config limits and timeouts
- * @param self this node
- * @param identification proves the identity of this node, and checks that of its peers
- * @param session drawn when the transport was made
- * @param ring the ring that the node belongs to by now
- * @param codec messages to bytes and back
- * @param scratch where a frame is decoded from
- * @param inbound told of what other nodes send
- * @param counters what {@link TcpStats} shows
- * @param budget what all outgoing queues may hold
- * @param warnings takes all warnings that other programs can cause
+ * @param session random, chosen when the transport is created
+ * @param warnings throttles all warnings that remote programs can cause
  */
 record TransportContext(
     EventLoop loop,
@@ -42,12 +32,12 @@ record TransportContext(
     LogThrottle warnings) {
 
   /**
-   * The reason with which a node refuses a connection to itself; part of the protocol, as the
-   * dialling side recognizes itself by it.
+   * The reason with which a node refuses a connection to itself. Part of the protocol: the dialling
+   * side compares it.
    */
   static final String ITSELF = "that is this node";
 
-  /** How the refusal of a greeting that is meant for another node begins; part of the protocol. */
+  /** The prefix of the refusal of a hello that is meant for another node. Part of the protocol. */
   static final String NOT_MEANT = "this is node ";
 
   Hello hello(int dial, Optional<Id> wanted) {
@@ -74,19 +64,19 @@ record TransportContext(
         self.endpoint());
   }
 
-  /** Whether a greeting is this node's own, so that it has dialled itself. */
+  /** Whether this node has dialled itself. */
   boolean isOwn(Hello hello) {
     return hello.id().equals(self.id()) && hello.session() == session;
   }
 
-  /** Whether a greeting is that of a copy of this node: the same one at another place. */
+  /** Whether the hello is from another process with this node's id and incarnation. */
   boolean isCopy(Hello hello) {
     return hello.id().equals(self.id())
         && hello.incarnation() == self.incarnation()
         && hello.session() != session;
   }
 
-  /** Throws if the node that sent {@code hello} is to be refused. */
+  /** Throws if the sender of {@code hello} must be refused. */
   void check(Hello hello) throws HandshakeException {
     if (hello.id().equals(self.id())) {
       throw isOwn(hello)

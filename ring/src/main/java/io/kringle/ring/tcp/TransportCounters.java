@@ -2,7 +2,7 @@ package io.kringle.ring.tcp;
 
 import java.util.Optional;
 
-/** Counts of one transport, touched on its event loop only. */
+/** The counters behind {@link TcpStats}. Confined to the event loop. */
 final class TransportCounters {
   long framesIn;
   long framesOut;

@@ -5,8 +5,8 @@ import io.netty.channel.ChannelOutboundBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices when the other side of a connection reads nothing. Such a peer may go on sending, so the
- * sign is not its silence, but that nothing leaves the send buffer.
+ * Detects a peer that has stopped reading. Such a peer may still send, so the symptom is not
+ * silence, but a send buffer that does not drain.
  */
 final class WriteStallDetector {
   private long batches;
@@ -19,14 +19,13 @@ final class WriteStallDetector {
     since = now;
   }
 
-  /** A batch of frames has been written to its end. */
   void written() {
     batches++;
   }
 
   /**
-   * Since when nothing has left that waits to; {@code now} if nothing waits or something has left
-   * since the last look.
+   * Returns since when pending data has made no progress; {@code now} if none is pending, or it has
+   * progressed since the last call.
    */
   long stuckSince(Channel channel, long now) {
     ChannelOutboundBuffer waiting = channel.unsafe().outboundBuffer();

@@ -1,4 +1,4 @@
-/** The network of a real node: framed messages over TCP, on the node's own event loop. */
+/** The TCP transport of a real node: framed messages, on the node's own event loop. */
 @NullMarked
 package io.kringle.ring.tcp;
 

@@ -10,15 +10,15 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The end of a record on the wire: the number of its {@linkplain Added added} components, then
- * these, each behind its length. {@link RecordShape} puts its handles together from the ones here.
+ * Method handles that encode the {@linkplain Added added} components at the end of a record: their
+ * count, then each with a length prefix. Used by {@link RecordShape}.
  */
 @SuppressWarnings(
     "UnusedMethod") // Justification: the helpers are looked up by name, as method handles.
 final class AddedComponents {
   private AddedComponents() {}
 
-  /** (WireOutput, UnknownFields)void: writes how many there are, of both kinds. */
+  /** (WireOutput, UnknownFields)void: writes the count of known and unknown components. */
   static MethodHandle countWriter(int known) {
     return MethodHandles.insertArguments(
         helper("putCount", void.class, int.class, WireOutput.class, UnknownFields.class), 0, known);
@@ -35,7 +35,7 @@ final class AddedComponents {
     return helper("putUnknown", void.class, WireOutput.class, UnknownFields.class);
   }
 
-  /** (WireInput)int: reads how many have come. */
+  /** (WireInput)int: reads the count. */
   static MethodHandle countReader() {
     return helper("takeCount", int.class, WireInput.class);
   }
@@ -69,7 +69,7 @@ final class AddedComponents {
     }
   }
 
-  /** An added component: its place among the added ones, and what it is when it did not come. */
+  /** An added component: its index among the added ones, and its value when absent. */
   private record Known(int index, Format.Reader<Object> reader, Object zero) {}
 
   private static void putCount(int known, WireOutput out, UnknownFields unknown) {

@@ -6,11 +6,11 @@ import java.lang.invoke.MethodType;
 import java.util.Optional;
 
 /**
- * How values of one type are written and read.
+ * The wire format of one type.
  *
  * @param writer of type (WireOutput, T)void
  * @param reader of type (WireInput)T
- * @param zero what stands in for a value that an older peer did not send, if the type has such a
+ * @param zero the value that stands in if an older peer sent none; empty if the type has no such
  *     value
  */
 record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
@@ -33,17 +33,17 @@ record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
     }
   }
 
-  /** A writer as an object, for formats that are not a method of the buffers. */
+  /** Writes a type that the buffers have no method for. */
   interface Writer<T> {
     void write(WireOutput out, T value);
   }
 
-  /** A reader as an object. */
+  /** Reads a type that the buffers have no method for. */
   interface Reader<T> {
     T read(WireInput in);
   }
 
-  /** The format of a type that the buffers know themselves; the calls need no boxing. */
+  /** Returns the format of a type that the buffers support directly, without boxing. */
   static Format basic(Class<?> type, String name, Object zero) {
     try {
       MethodHandles.Lookup lookup = MethodHandles.lookup();
@@ -65,7 +65,7 @@ record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
         zero);
   }
 
-  /** The same under the static type of a subtype, for handles to fit. */
+  /** Adapts the handles to a subtype. */
   Format as(Class<?> type) {
     return new Format(
         writer.asType(MethodType.methodType(void.class, WireOutput.class, type)),
@@ -73,7 +73,6 @@ record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
         zero);
   }
 
-  /** The same for elements of lists and optionals, which are objects anyway. */
   Writer<Object> boxedWriter() {
     MethodHandle erased =
         writer.asType(MethodType.methodType(void.class, WireOutput.class, Object.class));
@@ -86,7 +85,6 @@ record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
     };
   }
 
-  /** The same for elements of lists and optionals, which are objects anyway. */
   Reader<Object> boxedReader() {
     MethodHandle erased = reader.asType(MethodType.methodType(Object.class, WireInput.class));
     return in -> {

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** Which type has which format: the whole of what may stand in a message. */
+/** Maps every type that a message may contain to its {@link Format}. */
 final class Formats {
   private static final int FIRST_ELEMENTS = 64;
   private static final Map<Type, Format> BASIC = basics();
@@ -43,11 +43,7 @@ final class Formats {
     basics.put(boxed, format);
   }
 
-  /**
-   * The format of {@code type}.
-   *
-   * @throws IllegalArgumentException if such a thing cannot travel
-   */
+  /** Returns the format of a type; throws an {@link IllegalArgumentException} if it has none. */
   static Format of(Type type) {
     Format basic = BASIC.get(type);
     if (basic != null) {
@@ -78,11 +74,11 @@ final class Formats {
     throw new IllegalArgumentException("there is no format for " + type.getTypeName());
   }
 
-  /** By position: constants are only ever added, at the end. */
+  /** Encodes the ordinal, so new constants must be appended. */
   @SuppressWarnings({
     "rawtypes",
     "EnumOrdinal"
-  }) // Justification: the position is the wire format, golden bytes watch it.
+  }) // Justification: the ordinal is the wire format, and golden tests guard it.
   private static Format constant(Class<? extends Enum> type) {
     Enum[] constants = type.getEnumConstants();
     return Format.of(
@@ -99,7 +95,7 @@ final class Formats {
         .as(type);
   }
 
-  /** A record of known type. Its shape is looked up late, since records may contain each other. */
+  /** Looks the shape up lazily, since records may contain each other. */
   private static Format nested(Class<? extends Record> type) {
     return Format.of(
             Record.class,
@@ -139,9 +135,7 @@ final class Formats {
         Optional.of(List.of()));
   }
 
-  /**
-   * An immutable list. Room is made as elements really arrive, whatever their number is said to be.
-   */
+  /** Reads an immutable list. Capacity grows as elements arrive, whatever count was announced. */
   private static List<?> elements(WireInput in, Format.Reader<Object> reader) {
     int count = in.takeCount();
     if (count == 0) {

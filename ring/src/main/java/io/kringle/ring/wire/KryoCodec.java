@@ -9,20 +9,19 @@ import io.kringle.ring.Schema;
 import io.kringle.ring.UnknownMessage;
 
 /**
- * The codec of the wire: a message's number as a varint, then its components as {@link RecordShape}
- * says. One Kryo instance, so one thread at a time.
+ * The wire codec: a message's number as a varint, then its components ({@link RecordShape}). Not
+ * thread-safe.
  *
  * <p>A component is a boolean, int, long, double, {@code String}, {@code Id}, {@code Bytes}, {@code
  * byte[]}, {@code Duration}, an enum, a record, a sealed interface of registered records, a {@link
- * Message}, or a {@code List} or {@code Optional} of these. A text that is not well-formed UTF-16
- * arrives with question marks in it.
+ * Message}, or a {@code List} or {@code Optional} of these. Malformed UTF-16 in a string becomes
+ * question marks.
  *
- * <p>A message that contains, where a sealed interface stands, a record with a number unknown here
- * is as a whole an {@link UnknownMessage} of that number. Within a component of type {@link
- * Message} it is only that component which is unknown.
+ * <p>An unknown record number in a component of a sealed type makes the whole message an {@link
+ * UnknownMessage}. In a component of type {@link Message}, only that component becomes unknown.
  */
 public final class KryoCodec implements Codec {
-  /** Largest message that is written if nothing else is said, in bytes. */
+  /** The default maximum size of an encoded message. */
   public static final int DEFAULT_MAX_BYTES = 64 * 1024 * 1024;
 
   private final Kryo kryo = new Kryo();
@@ -32,20 +31,14 @@ public final class KryoCodec implements Codec {
   private final int maxBytes;
 
   /**
-   * A codec for the messages of {@code schema} as it is now.
+   * Creates a codec for the current content of {@code schema}.
    *
-   * @throws IllegalArgumentException if a message has a component that cannot travel; the message
-   *     names it
+   * @throws IllegalArgumentException if a message has a component without a wire format
    */
   public KryoCodec(Schema schema) {
     this(schema, DEFAULT_MAX_BYTES);
   }
 
-  /**
-   * The same with another bound.
-   *
-   * @param maxBytes largest message that is written, in bytes
-   */
   public KryoCodec(Schema schema, int maxBytes) {
     SchemaCheck.check(schema);
     kryo.setRegistrationRequired(true);
@@ -62,7 +55,6 @@ public final class KryoCodec implements Codec {
     this.in = new WireInput(kryo);
   }
 
-  /** Whether messages of this type can be written and read. */
   public boolean knows(Class<? extends Message> type) {
     return kryo.getClassResolver().getRegistration(type) != null;
   }
@@ -70,22 +62,17 @@ public final class KryoCodec implements Codec {
   /**
    * {@inheritDoc}
    *
-   * @throws IllegalArgumentException also if the message is larger, deeper or has a longer text
-   *     than may be
+   * @throws IllegalArgumentException also if the message exceeds the limit on size, depth or string
+   *     length
    */
   @Override
   public byte[] encode(Message message) {
     return encode(0, message);
   }
 
-  /**
-   * {@inheritDoc}
-   *
-   * @throws IllegalArgumentException as {@link #encode(Message)}
-   */
   @Override
   public byte[] encode(int room, Message message) {
-    // In two steps: writing may put another, larger buffer in the place of this one.
+    // Encode first: that may replace the buffer with a larger one.
     int length = encodeToBuffer(message);
     byte[] bytes = new byte[room + length];
     System.arraycopy(buffer(), 0, bytes, room, length);
@@ -93,10 +80,8 @@ public final class KryoCodec implements Codec {
   }
 
   /**
-   * Encodes into {@link #buffer}, from its beginning, where the bytes stay until the next message
-   * is encoded.
+   * Encodes to the start of {@link #buffer}, valid until the next message, and returns the length.
    *
-   * @return how many bytes
    * @throws IllegalArgumentException as {@link #encode(Message)}
    */
   public int encodeToBuffer(Message message) {
@@ -113,16 +98,15 @@ public final class KryoCodec implements Codec {
     return out.position();
   }
 
-  /** What {@link #encodeToBuffer} wrote into; another array after each call of it, perhaps. */
+  /** Returns the array that {@link #encodeToBuffer} wrote to; each such call may replace it. */
   public byte[] buffer() {
     return out.getBuffer();
   }
 
   /**
-   * Decodes what a peer has sent by itself, from a part of an array, which is not kept.
+   * Decodes a top-level message from a peer. The array is not retained.
    *
-   * @throws MalformedMessageException as {@link #decode(byte[])}; also if it is a message that only
-   *     travels within others
+   * @throws MalformedMessageException also if the message may travel only inside another
    */
   public Message decodeSent(byte[] bytes, int offset, int length) {
     Message message = decode(bytes, offset, length);
@@ -143,11 +127,7 @@ public final class KryoCodec implements Codec {
     return decode(bytes, offset, bytes.length - offset);
   }
 
-  /**
-   * Decodes a part of an array, which is not kept.
-   *
-   * @throws MalformedMessageException as {@link #decode(byte[])}
-   */
+  /** Like {@link #decode(byte[])}, for a part of an array, which is not retained. */
   public Message decode(byte[] bytes, int offset, int length) {
     in.open(bytes, offset, length);
     try {

@@ -2,5 +2,5 @@ package io.kringle.ring.wire;
 
 import io.kringle.ring.Message;
 
-/** The answer to {@link LivenessProbe}. */
+/** The reply to a {@link LivenessProbe}. */
 public record LivenessReply() implements Message {}

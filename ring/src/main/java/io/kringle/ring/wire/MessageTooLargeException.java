@@ -1,6 +1,6 @@
 package io.kringle.ring.wire;
 
-/** A message that would take more bytes than the codec may write. */
+/** Thrown when an encoded message would exceed the codec's size limit. */
 public final class MessageTooLargeException extends IllegalArgumentException {
   private static final long serialVersionUID = 1L;
 

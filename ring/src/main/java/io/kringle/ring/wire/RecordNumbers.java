@@ -6,13 +6,12 @@ import com.esotericsoftware.kryo.Serializer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Numbers of records as Kryo registrations. Kryo keeps registrations 0 to 9 for primitives, String
- * and void, so a record is registered at its number plus an offset; only the number travels.
+ * Maps wire numbers to Kryo registrations. Kryo reserves 0 to 9 for primitives, String and void, so
+ * a record is registered at its number plus an offset; only the number is sent.
  */
 final class RecordNumbers {
   private static final int OFFSET = 16;
 
-  /** The highest number that a record can have. */
   static final int MAX = Integer.MAX_VALUE - OFFSET;
 
   private RecordNumbers() {}

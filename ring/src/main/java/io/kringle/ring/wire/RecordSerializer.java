@@ -5,7 +5,7 @@ import com.esotericsoftware.kryo.Serializer;
 import com.esotericsoftware.kryo.io.Input;
 import com.esotericsoftware.kryo.io.Output;
 
-/** What Kryo calls for a registered record. */
+/** The Kryo serializer of a registered record. */
 final class RecordSerializer extends Serializer<Record> {
   private final RecordShape shape;
 

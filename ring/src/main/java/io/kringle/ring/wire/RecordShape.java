@@ -15,12 +15,11 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How records of one type are written: the components in order, then the number of {@linkplain
- * Added added} ones, then these, each behind its length.
+ * Encodes and decodes one record type: the components in order, then the count of {@linkplain Added
+ * added} ones, then each of those with a length prefix.
  *
- * <p>A shape is two method handles, put together once for each type: reading one record is one
- * call, which reads the components straight into the arguments of the constructor. There is no
- * reflection on the way, and no boxing.
+ * <p>A shape is two method handles, composed once per type. Reading a record is one call, which
+ * reads the components straight into the constructor's arguments, without reflection or boxing.
  */
 final class RecordShape {
   private static final ClassValue<RecordShape> SHAPES =
@@ -38,10 +37,10 @@ final class RecordShape {
   private final List<Format> formats = new ArrayList<>();
   private final int base;
 
-  /** The last component, if it keeps unknown ones; it is not among {@link #components}. */
+  /** The last component, if it is {@link UnknownFields}; not among {@link #components}. */
   private final Optional<RecordComponent> unknown;
 
-  /** Made when first used, as is the reader: a node that starts has no time for all messages. */
+  /** Created on first use, like the reader, to keep startup fast. */
   private volatile @Nullable MethodHandle writer;
 
   private volatile @Nullable MethodHandle reader;
@@ -60,9 +59,8 @@ final class RecordShape {
   }
 
   /**
-   * The shape of a type.
-   *
-   * @throws IllegalArgumentException if one of its components cannot travel; the message names it
+   * Returns the shape of a type; throws an {@link IllegalArgumentException} if it has no wire
+   * format.
    */
   static RecordShape of(Class<? extends Record> type) {
     return SHAPES.get(type);

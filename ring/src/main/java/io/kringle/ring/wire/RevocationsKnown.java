@@ -3,9 +3,9 @@ package io.kringle.ring.wire;
 import io.kringle.ring.Message;
 
 /**
- * Tells a peer which revoked certificates this node knows of. A peer that knows others answers with
- * {@link CertificatesRevoked}.
+ * Carries a digest of the revocations that the sender knows. A peer with a different set replies
+ * with {@link CertificatesRevoked}.
  *
- * @param digest of all their keys, in any order; 0 for none
+ * @param digest of all revoked keys, in any order; 0 for none
  */
 public record RevocationsKnown(long digest) implements Message {}

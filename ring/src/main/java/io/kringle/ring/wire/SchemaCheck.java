@@ -10,10 +10,7 @@ import java.util.Deque;
 import java.util.LinkedHashSet;
 import java.util.Set;
 
-/**
- * Finds out when a codec is made, rather than when a message is sent, that something in it cannot
- * travel.
- */
+/** Verifies that every type in a schema has a wire format, so that errors surface at startup. */
 final class SchemaCheck {
   private final Schema schema;
   private final Set<Class<?>> seen = new LinkedHashSet<>();
@@ -24,10 +21,10 @@ final class SchemaCheck {
   }
 
   /**
-   * Walks everything that messages of {@code schema} can contain.
+   * Checks all types that the messages of {@code schema} can contain.
    *
-   * @throws IllegalArgumentException if a component has no format, or one record of a sealed
-   *     interface no number
+   * @throws IllegalArgumentException if a component has no format, or a record of a sealed
+   *     interface has no number
    */
   static void check(Schema schema) {
     SchemaCheck check = new SchemaCheck(schema);

@@ -1,10 +1,10 @@
 package io.kringle.ring.wire;
 
-/** Method handles declare to throw anything; what is behind these throws nothing checked. */
+/** Rethrows exceptions from method handles, whose targets here throw no checked exceptions. */
 final class Unchecked {
   private Unchecked() {}
 
-  /** Throws what is not checked, and returns an error to throw for anything else. */
+  /** Throws an unchecked exception; returns an error to throw for a checked one. */
   static AssertionError rethrow(Throwable thrown) {
     if (thrown instanceof RuntimeException exception) {
       throw exception;

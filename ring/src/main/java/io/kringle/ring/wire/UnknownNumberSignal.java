@@ -1,9 +1,6 @@
 package io.kringle.ring.wire;
 
-/**
- * Unwinds the decoding of a message that contains a record of a number that is not known here.
- * Never leaves the codec.
- */
+/** Aborts decoding a message that contains an unknown record number. Never leaves the codec. */
 final class UnknownNumberSignal extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -2,9 +2,5 @@ package io.kringle.ring.wire;
 
 import io.kringle.ring.Message;
 
-/**
- * The answer to a message with a number that the receiver does not know; the message was ignored.
- *
- * @param number the number that it came with
- */
+/** Reports that a message was ignored because its number is unknown to the receiver. */
 public record UnknownType(int number) implements Message {}

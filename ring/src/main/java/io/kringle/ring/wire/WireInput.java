@@ -13,9 +13,8 @@ import java.time.Duration;
 import java.util.Arrays;
 
 /**
- * Reads bytes from an untrusted node. It allocates nothing before the bytes for it have come, and
- * refuses everything that {@link WireOutput} would not write with a {@link
- * MalformedMessageException}.
+ * Reads untrusted bytes. Allocates nothing before the bytes for it have arrived, and throws a
+ * {@link MalformedMessageException} for anything that {@link WireOutput} would not write.
  */
 final class WireInput extends Input {
   private static final int NANOS_PER_SECOND = 1_000_000_000;
@@ -29,7 +28,6 @@ final class WireInput extends Input {
     this.kryo = kryo;
   }
 
-  /** Starts on another message. */
   void open(byte[] bytes, int offset, int length) {
     setBuffer(bytes, offset, length);
     depth = 0;
@@ -66,8 +64,7 @@ final class WireInput extends Input {
   }
 
   /**
-   * A count of things that take a byte each at least, so that no more of them can follow than there
-   * are bytes.
+   * Reads a count of elements. Each takes at least a byte, so the remaining bytes bound the count.
    */
   int takeCount() {
     int count = readVarInt(true);
@@ -120,10 +117,7 @@ final class WireInput extends Input {
     return text;
   }
 
-  /**
-   * The decoder puts U+FFFD for what is not UTF-8; one that really was sent comes out as the same
-   * bytes again.
-   */
+  /** The decoder turns invalid UTF-8 into U+FFFD; a genuine U+FFFD re-encodes to the same bytes. */
   private void checkUtf8(String text, int length) {
     byte[] again = text.getBytes(StandardCharsets.UTF_8);
     if (!Arrays.equals(again, 0, again.length, buffer, position, position + length)) {
@@ -149,7 +143,7 @@ final class WireInput extends Input {
     return constants[ordinal];
   }
 
-  /** The number of a message or of a record, 1 or more. */
+  /** Reads the number of a message or record, 1 or more. */
   int takeNumber() {
     int number = readVarInt(true);
     if (number < 1 || number > RecordNumbers.MAX) {
@@ -158,7 +152,7 @@ final class WireInput extends Input {
     return number;
   }
 
-  /** A record behind its number, which has to be one of {@code wanted}. */
+  /** Reads a number and its record, which must be a {@code wanted}. */
   Record takeNumbered(Class<?> wanted) {
     int number = takeNumber();
     Registration registration = RecordNumbers.find(kryo, number);
@@ -172,7 +166,7 @@ final class WireInput extends Input {
     return takeBody(registration);
   }
 
-  /** A message within a message. One that is not known here is skipped. */
+  /** Reads a nested message, and skips it if it is unknown. */
   Message takeMessage() {
     int number = takeNumber();
     int outerDepth = depth;
@@ -210,16 +204,14 @@ final class WireInput extends Input {
     return (Record) registration.getSerializer().read(kryo, this, registration.getType());
   }
 
-  /**
-   * Makes the end be {@code length} bytes from here; returns the end before, for {@link #widen}.
-   */
+  /** Limits reading to {@code length} bytes; returns the previous limit, for {@link #widen}. */
   int narrow(int length) {
     int outer = limit;
     limit = position + length;
     return outer;
   }
 
-  /** Moves the end back to where it was, if everything up to here has been read. */
+  /** Restores the previous limit, and requires that all bytes before it were read. */
   void widen(int outerLimit) {
     expectEnd();
     limit = outerLimit;

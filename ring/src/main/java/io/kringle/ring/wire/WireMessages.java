@@ -2,18 +2,14 @@ package io.kringle.ring.wire;
 
 import io.kringle.ring.Schema;
 
-/** The messages of the wire itself, which every schema holds that is used over TCP. */
+/** Registers the transport's own messages, which every schema for TCP must contain. */
 public final class WireMessages {
-  /** The number of {@link GoAway}. */
   public static final int FAREWELL = 48;
 
-  /** The number of {@link UnknownType}. */
   public static final int UNKNOWN_TYPE = 49;
 
-  /** The number of {@link LivenessProbe}. */
   public static final int ARE_YOU_THERE = 46;
 
-  /** The number of {@link LivenessReply}. */
   public static final int HERE_I_AM = 47;
 
   private static final int REVOCATIONS_KNOWN = 44;
@@ -21,7 +17,6 @@ public final class WireMessages {
 
   private WireMessages() {}
 
-  /** Adds them to {@code schema}. */
   public static void register(Schema schema) {
     schema.add(REVOCATIONS_KNOWN, RevocationsKnown.class);
     schema.add(CERTIFICATES_REVOKED, CertificatesRevoked.class);

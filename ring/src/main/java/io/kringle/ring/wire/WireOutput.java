@@ -9,10 +9,7 @@ import io.kringle.ring.Message;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 
-/**
- * A growing buffer that knows how each basic type is written. What it writes, {@link WireInput}
- * reads.
- */
+/** A growing buffer that writes the basic types for {@link WireInput}. */
 final class WireOutput extends Output {
   private static final int INITIAL_BYTES = 4 * 1024;
   private static final int KEPT_BYTES = 1024 * 1024;
@@ -25,7 +22,7 @@ final class WireOutput extends Output {
     this.kryo = kryo;
   }
 
-  /** Empties it. A buffer that one large message has blown up is let go. */
+  /** Empties the buffer, and releases it if a large message has inflated it. */
   void clear() {
     depth = 0;
     position = 0;
@@ -87,16 +84,14 @@ final class WireOutput extends Output {
     putCount(duration.getNano());
   }
 
-  /** A record with its number in front, for where the type says too little. */
+  /** Writes a record with its number, where the declared type does not determine it. */
   void putNumbered(Record value) {
     Registration registration = kryo.getRegistration(value.getClass());
     putCount(RecordNumbers.of(registration));
     putBody(registration, value);
   }
 
-  /**
-   * A message within a message, with its length, so that a node that does not know it can skip it.
-   */
+  /** Writes a nested message with its length, so that a node that does not know it can skip it. */
   void putMessage(Message message) {
     Registration registration = kryo.getRegistration(message.getClass());
     putCount(RecordNumbers.of(registration));
@@ -111,9 +106,7 @@ final class WireOutput extends Output {
     registration.getSerializer().write(kryo, this, value);
   }
 
-  /**
-   * Goes one record deeper. The bound is the reader's, so that whatever can be written can be read.
-   */
+  /** Enters a nested record, and enforces the reader's depth limit. */
   void enter() {
     if (++depth > WireLimits.MAX_DEPTH) {
       throw new IllegalArgumentException("records nested deeper than " + WireLimits.MAX_DEPTH);
@@ -124,15 +117,14 @@ final class WireOutput extends Output {
     depth--;
   }
 
-  /** Starts a part of yet unknown length; {@link #end} takes the mark. */
+  /** Starts a section of unknown length; returns the offset to pass to {@link #end}. */
   int begin() {
     writeByte(0);
     return position;
   }
 
   /**
-   * Puts the length in front of what was written since {@code mark}; a long stretch is moved to
-   * make room.
+   * Inserts the length before the section at {@code start}, shifting a long section if necessary.
    */
   void end(int mark) {
     int length = position - mark;

@@ -1,4 +1,4 @@
-/** Messages as bytes: the codec, its formats, and the messages about the connection itself. */
+/** The wire format: the codec, its formats, and the transport's own messages. */
 @NullMarked
 package io.kringle.ring.wire;
 

@@ -9,230 +9,153 @@ import io.kringle.ring.Ranges;
 import io.kringle.ring.SignedPeer;
 import java.util.List;
 
-/** What routers say to each other. Application messages travel inside as bytes. */
+/** The messages of the routing protocol. They carry application messages as bytes. */
 public sealed interface RoutingMessage extends Message {
-  /** Acknowledgements in one message; several times what a node gathers. */
+  /** The maximum number of acknowledgements per message; several batches. */
   int MAX_ACKS = 4_096;
 
-  /** Peers in one message; a row and a leaf set are less, holders are at most 512. */
+  /** The maximum number of peers per message; more than a row with a leaf set, or 512 holders. */
   int MAX_PEERS = 1_024;
 
-  /** What a hop carries. */
+  /** The kind of message in a hop. */
   enum Kind {
-    /** A message to the owner of a key; its origin waits for no answer. */
+    /** A one-way message to the owner of a key. */
     ROUTE,
     /** A request to the owner of a key. */
     ASK,
-    /** A request to one peer, whatever it owns. */
+    /** A request to one peer. */
     DIRECT
   }
 
   /**
-   * One message on one hop of its way.
+   * Carries an application message over one hop.
    *
-   * @param sequence names the hop in its acknowledgement; never used again by its sender
-   * @param kind what is carried
-   * @param key where it is going
-   * @param origin the node that sent it first, and gets the answer
-   * @param request names the message at its origin, the same in every try
-   * @param hops how many times it was passed on, this hop included
+   * @param sequence identifies the hop in its acknowledgement; unique per sender
+   * @param origin the original sender, which receives the reply
+   * @param request the id at the origin, equal in all attempts
+   * @param hops the number of hops, including this one
    * @param body the encoded application message
    */
   record Hop(long sequence, Kind kind, Id key, Peer origin, long request, int hops, Bytes body)
       implements RoutingMessage {
-    /** Checks the ranges. */
     public Hop {
       Ranges.count("hops", hops);
     }
   }
 
-  /**
-   * Hops that were taken over, and pings that were heard.
-   *
-   * @param sequences of the hops
-   */
+  /** Acknowledges hops and pings by their sequence numbers. */
   record Acks(List<Long> sequences) implements RoutingMessage {
-    /** Checks the ranges and copies the list. */
     public Acks {
       sequences = Ranges.atMost("sequences", MAX_ACKS, sequences);
     }
   }
 
-  /**
-   * A hop that the receiver can do nothing with now: it has not joined, or is not the owner and
-   * knows no node that is closer.
-   *
-   * @param sequence of the hop
-   */
+  /** Refuses a hop: the sender has not joined, or is not the owner and knows no closer node. */
   record Nack(long sequence) implements RoutingMessage {}
 
   /**
-   * A message that waits at the sender for its silent owner: a copy for its origin, which the
-   * receiver is, in case that the sender dies, too.
-   *
-   * @param request which one
-   * @param key where it is going
-   * @param body the encoded application message
+   * Returns a copy of a message to its origin while the sender waits for a silent owner, in case
+   * the sender dies too.
    */
   record Stuck(long request, Id key, Bytes body) implements RoutingMessage {}
 
   /**
-   * The answer to a request, from its handler straight to its origin.
+   * Carries a reply directly to the origin of a request.
    *
-   * @param request which one
-   * @param acked the hop that brought the request, if it came from its origin and is acknowledged
-   *     by this; else 0
-   * @param body the encoded application message
+   * @param acked the hop that this reply acknowledges, if the request came directly; otherwise 0
    */
   record Reply(long request, long acked, Bytes body) implements RoutingMessage {}
 
   /**
-   * The failure of a request, straight to its origin.
-   *
-   * @param request which one
-   * @param acked as in {@link Reply}
-   * @param kind of failure
-   * @param text for a person
+   * Carries a failure directly to the origin of a request; {@code acked} is as in {@link Reply}.
    */
   record Refusal(long request, long acked, Failure.Kind kind, String text)
       implements RoutingMessage {}
 
   /**
-   * The sender has a request with its handler: told to its origin when the request is repeated, and
-   * when another node begins to own its key. The origin repeats it to the sender from then on, as
-   * long as that lives, and to no other node.
-   *
-   * @param request which one
+   * Reports that the sender's handler has a request. Sent to the origin after a retry, or when
+   * ownership of the key moves. The origin then retries only at the sender, while the sender lives.
    */
   record Underway(long request) implements RoutingMessage {}
 
-  /**
-   * Asks for an acknowledgement and nothing else, to see whether a peer that was mentioned lives,
-   * and how far it is.
-   *
-   * @param sequence as of a hop
-   */
+  /** Requests only an acknowledgement, to check that a peer is alive and measure its round trip. */
   record Ping(long sequence) implements RoutingMessage {}
 
   /**
-   * The receiver has become an entry of the sender's table, and shall have it told when it is gone.
-   * It may want the sender as an entry of its own: so older nodes come to know nearer ones that
-   * join after them, without looking for them.
+   * Reports that the receiver is now in the sender's table, and that the sender wants to be
+   * notified of its death. The receiver may add the sender too, so older nodes learn of nearer
+   * newcomers without searching.
    *
-   * @param roundTripMicros there and back, as the sender has measured or supposes it; 0 if unknown
+   * @param roundTripMicros as measured or estimated by the sender; 0 if unknown
    */
   record Taken(long roundTripMicros) implements RoutingMessage {
-    /** Checks the ranges. */
     public Taken {
       Ranges.millis("roundTripMicros", roundTripMicros);
     }
   }
 
-  /**
-   * The nodes that have the sender in their tables: entrusted to its predecessor, which tells them
-   * when it is gone.
-   *
-   * @param holders at most 512
-   */
+  /** Gives the sender's predecessor the nodes, at most 512, to notify when the sender dies. */
   record Holders(List<Peer> holders) implements RoutingMessage {
-    /** Checks the ranges and copies the list. */
     public Holders {
       holders = Ranges.atMost("holders", MAX_PEERS, holders);
     }
   }
 
   /**
-   * The sender's successor is gone; a node that had it in its table may take the sender for now,
-   * which is near it on the ring.
-   *
-   * @param peer the successor that is gone
+   * Reports that the sender's successor is gone. The sender, its neighbour, can replace it in the
+   * receiver's table for now.
    */
   record Gone(Peer peer) implements RoutingMessage {}
 
-  /**
-   * Asks for a row of the receiver's routing table; a ping with an answer that tells of others too.
-   *
-   * @param sequence as of a hop
-   * @param row 0 to 25
-   */
+  /** Requests a row, 0 to 25, of the receiver's routing table. Also serves as a ping. */
   record RowRequest(long sequence, int row) implements RoutingMessage {
-    /** Checks the ranges. */
     public RowRequest {
       Ranges.count("row", row);
     }
   }
 
   /**
-   * A row of the sender's routing table; unless it is the first, with those of its leaves that
-   * share as many digits with it: no other node knows better that they live.
-   *
-   * @param sequence of the request
-   * @param sightings at most 64 entries and the leaves
+   * Carries a row of the sender's table, at most 64 entries. Rows after the first include the
+   * sender's leaves with the same prefix, whose liveness it knows best.
    */
   record RowReply(long sequence, List<Sighting> sightings) implements RoutingMessage {
-    /** Checks the ranges and copies the list. */
     public RowReply {
       sightings = Ranges.atMost("sightings", MAX_PEERS, sightings);
     }
   }
 
   /**
-   * What the sender knows of a peer.
+   * A report about a peer.
    *
-   * @param peer which
-   * @param ageMillis how long ago it was heard from, by the sender or by the node that told the
-   *     sender
-   * @param roundTripMicros from the sender to it and back, as measured or supposed; 0 if unknown
+   * @param ageMillis the time since the sender, or the sender's source, heard from it
+   * @param roundTripMicros from the sender, measured or estimated; 0 if unknown
    */
   record Sighting(Peer peer, long ageMillis, long roundTripMicros) {
-    /** Checks the ranges. */
     public Sighting {
       Ranges.millis("ageMillis", ageMillis);
       Ranges.millis("roundTripMicros", roundTripMicros);
     }
   }
 
-  /**
-   * Asks for the peers that the receiver knows near a key; sent by nodes that trust no other.
-   *
-   * @param sequence as of a hop
-   * @param key any id
-   */
+  /** Requests the peers that the receiver knows near a key; used by secure routing. */
   record NearestRequest(long sequence, Id key) implements RoutingMessage {}
 
-  /**
-   * Peers that the sender knows near a key. That it answers shows that it lives.
-   *
-   * @param sequence of the request
-   * @param peers its leaves, if one of them is the nearest that it knows, and a few entries
-   */
+  /** Replies with a few entries near the key, and with the sender's leaves if a leaf is nearest. */
   record NearestReply(long sequence, List<Peer> peers) implements RoutingMessage {
-    /** Checks the ranges and copies the list. */
     public NearestReply {
       peers = Ranges.atMost("peers", MAX_PEERS, peers);
     }
   }
 
-  /**
-   * The same as {@link NearestRequest} in a ring in which addresses are signed.
-   *
-   * @param sequence as of a hop
-   * @param key any id
-   * @param sender itself, so that the receiver can name it to others
-   */
+  /** A {@link NearestRequest} with the sender's signed address, which the receiver may pass on. */
   record SignedNearestRequest(long sequence, Id key, SignedPeer sender) implements RoutingMessage {}
 
   /**
-   * The answer to a {@link SignedNearestRequest}.
-   *
-   * @param sequence of the request
-   * @param sender itself, so that the receiver can name it to others
-   * @param peers as of {@link NearestReply}, those alone of which the sender has checked the
-   *     signature
+   * A {@link NearestReply} with the sender's signed address, and only peers whose signatures the
+   * sender has verified.
    */
   record SignedNearestReply(long sequence, SignedPeer sender, List<SignedPeer> peers)
       implements RoutingMessage {
-    /** Checks the ranges and copies the list. */
     public SignedNearestReply {
       peers = Ranges.atMost("peers", MAX_PEERS, peers);
     }

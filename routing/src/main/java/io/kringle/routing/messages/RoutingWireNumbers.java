@@ -2,15 +2,11 @@ package io.kringle.routing.messages;
 
 import io.kringle.ring.Schema;
 
-/** The numbers of routing's messages: 50 to 99. */
+/** Registers the wire numbers of routing, 50 to 99. The ring registers {@code Peer} itself. */
 public final class RoutingWireNumbers {
 
   private RoutingWireNumbers() {}
 
-  /**
-   * Adds every message of this layer. The ring's records, of which {@code Peer} is one, are added
-   * by the ring.
-   */
   public static void register(Schema schema) {
     schema
         .add(50, RoutingMessage.Hop.class)

@@ -2,10 +2,7 @@ package io.kringle.routing.messages;
 
 import java.util.random.RandomGenerator;
 
-/**
- * Numbers that one life of a node gives once: they start at a random place, so that another life
- * gives others.
- */
+/** Generates sequence numbers from a random start, so that they differ between runs of a node. */
 public final class SequenceGenerator {
   private static final long STARTS = 1L << 48;
 

@@ -17,11 +17,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The signed addresses of peers that this node has checked, and so can name to others. Where
- * addresses are not signed it is empty, and every address is good.
+ * Caches the verified signed addresses of peers, which this node may pass on. Without signatures
+ * the cache is empty, and every address is accepted.
  *
- * <p>Invariants: at most {@value #MAX_SIZE}, those that were needed last; each has a good
- * signature; of two addresses of a node the later one is kept.
+ * <p>Invariants: at most the {@value #MAX_ADDRESSES} most recently used; each has a valid
+ * signature; of two addresses of a node, the later is kept.
  */
 public final class AddressBook {
   /** Several times the leaves and entries that a node has. */
@@ -34,21 +34,21 @@ public final class AddressBook {
     this.signatures = signatures;
   }
 
-  /** What is to be thought of an address. */
+  /** The result of verifying an address. */
   public enum Verdict {
     GOOD,
-    /** The node has been somewhere else since. */
+    /** The node has signed a later address. */
     OUTDATED,
-    /** The node has not signed it, so the peer that named it has lied. */
+    /** The signature is invalid, so the peer that passed it on has lied. */
     FORGED
   }
 
-  /** An address as it is named where none is signed. */
+  /** Wraps an address for a ring without signatures. */
   public static SignedPeer unsigned(Peer peer) {
     return new SignedPeer(peer, 0, Bytes.EMPTY);
   }
 
-  /** Checks an address, unless it is known already. */
+  /** Verifies an address, unless it is cached. */
   public Verdict check(SignedPeer named) {
     if (signatures.isEmpty()) {
       return Verdict.GOOD;
@@ -65,7 +65,7 @@ public final class AddressBook {
     return Verdict.GOOD;
   }
 
-  /** Whether a peer can be named. */
+  /** Whether this node may pass on the peer's address. */
   public boolean knows(Peer peer) {
     return signatures.isEmpty() || find(peer).isPresent();
   }
@@ -74,14 +74,14 @@ public final class AddressBook {
     return Optional.ofNullable(checked.get(peer.id())).filter(known -> known.peer().equals(peer));
   }
 
-  /** Asks for peers near a key. */
+  /** Creates a request for the peers near a key. */
   RoutingMessage request(long sequence, Id key) {
     return signatures.isEmpty()
         ? new NearestRequest(sequence, key)
         : new SignedNearestRequest(sequence, key, signatures.get().own());
   }
 
-  /** Names peers, those alone that can be. */
+  /** Creates a reply with those peers whose addresses are verified. */
   public RoutingMessage answer(long sequence, List<Peer> peers) {
     return signatures.isEmpty()
         ? new NearestReply(sequence, peers)

@@ -11,11 +11,11 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Which peers have named which addresses in a search. A signature is checked just before its peer
- * is asked, as most that are named never are.
+ * Tracks which peer reported which address during a search. A signature is verified only just
+ * before its peer is queried, since most reported peers never are.
  *
- * <p>An honest node names no address that it has not checked. So one bad signature is enough, and
- * nothing counts any more that the peer has said which named it: a liar costs a single check.
+ * <p>An honest node reports only verified addresses. So after one bad signature, everything from
+ * that source is ignored: a liar costs a single verification.
  */
 public final class AddressSources {
   private final AddressBook book;
@@ -32,7 +32,7 @@ public final class AddressSources {
     claims.computeIfAbsent(address.peer(), unused -> new ArrayList<>()).add(new Claim(by, address));
   }
 
-  /** Whether a peer is where one of the others says that it is, by its own signature. */
+  /** Whether some source has reported a validly signed address for the peer. */
   public boolean hold(Peer peer) {
     for (Claim claim : claims.getOrDefault(peer, List.of())) {
       if (!liars.contains(claim.by)) {

@@ -10,8 +10,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The peers that a search has heard of, those nearest to its key first. One that is named at two
- * addresses counts as two, so that a false address does not hide the true one.
+ * The peers that a search has discovered, nearest to its key first. A peer reported at two
+ * addresses counts twice, so that a false address cannot hide the true one.
  */
 public final class Candidates {
   private static final Comparator<Peer> BY_NAME =
@@ -23,11 +23,11 @@ public final class Candidates {
   private final int ofANetwork;
   private final TreeMap<Candidate, State> candidates = new TreeMap<>();
 
-  /** How many are {@code ASKED}. */
+  /** The number of candidates in state {@code ASKED}. */
   private int waiting;
 
   private record Candidate(Id distance, Peer peer) implements Comparable<Candidate> {
-    /** Of two at the same distance the higher one owns the key. */
+    /** At equal distance, the higher id owns the key. */
     @Override
     public int compareTo(Candidate other) {
       int order = distance.compareTo(other.distance);
@@ -36,22 +36,17 @@ public final class Candidates {
   }
 
   private enum State {
-    /** Another node says that it is there. */
+    /** Reported by another node. */
     NAMED,
     ASKED,
-    /** It is asked once more. */
+    /** Has timed out once, and is being retried. */
     LATE,
-    /** It has answered, so it is what it was named as. */
+    /** Has responded, which proves its identity. */
     CONFIRMED,
     SILENT
   }
 
-  /**
-   * No peer yet.
-   *
-   * @param ofANetwork how many of the nearest that count may come from one network: a crowd there
-   *     must not be all that is asked
-   */
+  /** {@code maxPerSubnet} keeps the nodes of one subnet from being the only ones queried. */
   public Candidates(Id key, int ofANetwork) {
     this.key = key;
     this.ofANetwork = ofANetwork;
@@ -65,12 +60,12 @@ public final class Candidates {
     candidates.putIfAbsent(candidate(peer), State.NAMED);
   }
 
-  /** Forgets a peer that is not where it was named; another node may name it anew. */
+  /** Removes a peer whose address is invalid; another node may report it again. */
   void drop(Peer peer) {
     candidates.remove(candidate(peer));
   }
 
-  /** Takes down that a peer is asked; false if it was before. */
+  /** Marks a peer as queried; returns false if it already was. */
   public boolean ask(Peer peer) {
     boolean isNew = candidates.getOrDefault(candidate(peer), State.NAMED) == State.NAMED;
     if (isNew) {
@@ -98,12 +93,12 @@ public final class Candidates {
     }
   }
 
-  /** How many have been asked and are not late. */
+  /** Returns the number of outstanding queries that are not late. */
   public int waiting() {
     return waiting;
   }
 
-  /** Whether one that is late may be the nearest of all. */
+  /** Whether a late peer may be the nearest of all. */
   public boolean isNearestLate() {
     return candidates.values().stream()
         .filter(state -> state == State.LATE || state == State.CONFIRMED)
@@ -112,7 +107,7 @@ public final class Candidates {
         .isPresent();
   }
 
-  /** The nearest that was not asked, if it is among so many nearest that answer in time. */
+  /** Returns the nearest unqueried peer among the {@code nearest} responsive ones. */
   public Optional<Peer> next(int nearest) {
     SubnetCounter networks = new SubnetCounter(ofANetwork);
     int seen = 0;
@@ -131,7 +126,7 @@ public final class Candidates {
     return Optional.empty();
   }
 
-  /** The nearest that have answered, at most so many. */
+  /** Returns up to {@code max} peers that have responded, nearest first. */
   public List<Peer> confirmed(int max) {
     SubnetCounter networks = new SubnetCounter(ofANetwork);
     return candidates.entrySet().stream()

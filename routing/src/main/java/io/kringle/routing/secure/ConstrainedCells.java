@@ -8,26 +8,19 @@ import io.kringle.routing.table.RoutingTable;
  * The cells of a constrained routing table: Castro, Druschel, Ganesh, Rowstron and Wallach, "Secure
  * routing for structured peer-to-peer overlay networks", OSDI 2002, section 4.
  *
- * <p>Each cell keeps the peer nearest to one point in it, which is this node's own id with another
- * digit. The usual table keeps the peer with the shortest round trip, and a hostile node can
- * pretend to be near everything. It cannot pretend to be at a point: so hostile nodes have no
- * larger share of these entries than of the ring.
+ * <p>Each cell keeps the peer nearest to a fixed point: this node's id with one digit changed. The
+ * default table prefers short round trips, which a hostile node can fake. It cannot fake its id, so
+ * hostile nodes get no larger share of these entries than of the ring.
  */
 public final class ConstrainedCells {
   private final Id self;
   private final int ofANetwork;
 
-  /**
-   * The cells of a node.
-   *
-   * @param ofANetwork how many entries one network may have
-   */
   public ConstrainedCells(Id self, int ofANetwork) {
     this.self = self;
     this.ofANetwork = ofANetwork;
   }
 
-  /** A table without entries. */
   public RoutingTable table() {
     return new RoutingTable(self, this::isNearerToThePoint, ofANetwork);
   }

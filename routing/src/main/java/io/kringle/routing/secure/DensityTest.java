@@ -7,14 +7,14 @@ import io.kringle.ring.RingView;
 import java.util.List;
 
 /**
- * Whether the nodes that a search has found around a key can be all that there are: the routing
- * failure test of Castro et al. 2002, section 5.2.
+ * Tests whether a search result is dense enough to be complete: the routing failure test of Castro
+ * et al. 2002, section 5.2.
  *
- * <p>Ids are spread evenly, so nodes are about as far apart there as here, where this node knows
- * its leaves. Hostile nodes that name only each other are as much farther apart as they are fewer.
+ * <p>Ids are uniform, so the nodes around a key are about as far apart as this node's leaves.
+ * Hostile nodes that report only each other are a minority, and therefore sparser.
  */
 public final class DensityTest {
-  /** How many times as far apart as here they may be, by chance. */
+  /** The maximum ratio of the spacing around the key to the spacing of the leaves. */
   private static final double MAX_SIZE = 1.5;
 
   private final RingView ring;
@@ -23,11 +23,7 @@ public final class DensityTest {
     this.ring = ring;
   }
 
-  /**
-   * The verdict on the nodes nearest to a key.
-   *
-   * @param nearest on both sides of it, the farthest last; not empty
-   */
+  /** {@code nearest} holds nodes on both sides of the key, farthest last, and is not empty. */
   public boolean isPassed(Id key, List<Peer> nearest) {
     Id farthest = nearest.get(nearest.size() - 1).id();
     double apart = 2 * share(key.distanceTo(farthest)) / nearest.size();
@@ -35,7 +31,6 @@ public final class DensityTest {
     return apart <= MAX_SIZE * leaves.span() / leaves.peers().size();
   }
 
-  /** Of the circle. */
   private static double share(Id length) {
     return (length.high() >>> 1) * 0x1p-63;
   }

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
 
-/** The peers that a node can name: its leaves, and the entries of one of its tables. */
+/** The peers that this node can report to a search: its leaves and its table entries. */
 final class KnownPeers {
-  /** How many entries are named for a key. */
+  /** The number of entries reported for a key. */
   private static final int ENTRIES = 4;
 
   private final RingView ring;
@@ -23,10 +23,7 @@ final class KnownPeers {
     this.table = table;
   }
 
-  /**
-   * Entries near a key, and all leaves if one of those is nearer: then the key is not far, and this
-   * node knows its surroundings.
-   */
+  /** Returns the entries near a key, and all leaves if a leaf is nearer than those. */
   List<Peer> near(Id key) {
     List<Peer> near = entriesNear(key);
     LeafSet leaves = ring.leafSet();
@@ -38,7 +35,7 @@ final class KnownPeers {
     return near;
   }
 
-  /** From the cell of the key on to both sides: columns are in the order of the circle. */
+  /** Scans outwards from the key's cell; columns are in the order of the circle. */
   private List<Peer> entriesNear(Id key) {
     List<Peer> entries = new ArrayList<>();
     int row = Math.min(Digits.shared(ring.self().id(), key), Digits.COUNT - 1);
@@ -58,14 +55,14 @@ final class KnownPeers {
     return peer.id().equals(ring.self().id());
   }
 
-  /** A peer does not answer. */
+  /** Removes an unresponsive peer from the table. */
   void silent(Peer peer) {
     if (table.rival(peer.id()).filter(entry -> entry.peer().equals(peer)).isPresent()) {
       table.remove(peer.id());
     }
   }
 
-  /** Random ones of all, so many if there are. */
+  /** Returns up to {@code count} random peers. */
   List<Peer> some(int count, RandomGenerator random) {
     List<Peer> all = new ArrayList<>(ring.leafSet().peers());
     table.forEachFrom(0, entry -> all.add(entry.peer()));

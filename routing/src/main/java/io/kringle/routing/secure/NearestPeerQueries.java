@@ -15,13 +15,13 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Asks peers which others they know near a key. A peer that does not answer in time is asked once
- * more; it may have been the network that lost the question.
+ * Queries peers for the nodes that they know near a key. Retries once after a timeout, in case the
+ * query was lost.
  *
- * <p>Invariant: each question waits for its timeout.
+ * <p>Invariant: each query has a deadline.
  */
 final class NearestPeerQueries {
-  /** Of the second try, as what is known of the way may be what a hostile node has said. */
+  /** The timeout of the retry. Fixed, since round-trip estimates may come from a hostile node. */
   private static final long LAST_TIMEOUT = Duration.ofSeconds(1).toNanos();
 
   private final World world;
@@ -44,12 +44,12 @@ final class NearestPeerQueries {
     this.sequences = sequences;
   }
 
-  /** Hears what came of a question. */
+  /** Receives the outcome of a query. */
   interface Outcome {
-    /** Also after it was {@link #late}. */
+    /** May follow {@link #late}. */
     void answered(Peer peer, List<SignedPeer> named);
 
-    /** The peer is asked once more. */
+    /** The first attempt has timed out. */
     void late(Peer peer);
 
     void silent(Peer peer);
@@ -61,7 +61,7 @@ final class NearestPeerQueries {
     request.send(trips.timeout(peer.id()));
   }
 
-  /** An answer; one to a question that is over, or was put to another peer, says nothing. */
+  /** Handles a reply, unless its query has ended or was sent to another peer. */
   void answered(Peer from, long sequence, List<SignedPeer> named) {
     Question request = requests.get(sequence);
     if (request != null && request.peer.equals(from)) {
@@ -91,7 +91,7 @@ final class NearestPeerQueries {
       this.outcome = outcome;
     }
 
-    /** One that cannot be sent is treated as one that was lost. */
+    /** A query that cannot be sent counts as lost. */
     void send(long timeout) {
       world.send(peer, book.request(sequence, key));
       deadlines.set(this, timeout);

@@ -11,23 +11,23 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * Looks for the live node nearest to a key where some nodes lie, after Castro et al. 2002, section
- * 5: over several ways at once, and over others again as long as what is found fails the density
+ * Searches for the live node nearest to a key when some nodes lie, after Castro et al. 2002,
+ * section 5: over several paths in parallel, and over new paths while the result fails the density
  * test.
  *
- * <p>This node asks each node on the way itself, instead of having a message passed on. A peer
- * proves its id when it answers. So a hostile node can hide others but not invent any: of all that
- * answer, the nearest is the owner, once an honest node near the key was asked. Therefore not only
- * the nearest has to answer, but so many others beside it that some of them are honest.
+ * <p>The search is iterative: this node queries each hop itself, and a peer proves its id by
+ * responding. So a hostile node can hide nodes but not invent any, and the nearest responder is the
+ * owner once an honest node near the key was queried. Therefore enough nodes around the key must
+ * respond that some of them are honest.
  */
 final class OwnerSearch implements NearestPeerQueries.Outcome {
-  /** Questions that wait for their answers at a time. */
+  /** The maximum number of outstanding queries. */
   private static final int CONCURRENCY = 8;
 
-  /** What one node may name: more than it has leaves and entries near a key. */
+  /** The maximum number of peers per reply: more than a node's leaves and entries near a key. */
   private static final int MAX_NAMED = 80;
 
-  /** Nodes that name what is not there cost no more than so many questions. */
+  /** The maximum number of queries, which bounds the cost of false reports. */
   private static final int MAX_ASKED = 160;
 
   private final Id key;
@@ -37,7 +37,7 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
   private final Candidates candidates;
   private final AddressSources claims;
 
-  /** Those that this node knows by itself. */
+  /** The peers that this node knows first-hand. */
   private final Set<Peer> known = new LinkedHashSet<>();
 
   private int rounds;
@@ -45,21 +45,22 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
   private boolean isOver;
 
   /**
-   * How much a search does to be certain.
+   * The thoroughness of a search.
    *
-   * @param witnesses how many nodes nearest to the key have to answer
-   * @param ways how many random nodes a round begins with; the first asks those near the key, too
-   * @param rounds how many there are at most
+   * @param witnesses the number of nodes nearest to the key that must respond
+   * @param paths the number of random nodes that start a round; the first round adds those near the
+   *     key
+   * @param rounds the maximum number of rounds
    */
   record Effort(int witnesses, int ways, int rounds) {
     /** For a message. */
     static final Effort FULL = new Effort(16, 8, 4);
 
-    /** For an entry of the table, of which there are others. */
+    /** For a table entry, which has alternatives. */
     static final Effort LIGHT = new Effort(4, 2, 1);
   }
 
-  /** What all searches of a node share. */
+  /** The state that all searches of a node share. */
   record Means(
       KnownPeers acquaintances,
       DensityTest density,
@@ -68,11 +69,7 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
       int witnessesOfANetwork,
       RandomGenerator random) {}
 
-  /**
-   * A search that has not begun.
-   *
-   * @param done is given the witnesses, of which the first is the owner; none, if no node answers
-   */
+  /** {@code done} receives the witnesses, the owner first; none if no node responds. */
   OwnerSearch(Id key, Effort effort, Means means, Consumer<List<Peer>> done) {
     this.key = key;
     this.effort = effort;
@@ -82,11 +79,7 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
     this.claims = new AddressSources(means.book);
   }
 
-  /**
-   * Begins.
-   *
-   * @param others nodes to ask besides those that all searches begin with
-   */
+  /** Starts the search, with {@code others} as additional starting points. */
   void begin(List<Peer> others) {
     known.addAll(means.acquaintances.near(key));
     known.forEach(candidates::name);

@@ -21,10 +21,10 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Finds the owners of keys if no node is trusted, and answers the searches of others in any case.
+ * Runs the owner searches of secure routing, and answers the searches of other nodes in any mode.
  *
- * <p>Invariant: at most {@value #MAX_SIZE} keys are searched for at a time, each once, however many
- * wait for its owner.
+ * <p>Invariant: at most {@value #MAX_SEARCHES} keys are searched concurrently, each once, however
+ * many callers wait.
  */
 public final class OwnerSearches implements RingListener {
   static final int MAX_SIZE = 1_024;
@@ -41,11 +41,7 @@ public final class OwnerSearches implements RingListener {
   private final World world;
   private final Map<Id, List<Consumer<Peer>>> inFlight = new LinkedHashMap<>();
 
-  /**
-   * No search yet.
-   *
-   * @param usual the table that serves if all nodes are trusted
-   */
+  /** {@code defaultTable} is used if all nodes are trusted. */
   public OwnerSearches(
       World world,
       RingView ring,
@@ -71,7 +67,7 @@ public final class OwnerSearches implements RingListener {
             book,
             defence.leavesOfANetwork(),
             world.random());
-    // Only in simulations do nodes trust no other and have no signatures.
+    // Only simulations use secure routing without signatures.
     LongSupplier numbers =
         defence
             .signatures()
@@ -85,7 +81,7 @@ public final class OwnerSearches implements RingListener {
     }
   }
 
-  /** Leaves have to know how to name each other, from the beginning. */
+  /** Exchanges signed addresses with a new leaf, so that each can report the other. */
   @Override
   public void arrived(Peer leaf) {
     if (!book.knows(leaf)) {
@@ -103,14 +99,14 @@ public final class OwnerSearches implements RingListener {
     table.remove(peer.id());
   }
 
-  /** A peer has shown that it lives. It is of use as an entry if it can be named. */
+  /** Offers a live peer to the table, if its address is verified. */
   public void heard(Peer peer) {
     if (trust == Trust.NO_NODE && book.knows(peer)) {
       table.offer(peer, world.now(), world.now());
     }
   }
 
-  /** A peer says where it is. That is checked if it may be named to others. */
+  /** Verifies a peer's own address, if this node may have to report it. */
   public void introduced(Peer from, SignedPeer address) {
     boolean isOfUse = ring.leafSet().contains(from.id()) || table.wants(from.id());
     if (trust == Trust.NO_NODE && isOfUse && address.peer().equals(from)) {
@@ -120,9 +116,8 @@ public final class OwnerSearches implements RingListener {
   }
 
   /**
-   * Looks for the owner of a key, unless this node knows it: of its leaves it has no need to ask
-   * others. With too many searches under way, or if no node answers, nothing is done, as if the
-   * message that waits for it were lost.
+   * Finds the owner of a key, without a search if the leaves cover it. If too many searches are
+   * running, or no node responds, {@code done} is not called, as if the message were lost.
    */
   public void find(Id key, Consumer<Peer> done) {
     List<Consumer<Peer>> others = inFlight.get(key);
@@ -148,7 +143,7 @@ public final class OwnerSearches implements RingListener {
     }
   }
 
-  /** A peer that answers is heard, and so becomes an entry if it is nearer to the point. */
+  /** Needs no callback: each peer that responds is offered to the table. */
   private void survey(Id point) {
     new OwnerSearch(point, Effort.LIGHT, means, heardAlready -> {}).begin(List.of());
   }
@@ -157,7 +152,7 @@ public final class OwnerSearches implements RingListener {
     new OwnerSearch(ring.self().id(), Effort.FULL, means, ring::found).begin(others);
   }
 
-  /** Names peers near a key to a node that searches. */
+  /** Answers another node's search. */
   public void requested(Peer from, long sequence, Id key) {
     if (ring.isActive()) {
       world.send(from, book.answer(sequence, acquaintances.near(key)));

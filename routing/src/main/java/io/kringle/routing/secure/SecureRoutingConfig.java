@@ -5,15 +5,11 @@ import io.kringle.ring.SubnetCounter;
 import java.util.Optional;
 
 /**
- * What a node does against hostile nodes of its ring: all of it in the router, except the limit for
- * leaves, which the ring is given.
+ * The defences against hostile nodes. The router applies them, and the ring the limit on leaves.
  *
- * @param trust whether it believes other nodes
- * @param signatures of this node, where nodes are named with signed addresses only; empty where
- *     addresses are not signed
- * @param leavesOfANetwork how many leaves one network may have, and how many of the witnesses of a
- *     search
- * @param entriesOfANetwork how many entries of the table from which searches begin
+ * @param signatures empty unless addresses must be signed
+ * @param maxLeavesPerSubnet also limits the witnesses of a search
+ * @param maxEntriesPerSubnet limits the table from which searches start
  */
 public record SecureRoutingConfig(
     Trust trust, Optional<PeerSignatures> signatures, int leavesOfANetwork, int entriesOfANetwork) {
@@ -23,7 +19,7 @@ public record SecureRoutingConfig(
   /** For the nodes of one operator. */
   public static final SecureRoutingConfig NONE = withoutLimits(Trust.EVERY_NODE);
 
-  /** For a ring whose nodes were admitted, at random places, and belong to many operators. */
+  /** For admitted nodes with random ids that belong to many operators. */
   public static final SecureRoutingConfig AMONG_ADMITTED = withoutLimits(Trust.NO_NODE);
 
   private static SecureRoutingConfig withoutLimits(Trust trust) {

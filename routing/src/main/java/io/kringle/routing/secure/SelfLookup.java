@@ -15,19 +15,16 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Has this node's own neighbours searched for, as for those of any key. A node joins through one
- * other, which may have led it to accomplices that name only each other. One honest node among its
- * seeds is enough to find the true ones: each door has one answer, however many accomplices a
- * hostile seed has.
- *
- * <p>Soon after the node has joined, and then ever more rarely.
+ * Searches for this node's own neighbours, soon after it joins and then at growing intervals. A
+ * hostile seed may have led the node to colluders that report only each other. One honest seed is
+ * enough to find the true neighbours, since each contact point contributes only one starting node.
  */
 final class SelfLookup implements RingListener {
   private static final Duration FIRST = Duration.ofSeconds(2);
   private static final Duration LONGEST = Duration.ofMinutes(10);
   private static final int TIMES_LONGER = 4;
 
-  /** How long the nodes at the doors have to answer before the search begins. */
+  /** The time that contact points have to respond before the search starts. */
   private static final Duration GREETING = Duration.ofSeconds(1);
 
   private static final int MAX_DOORS = 16;
@@ -38,19 +35,19 @@ final class SelfLookup implements RingListener {
   private final LongSupplier numbers;
   private final Consumer<List<Peer>> search;
 
-  /** The numbers of the questions to doors that have not answered yet. */
+  /** The sequence numbers of the unanswered queries to contact points. */
   private final Set<Long> unanswered = new LinkedHashSet<>();
 
-  /** The nodes that have answered, one for each door. */
+  /** The nodes that have responded, one per contact point. */
   private final List<Peer> doorkeepers = new ArrayList<>();
 
   private Duration interval = FIRST;
 
   /**
-   * Nothing is searched for yet.
+   * Creates an idle lookup.
    *
-   * @param numbers of questions; a node that could guess that of another would answer in its place
-   * @param search is given the nodes to begin with, besides those that the router knows
+   * @param numbers unguessable sequence numbers, so that no node can respond in place of another
+   * @param search receives additional starting nodes
    */
   SelfLookup(
       World world,
@@ -70,13 +67,12 @@ final class SelfLookup implements RingListener {
     later();
   }
 
-  /** Somewhere between half and one and a half intervals from now. */
   private void later() {
     world.after(BackOff.jitter(interval, world.random()), this::greet);
     interval = BackOff.grow(interval, TIMES_LONGER, LONGEST);
   }
 
-  /** Of a door the address is known, but not which node is there. */
+  /** Finds out which node listens at each contact point. */
   private void greet() {
     unanswered.clear();
     doorkeepers.clear();
@@ -89,7 +85,6 @@ final class SelfLookup implements RingListener {
     world.after(GREETING, this::look);
   }
 
-  /** An answer to some question. */
   void answered(Peer from, long sequence) {
     if (unanswered.remove(sequence)) {
       doorkeepers.add(from);

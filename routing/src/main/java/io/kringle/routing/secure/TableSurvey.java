@@ -11,15 +11,15 @@ import java.time.Duration;
 import java.util.function.Consumer;
 
 /**
- * Has the nearest node to the point of each constrained cell searched for, one cell after the
- * other: quickly once, and then at leisure, as nodes come and go. Of the nodes that talk to this
- * one by themselves too many may be hostile.
+ * Fills the constrained routing table by searching for the point of each cell in turn: quickly
+ * once, then slowly to follow churn. The peers that make contact by themselves may be mostly
+ * hostile.
  */
 final class TableSurvey implements RingListener {
   private static final Duration AT_FIRST = Duration.ofSeconds(2);
   private static final Duration LATER = Duration.ofMinutes(1);
 
-  /** A cell in which fewer nodes are to be expected leaves no choice. */
+  /** A cell with fewer expected nodes offers no choice. */
   private static final double WORTH_IT = 2;
 
   private final World world;
@@ -42,7 +42,6 @@ final class TableSurvey implements RingListener {
     later();
   }
 
-  /** Somewhere between half and one and a half intervals from now. */
   private void later() {
     world.after(BackOff.jitter(interval, world.random()), this::look);
   }
@@ -71,7 +70,7 @@ final class TableSurvey implements RingListener {
     column = 0;
   }
 
-  /** By how dense the leaves are. */
+  /** Estimates the nodes per cell of the current row, from the density of the leaves. */
   private double nodesInACell() {
     LeafSet leaves = ring.leafSet();
     double nodes = leaves.peers().size() / Math.max(leaves.span(), Double.MIN_NORMAL);

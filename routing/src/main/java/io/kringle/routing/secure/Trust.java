@@ -1,11 +1,8 @@
 package io.kringle.routing.secure;
 
-/** Whether a router believes what other nodes say about third ones. */
+/** Selects whether a router trusts what other nodes report about third nodes. */
 public enum Trust {
-  /**
-   * Every node of the ring belongs to one operator. A message takes the shortest way, over nodes
-   * that are asked nothing.
-   */
+  /** All nodes belong to one operator. Messages take the shortest path, without verification. */
   EVERY_NODE,
 
   /**

@@ -17,28 +17,23 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Has the nodes that have this node in their tables told when it is gone. A node knows its holders,
- * as each has said so ({@link Taken}); Tapestry's backpointers (Zhao, Huang, Stribling, Rhea,
- * Joseph, Kubiatowicz 2004, section III). It entrusts them to its predecessor, which watches it
- * anyway and, when it is gone, tells them all. So no other node has to ask whether it lives: one
- * message for each entry that dies, instead of two for each entry from time to time.
+ * Notifies the nodes that have this node in their routing tables when it dies: Tapestry's
+ * backpointers (Zhao, Huang, Stribling, Rhea, Joseph, Kubiatowicz 2004, section III). Each such
+ * holder registers with {@link EntryAdded}. A node sends its list of holders to its predecessor,
+ * which watches it anyway and notifies them. That costs one message per dead entry, instead of
+ * periodic probes of every entry.
  *
- * <p>Nothing is certain here, nor has to be: where both nodes die together, or a message is lost,
- * the holders notice it themselves ({@link TableMaintenance}).
+ * <p>This is best effort: if both nodes die together, or a message is lost, the holders detect the
+ * failure themselves ({@link TableMaintenance}).
  *
- * <p>Invariants: at most {@value #MAX_SIZE} holders, those that said so last; after each tick, at
- * most the successor's holders are kept besides.
+ * <p>Invariants: at most the latest {@value #MAX_HOLDERS} holders; after each tick, only the
+ * successor's list is kept in addition.
  */
 public final class Backpointers implements RingListener {
-  /**
-   * Several times the entries of a table; beyond, the holder that was first to say so is forgotten.
-   */
+  /** Several times the entries of a table. */
   public static final int MAX_SIZE = 512;
 
-  /**
-   * Peers that were told of standing here; beyond, the first of them is forgotten, and may be told
-   * once more.
-   */
+  /** A peer that is evicted from {@code notified} may be notified again. */
   private static final int MAX_TOLD = 1_024;
 
   private static final Duration TICK = Duration.ofSeconds(60);
@@ -48,12 +43,10 @@ public final class Backpointers implements RingListener {
   private final Map<Peer, Long> holders = new BoundedMap<>(MAX_SIZE);
   private final Map<Peer, List<Peer>> entrusted = new LinkedHashMap<>();
 
-  /**
-   * The peers that were told of standing in the table, now or before, and are not known to be dead.
-   */
+  /** The current and former table entries that were notified, and are not known to be dead. */
   private final Set<Peer> told = BoundedMap.newSet(MAX_TOLD);
 
-  /** The predecessor that has the present list of holders; this node itself if none has. */
+  /** The predecessor that has the current list of holders; this node itself if none has. */
   private Peer keeper;
 
   Backpointers(World world, RingView ring) {
@@ -67,31 +60,28 @@ public final class Backpointers implements RingListener {
     entrustLater();
   }
 
-  /** Tells a peer that it stands in this node's table, unless it was told before. */
+  /** Notifies a peer, once, that it is in this node's table. */
   void tell(Peer entry, long roundTripNanos) {
     if (told.add(entry)) {
       world.send(entry, new Taken(roundTripNanos / 1_000));
     }
   }
 
-  /** A peer was dropped from the table, and may have forgotten that it stood there. */
+  /** A dropped peer may have forgotten this node, so it is notified again if it returns. */
   void dropped(Peer entry) {
     told.remove(entry);
   }
 
-  /** A peer has this node in its table. */
   void heldBy(Peer holder) {
     if (holders.put(holder, world.now()) == null) {
       keeper = ring.self();
     }
   }
 
-  /** A peer is gone: it has no table any more. */
   void forget(Peer holder) {
     holders.remove(holder);
   }
 
-  /** Somewhere between half and one and a half ticks, so that nodes do not do it all at once. */
   private void entrustLater() {
     world.after(BackOff.jitter(TICK, world.random()), this::entrust);
   }
@@ -106,7 +96,7 @@ public final class Backpointers implements RingListener {
     entrustLater();
   }
 
-  /** Keeps the successor's holders; those of any other node are no business of this one. */
+  /** Stores the successor's holders, and ignores those of other nodes. */
   void entrusted(Peer from, Holders of) {
     if (from.equals(ring.leafSet().successor())) {
       entrusted.put(from, of.holders().subList(0, Math.min(MAX_SIZE, of.holders().size())));

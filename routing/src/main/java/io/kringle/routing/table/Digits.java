@@ -3,18 +3,16 @@ package io.kringle.routing.table;
 import io.kringle.ring.Id;
 
 /**
- * An id as routing reads it: in digits of {@value #BITS} bits, Pastry's b. Wider digits make larger
- * tables and shorter ways; entries cost no messages of their own as long as they are not probed, so
- * b is one more than Pastry's usual 4.
+ * Splits ids into routing digits of {@value #BITS} bits. Wider digits give larger tables and
+ * shorter paths. Entries cost no messages unless they are probed, so digits are wider than Pastry's
+ * usual 4 bits.
  */
 public final class Digits {
   /** Pastry's b. */
   static final int BITS = 6;
 
-  /** Digits of an id. */
   public static final int COUNT = Id.BYTES * 8 / BITS;
 
-  /** How many values a digit has. */
   public static final int BASE = 1 << BITS;
 
   private Digits() {}

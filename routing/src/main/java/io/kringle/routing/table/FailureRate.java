@@ -6,10 +6,10 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * How often the peers of this node die, by those that did: what probing is tuned by (Castro, Costa,
- * Rowstron 2004, section 4.1, "self-tuning").
+ * Estimates the failure rate of peers, which tunes probing (Castro, Costa, Rowstron 2004, section
+ * 4.1, "self-tuning").
  *
- * <p>Invariant: the latest {@value #MAX_SIZE} deaths of the last {@link #WINDOW} at most, oldest
+ * <p>Invariant: at most the latest {@value #MAX_DEATHS} deaths within {@link #WINDOW}, oldest
  * first.
  */
 public final class FailureRate {
@@ -26,7 +26,6 @@ public final class FailureRate {
     this.since = world.now();
   }
 
-  /** A peer that this node knew has been found dead. */
   public void died() {
     deaths.addLast(world.now());
     if (deaths.size() > MAX_SIZE) {
@@ -35,9 +34,8 @@ public final class FailureRate {
   }
 
   /**
-   * How long a peer lives on average, by the deaths among {@code known} peers; one that is about to
-   * be noticed is counted in, so that a node which has seen none yet expects the more the longer
-   * that goes on.
+   * Estimates the mean lifetime of {@code known} peers. Counts one extra death, so that the
+   * estimate is finite, and grows, while none has been observed.
    */
   public double meanLifeNanos(int known) {
     long oldest = world.now() - WINDOW.toNanos();

@@ -9,17 +9,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where a message goes next: Rowstron and Druschel 2001, figure 1.
+ * Chooses the next hop for a key: Rowstron and Druschel 2001, figure 1.
  *
- * <p>Each choice is the closest of the leaves, or shares more digits with the key than this node,
- * or shares as many and is closer; so a message does not go in circles, as long as leaf sets do not
- * contradict each other.
+ * <p>The next hop is the closest leaf, or shares more digits with the key than this node, or shares
+ * as many and is closer. So messages do not loop while leaf sets are consistent.
  */
 public final class NextHop {
   private final RingView ring;
   private final RoutingTable table;
 
-  /** Always the arc of {@link #leaves}: kept, because most of what comes is for this node. */
+  /** The arc of {@link #leaves}, cached because most incoming messages are for this node. */
   private Arc own;
 
   private LeafSet leaves;
@@ -32,8 +31,8 @@ public final class NextHop {
   }
 
   /**
-   * The next hop for {@code key} among all but {@code avoided}; empty if no other node is closer
-   * than this one, which does not yet say that it is the owner.
+   * Returns the next hop for {@code key}, excluding {@code avoided}. Empty if no other node is
+   * closer, which does not imply that this node is the owner.
    */
   public Optional<Peer> towards(Id key, List<Id> avoided) {
     refresh();
@@ -55,17 +54,14 @@ public final class NextHop {
     return anyCloser(key, avoided);
   }
 
-  /**
-   * Whether {@code peer} owns {@code key}, by the leaves: if it is silent, no other node may have
-   * it.
-   */
+  /** Whether {@code peer} owns {@code key} according to the leaves, and so has no substitute. */
   public boolean isOwner(Peer peer, Id key) {
     refresh();
     return leaves.covers(key) && leaves.closest(key).equals(peer);
   }
 
   /**
-   * Justification: another leaf set is another object, and comparing members would cost more than
+   * Justification: a changed leaf set is a new object, and comparing members would cost more than
    * it saves.
    */
   @SuppressWarnings("ReferenceEquality")
@@ -87,7 +83,7 @@ public final class NextHop {
     return search.found();
   }
 
-  /** The rare case: no entry where there should be one. */
+  /** Handles the rare case of an empty cell. */
   private Optional<Peer> anyCloser(Id key, List<Id> avoided) {
     int shared = Digits.shared(ring.self().id(), key);
     Search search = new Search(key, shared, avoided);
@@ -100,7 +96,7 @@ public final class NextHop {
     return !avoided.contains(peer.id()) && !ring.isFailed(peer.id());
   }
 
-  /** Looks for the closest to the key that shares enough digits with it. */
+  /** Finds the peer closest to the key among those that share enough digits with it. */
   private final class Search {
     private final Id key;
     private final int minShared;

@@ -17,17 +17,16 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Asks peers whether they live, or for a row of theirs, and takes the time. A peer that does not
- * answer is asked once more; it may have been the network that lost the question.
+ * Pings peers, or requests one of their rows, and measures the round trip. Retries once after a
+ * timeout, in case the request was lost.
  *
- * <p>Invariants: at most {@value #MAX} at a time, each another question; each waits for its
- * timeout.
+ * <p>Invariants: at most {@value #MAX_PINGS} are outstanding, all distinct; each has a deadline.
  */
 public final class Pings {
-  /** What is to be asked beyond is left out. */
+  /** Further pings are skipped. */
   public static final int MAX = 64;
 
-  /** No row: the question is just a ping. */
+  /** Marks a plain ping. */
   private static final int NO_ROW = -1;
 
   private static final long TIMEOUT = Duration.ofSeconds(2).toNanos();
@@ -43,12 +42,11 @@ public final class Pings {
 
   private record Question(Peer peer, int row) {}
 
-  /** What came of it. */
+  /** Receives the outcome of a ping. */
   interface Outcome {
-    /** The peer lives, and is so far away, there and back. */
+    /** {@code nanos} is the round-trip time. */
     void answered(Peer peer, long nanos);
 
-    /** Nothing was heard of it. */
     void silent(Peer peer);
   }
 
@@ -65,12 +63,14 @@ public final class Pings {
     this.outcome = outcome;
   }
 
-  /** Asks a peer, unless it is known to be dead or being asked, or too many are. */
+  /**
+   * Pings a peer, unless it is dead, is already being pinged, or too many pings are outstanding.
+   */
   void ask(Peer peer) {
     askForRow(peer, NO_ROW);
   }
 
-  /** The same, and have it tell of the peers in one of its rows. */
+  /** Like {@link #ask(Peer)}, and also requests one of the peer's rows. */
   void askForRow(Peer peer, int row) {
     Question request = new Question(peer, row);
     boolean isSelf = peer.id().equals(ring.self().id());
@@ -94,7 +94,7 @@ public final class Pings {
     return row == NO_ROW ? new Ping(ping.sequence) : new RowRequest(ping.sequence, row);
   }
 
-  /** Ends a ping, if this was one. */
+  /** Completes the ping with this sequence number, if there is one. */
   void acknowledged(Peer from, long sequence) {
     Pinged ping = bySequence.get(sequence);
     if (ping != null && ping.request.peer.id().equals(from.id())) {

@@ -7,11 +7,11 @@ import java.util.Map;
 import java.util.OptionalLong;
 
 /**
- * How far other nodes are: the time until they acknowledge, smoothed as TCP does it (RFC 6298,
- * section 2), except that a first measurement is trusted more: it is half the usual time until a
- * message goes another way, and a mistake costs only that message. A sample may contain the time
- * for which an acknowledgement waited for a reply. Of a peer that others have told of there is an
- * estimate by what they have measured. Bounded: the peer measured first is forgotten first.
+ * Estimates the round-trip time to each peer from its acknowledgements, smoothed as in TCP (RFC
+ * 6298, section 2). The first sample is trusted more than in TCP: that halves the typical time
+ * until a reroute, and a mistake costs only one message. A sample may include the acknowledgement
+ * delay. For an unmeasured peer, the estimate comes from other nodes' reports. Bounded: the oldest
+ * estimate is evicted first.
  */
 public final class RoundTrips {
   public static final int MAX_PEERS = 4_096;
@@ -19,12 +19,12 @@ public final class RoundTrips {
   private static final long INITIAL_TIMEOUT = Duration.ofMillis(300).toNanos();
 
   /**
-   * Below what a collection of garbage takes at the other end, as to send a message another way too
-   * early costs no more than that message: a node that gets it twice handles it once.
+   * Shorter than a garbage collection at the peer: an early reroute costs only one message, and
+   * receivers drop duplicates.
    */
   private static final long MIN_TIMEOUT = Duration.ofMillis(30).toNanos();
 
-  /** No node is farther away, whatever others say. */
+  /** Caps the estimates that other nodes report. */
   private static final long MAX_SIZE = Duration.ofHours(1).toNanos();
 
   private static final long MAX_TIMEOUT = Duration.ofSeconds(1).toNanos();
@@ -36,7 +36,6 @@ public final class RoundTrips {
     this.ackDelay = ackDelay.toNanos();
   }
 
-  /** Adds a measurement. */
   public void sample(Id peer, long nanos) {
     Estimate known = estimates.get(peer);
     if (known != null && known.measured) {
@@ -46,14 +45,14 @@ public final class RoundTrips {
     }
   }
 
-  /** Says how far a peer is by hearsay, unless it was measured. */
+  /** Sets an estimate from another node's report, unless the peer was measured. */
   public void suppose(Id peer, long nanos) {
     if (!isMeasured(peer)) {
       estimates.put(peer, new Estimate(Math.max(0, Math.min(MAX_SIZE, nanos)), false));
     }
   }
 
-  /** How far a peer is, in nanoseconds there and back; empty if nothing is known of that. */
+  /** Returns the round-trip time in nanoseconds, if it is known. */
   public OptionalLong to(Id peer) {
     Estimate estimate = estimates.get(peer);
     return estimate == null ? OptionalLong.empty() : OptionalLong.of(estimate.smoothed);
@@ -68,10 +67,7 @@ public final class RoundTrips {
     return estimate != null && estimate.measured;
   }
 
-  /**
-   * Whether it is known how far {@code candidate} is, and that it is nearer than {@code held}, if
-   * anything is known of that.
-   */
+  /** Whether {@code candidate} has an estimate, and {@code held} has none or a longer one. */
   boolean isNearer(Id candidate, Id held) {
     Estimate its = estimates.get(candidate);
     if (its == null) {
@@ -81,9 +77,7 @@ public final class RoundTrips {
     return other == null || its.smoothed < other.smoothed;
   }
 
-  /**
-   * How long to wait for an acknowledgement, in nanoseconds: 30 ms and the ack delay, to a second.
-   */
+  /** Returns the acknowledgement timeout in nanoseconds: from 30 ms plus the ack delay, to 1 s. */
   public long timeout(Id peer) {
     Estimate estimate = estimates.get(peer);
     long wanted = estimate == null ? INITIAL_TIMEOUT : estimate.timeout();
@@ -91,8 +85,8 @@ public final class RoundTrips {
   }
 
   /**
-   * A peer has not acknowledged in time: until it has been measured again, it has twice as long
-   * (RFC 6298, section 5.5), so that one which has become slow is not taken for silent for ever.
+   * Doubles a peer's timeout until its next sample (RFC 6298, section 5.5), so that a peer that has
+   * become slow does not count as silent forever.
    */
   public void late(Id peer) {
     Estimate estimate = estimates.get(peer);

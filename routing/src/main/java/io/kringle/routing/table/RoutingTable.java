@@ -11,12 +11,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pastry's routing table: row n knows, for each digit, a node that shares n digits with this one
- * and continues with that digit. Of several candidates the nearest by round-trip time is kept, or
- * the one that another preference is for.
+ * Pastry's routing table: for each digit, row n holds a node that shares n digits with this node
+ * and continues with that digit. A {@link Preference} chooses among candidates, by default by
+ * round-trip time.
  *
- * <p>Invariants: each entry stands in the row of the digits that it shares with this node, in the
- * column of its next digit; this node is not an entry; {@code networks} counts the entries.
+ * <p>Invariants: each entry is in the row of its shared prefix, and in the column of its next
+ * digit; this node is not an entry; {@code subnets} counts the entries.
  */
 public final class RoutingTable {
   private final Id self;
@@ -25,7 +25,7 @@ public final class RoutingTable {
   private final @Nullable Entry[] @Nullable [] rows = new Entry[Digits.COUNT][];
   private int size;
 
-  /** The peer in a cell, and when it was last known to live. */
+  /** The peer in a cell, and when it was last known to be alive. */
   public static final class Entry {
     private final Peer peer;
     private final long since;
@@ -41,18 +41,18 @@ public final class RoutingTable {
       return peer;
     }
 
-    /** On the world's clock: when this node, or one that has told it, last heard from the peer. */
+    /** Returns when this node, or its source, last heard from the peer, on the world's clock. */
     long heardAt() {
       return heardAt;
     }
 
-    /** When it took its place. */
+    /** Returns when the peer became an entry. */
     long since() {
       return since;
     }
   }
 
-  /** Which of two peers a cell is to keep. */
+  /** Chooses between two peers for one cell. */
   public interface Preference {
     boolean isBetter(Id candidate, Id held);
   }
@@ -61,11 +61,6 @@ public final class RoutingTable {
     this(self, trips::isNearer, SubnetCounter.ANY_NUMBER);
   }
 
-  /**
-   * A table without entries.
-   *
-   * @param ofANetwork how many one network may have
-   */
   public RoutingTable(Id self, Preference preference, int ofANetwork) {
     this.self = self;
     this.preference = preference;
@@ -73,9 +68,8 @@ public final class RoutingTable {
   }
 
   /**
-   * Takes a peer that lived at {@code heardAt}, if its cell is empty, or it is better than the
-   * entry there, and its network has room. Returns whether the peer was taken and is new to the
-   * table.
+   * Adds a peer that was alive at {@code heardAt}, if its cell is empty or holds a worse peer, and
+   * its subnet is below the limit. Returns whether the peer is a new entry.
    */
   public boolean offer(Peer peer, long now, long heardAt) {
     int row = Digits.shared(self, peer.id());
@@ -114,18 +108,18 @@ public final class RoutingTable {
     return hasRoom;
   }
 
-  /** Whether a peer that is no entry would be one if its network has room. */
+  /** Whether a peer would become an entry, ignoring the subnet limit. */
   public boolean wants(Id peer) {
     return !peer.equals(self)
         && rival(peer).filter(held -> !preference.isBetter(peer, held.peer.id())).isEmpty();
   }
 
-  /** Whether a peer would find its cell empty. */
+  /** Whether the peer's cell is empty. */
   boolean hasRoomFor(Id peer) {
     return !peer.equals(self) && rival(peer).isEmpty();
   }
 
-  /** The entry in the cell that {@code peer} belongs into; perhaps the peer itself. */
+  /** Returns the entry in the peer's cell, which may be the peer itself. */
   public Optional<Entry> rival(Id peer) {
     int row = Digits.shared(self, peer);
     return row == Digits.COUNT
@@ -133,7 +127,6 @@ public final class RoutingTable {
         : Optional.ofNullable(entry(row, Digits.at(peer, row)));
   }
 
-  /** Takes the peer of this id out. */
   public void remove(Id peer) {
     Optional<Entry> held = rival(peer).filter(entry -> entry.peer.id().equals(peer));
     if (held.isPresent()) {
@@ -154,7 +147,6 @@ public final class RoutingTable {
     return entry == null ? Optional.empty() : Optional.of(entry.peer);
   }
 
-  /** The entries of a row, by digit. */
   List<Entry> row(int row) {
     List<Entry> entries = new ArrayList<>();
     for (int column = 0; column < Digits.BASE; column++) {
@@ -166,10 +158,7 @@ public final class RoutingTable {
     return entries;
   }
 
-  /**
-   * Shows every entry of rows {@code from} and after: those that share at least so many digits with
-   * this node.
-   */
+  /** Visits every entry that shares at least {@code from} digits with this node. */
   public void forEachFrom(int from, Consumer<Entry> action) {
     for (int row = from; row < rows.length; row++) {
       @Nullable Entry[] cells = rows[row];
@@ -187,7 +176,6 @@ public final class RoutingTable {
     return size;
   }
 
-  /** The entry in a cell. */
   public @Nullable Entry entry(int row, int column) {
     @Nullable Entry[] cells = rows[row];
     return cells == null ? null : cells[column];

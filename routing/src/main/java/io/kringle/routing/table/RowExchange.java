@@ -19,18 +19,18 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What nodes tell each other of the peers in their rows: with each how far it is from the teller,
- * and how long ago it was heard from, by the teller or by the node that told the teller.
+ * Exchanges routing table rows. Each entry carries its round-trip time from the sender, and the
+ * time since it was last heard from.
  *
- * <p>The way to a peer is not longer than over the teller, and not shorter than the difference of
- * the two ways, as far as the triangle inequality holds.
+ * <p>By the triangle inequality, as far as it holds, the round trip to a reported peer lies between
+ * the difference and the sum of the two round trips via the sender.
  *
- * <p>Invariant: at most {@value #MAX_DEAD} dead are remembered, those that died last.
+ * <p>Invariant: at most the last {@value #MAX_DEAD} dead peers are remembered.
  */
 final class RowExchange {
   private static final int MAX_DEAD = 256;
 
-  /** A leaf is known to have lived this long ago, by heartbeats. */
+  /** The age reported for a leaf, which heartbeats monitor. */
   private static final Duration LEAVES_ARE_WATCHED = Duration.ofSeconds(10);
 
   /** A row, and the largest leaf set. */
@@ -49,12 +49,10 @@ final class RowExchange {
     this.trips = trips;
   }
 
-  /** A peer that may be nearer than the entry in its cell, and had better be measured first. */
+  /** A peer that may be nearer than the entry in its cell, and should be measured first. */
   record Candidate(Peer peer, long atLeast) {}
 
-  /**
-   * This node's row, with those of the leaves that would stand in it, for a peer that asks for it.
-   */
+  /** Returns the requested row, with the leaves that would fit in it. */
   Optional<RowReply> told(Peer asker, RowRequest request) {
     int row = request.row();
     if (row < 0 || row >= Digits.COUNT) {
@@ -79,16 +77,16 @@ final class RowExchange {
     return new Sighting(peer, ageMillis, roundTrip / 1_000);
   }
 
-  /** A peer has died; news of it from before that moment is ignored. */
+  /** Records a death; older reports of the peer are ignored. */
   void died(Peer peer) {
     dead.putNewest(peer.id(), world.now());
   }
 
   /**
-   * Takes over what a peer says of others, as far as it is good enough.
+   * Offers the credible entries of a received row to the table.
    *
-   * @param silence a peer that was not heard of for so long is not taken
-   * @return others, those that may be the nearest first
+   * @param silence the maximum age of a usable report
+   * @return the peers that are worth measuring, potentially nearest first
    */
   List<Candidate> heard(Peer teller, RowReply row, Duration silence) {
     List<Candidate> promising = new ArrayList<>();

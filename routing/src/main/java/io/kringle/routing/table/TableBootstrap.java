@@ -8,15 +8,15 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How a node that has just joined gets its table: it asks its neighbours on the ring, which can
- * have all the rows that it needs, and then for the first row the nearest node that it has come to
- * know, and again as long as that finds a nearer one: the entries of near nodes are near.
+ * Fills the routing table of a node that has just joined. Requests the shared rows from its ring
+ * neighbours, and then the first row from the nearest known node, repeatedly while that finds a
+ * nearer one: the entries of near nodes are near.
  */
 final class TableBootstrap {
-  /** How often a nearest node is asked, at most. */
+  /** The maximum number of requests to a nearest node. */
   private static final int MAX_SEARCHES = 6;
 
-  /** Enough for a row and the answers to the pings that follow. */
+  /** Long enough for a row and the pings that follow. */
   private static final Duration BETWEEN_SEARCHES = Duration.ofSeconds(2);
 
   private final World world;
@@ -43,7 +43,6 @@ final class TableBootstrap {
     this.whenDone = whenDone;
   }
 
-  /** Begins. */
   void start() {
     Peer successor = ring.leafSet().successor();
     Peer predecessor = ring.leafSet().predecessor();
@@ -54,7 +53,7 @@ final class TableBootstrap {
     world.after(BETWEEN_SEARCHES, () -> search(Optional.empty()));
   }
 
-  /** One row of each peer at a time, the deepest first: others follow from the entries of that. */
+  /** Requests the shared rows, deepest first. */
   private void askForCommonRows(Peer neighbour, int from) {
     int shared = Digits.shared(ring.self().id(), neighbour.id());
     for (int row = Math.min(shared, Digits.COUNT - 1); row >= from; row--) {
@@ -62,7 +61,7 @@ final class TableBootstrap {
     }
   }
 
-  /** Whether the near nodes have been found, as well as that goes. */
+  /** Whether the search for near nodes has ended. */
   boolean isDone() {
     return done;
   }
@@ -85,7 +84,7 @@ final class TableBootstrap {
     return Optional.ofNullable(nearest.found);
   }
 
-  /** The nearest of those that were measured. */
+  /** Finds the nearest measured peer. */
   private final class Nearest {
     private @Nullable Peer found;
 

@@ -20,40 +20,38 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Fills the routing table and keeps it good, at little cost.
+ * Fills and repairs the routing table, with few messages.
  *
- * <p>Peers that talk to this node are offered to the table at once. Those that are in it are told
- * so, and see to it that this node hears when they are gone ({@link Backpointers}). The node that
- * tells takes the place at first, being near them on the ring, and from time to time a near peer is
- * asked for a row in which that happened ({@link RowExchange}), for a nearer one.
+ * <p>Every peer that sends a message is offered to the table. Entries are notified, and arrange for
+ * this node to learn of their death ({@link Backpointers}). The notifying neighbour replaces the
+ * dead entry at first; later a near peer is asked for that row ({@link RowExchange}), to find a
+ * nearer one.
  *
- * <p>For deaths of which no node told, an entry that was silent for long is asked for the row that
- * it has in common with this node, which shows that it lives and tells of others. How long it may
- * be silent follows from how many of those there are ({@link FailureRate}). Pinging peers that may
- * or may not be nearer costs more than it brings, except while a node that has just joined looks
- * for the nodes near it ({@link TableBootstrap}).
+ * <p>To detect unreported deaths, a long-silent entry is asked for its shared row, which proves it
+ * alive and reports other peers. The allowed silence follows from the {@link FailureRate}. Pinging
+ * candidates costs more than it gains, except right after joining ({@link TableBootstrap}).
  */
 public final class TableMaintenance implements RingListener {
-  /** How many peers of a row that may be near are pinged. */
+  /** The maximum number of candidates per row that are pinged. */
   private static final int MAX_PROMISING = 60;
 
-  /** The share of entries that may be dead without this node having noticed. */
+  /** The target fraction of entries that are dead but undetected. */
   private static final double UNNOTICED = 0.025;
 
-  /** How often silent entries are looked for, and how many are asked then. */
+  /** The interval of the check for silent entries. */
   private static final Duration TICK = Duration.ofSeconds(30);
 
   private static final int ASKED_IN_A_TICK = 4;
 
-  /** A peer that has been an entry for so long will probably stay, and is worth being told. */
+  /** An entry of this age will probably stay, and is worth notifying. */
   private static final Duration STEADY = Duration.ofMinutes(1);
 
   private static final Duration MIN_SILENCE = Duration.ofMinutes(2);
 
-  /** How many ticks to wait before a row in which entries died is asked for. */
+  /** The ticks between two requests for a row in which entries died. */
   private static final int TICKS_UNTIL_REFILLED = 3;
 
-  /** One of so many nearest peers is asked then. */
+  /** That request goes to one of this many nearest peers. */
   private static final int NEAR = 8;
 
   private final World world;
@@ -93,8 +91,6 @@ public final class TableMaintenance implements RingListener {
         new TableBootstrap(world, ring, table, trips, pings, () -> tellEntries(Duration.ZERO));
   }
 
-  // What the ring tells.
-
   @Override
   public void joined() {
     ring.leafSet().peers().forEach(this::heard);
@@ -126,21 +122,17 @@ public final class TableMaintenance implements RingListener {
     drop(peer);
   }
 
-  // What messages tell.
-
-  /** A peer has talked to this node. */
   public void heard(Peer peer) {
     table.offer(peer, world.now(), world.now());
   }
 
-  /** Another node has heard from this peer; it is pinged only if its cell is empty. */
+  /** Pings a peer that another node has heard from, if its cell is empty. */
   public void heardOf(Peer peer) {
     if (table.hasRoomFor(peer.id())) {
       pings.ask(peer);
     }
   }
 
-  /** A peer is gone. */
   public void drop(Peer peer) {
     if (isEntry(peer)) {
       thinned.add(Digits.shared(ring.self().id(), peer.id()));
@@ -150,19 +142,17 @@ public final class TableMaintenance implements RingListener {
     trips.forget(peer.id());
   }
 
-  /** A peer has not answered in time: it is out of the table until it does. */
+  /** Removes a peer that has timed out, until it answers a ping. */
   public void doubt(Peer peer) {
     trips.late(peer.id());
     table.remove(peer.id());
     pings.ask(peer);
   }
 
-  /** Ends a ping, if this was one. */
   public void acknowledged(Peer from, long sequence) {
     pings.acknowledged(from, sequence);
   }
 
-  /** A peer has taken this node into its table, and says how far it is. */
   public void taken(Peer from, Taken taken) {
     backpointers.heldBy(from);
     if (taken.roundTripMicros() > 0 && !trips.isMeasured(from.id())) {
@@ -171,12 +161,10 @@ public final class TableMaintenance implements RingListener {
     heard(from);
   }
 
-  /** The successor's holders are entrusted to this node. */
   public void entrusted(Peer from, Holders holders) {
     backpointers.entrusted(from, holders);
   }
 
-  /** The neighbour of a peer says that it is gone. */
   public void gone(Peer from, Gone gone) {
     if (!gone.peer().equals(ring.self())) {
       lost(gone.peer());
@@ -188,7 +176,6 @@ public final class TableMaintenance implements RingListener {
     rowExchange.told(from, request).ifPresent(reply -> world.send(from, reply));
   }
 
-  /** The row of a peer that was asked for it. */
   public void sighted(Peer from, RowReply row) {
     pings.acknowledged(from, row.sequence());
     List<RowExchange.Candidate> promising = rowExchange.heard(from, row, silence());
@@ -197,9 +184,7 @@ public final class TableMaintenance implements RingListener {
     }
   }
 
-  // What is done without being told.
-
-  /** How long an entry may be silent before it is asked. */
+  /** Returns how long an entry may be silent before it is pinged. */
   private Duration silence() {
     int known = table.size() + ring.leafSet().peers().size();
     long wanted = (long) (2 * UNNOTICED * failureRate.meanLifeNanos(known));
@@ -207,10 +192,6 @@ public final class TableMaintenance implements RingListener {
     return Duration.ofNanos(Math.max(MIN_SILENCE.toNanos(), max));
   }
 
-  /**
-   * Somewhere between half and one and a half ticks from now, so that nodes do not do it all at
-   * once.
-   */
   private void watchLater() {
     world.after(BackOff.jitter(TICK, world.random()), this::watch);
   }
@@ -245,9 +226,8 @@ public final class TableMaintenance implements RingListener {
   }
 
   /**
-   * Tells the peers that have become entries, except leaves, since this node hears of their death
-   * anyway. They may want this node as one of theirs: so older nodes come to know nearer ones that
-   * join after them.
+   * Notifies the entries, except leaves, whose death this node detects anyway. They may add this
+   * node in turn, so older nodes learn of nearer newcomers.
    */
   private void tellEntries(Duration steady) {
     long before = world.now() - steady.toNanos();
@@ -260,7 +240,7 @@ public final class TableMaintenance implements RingListener {
         });
   }
 
-  /** A row in which entries died, the first such: a near peer's entries are near, too. */
+  /** Requests the first row in which entries died from a near peer, whose entries are near too. */
   private void refill() {
     if (!thinned.isEmpty()) {
       int row = thinned.iterator().next();
