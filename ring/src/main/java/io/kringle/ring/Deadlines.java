@@ -136,15 +136,10 @@ public final class Deadlines {
   /** Throws if an invariant is violated. */
   public void checkInvariants() {
     for (int slot = 0; slot < size; slot++) {
-      if (at(slot).slot != slot) {
-        throw new IllegalStateException("a deadline does not know its place " + slot);
-      }
-      if (slot > 0 && at(slot).isBefore(at(parent(slot)))) {
-        throw new IllegalStateException("a deadline is before its parent, at " + slot);
-      }
+      Invariant.holds(at(slot).slot == slot, "a deadline knows its index");
+      Invariant.holds(slot == 0 || !at(slot).isBefore(at(parent(slot))), "the heap is ordered");
     }
-    if (size > 0 && (timer == null || timerDue - at(0).due > 0)) {
-      throw new IllegalStateException("the timer is not set in time");
-    }
+    Invariant.holds(
+        size == 0 || timer != null && timerDue - at(0).due <= 0, "the timer is set in time");
   }
 }

@@ -174,6 +174,11 @@ public final class Id implements Comparable<Id> {
     return new Id(high >>> 1, high << 63 | middle >>> 1, (int) (middle << 31) | low >>> 1);
   }
 
+  /** Returns this number as a fraction of the circle, 0 to 1. */
+  public double fraction() {
+    return (high >>> 1) * 0x1p-63;
+  }
+
   /** The next id clockwise. */
   public Id next() {
     return plus(new Id(0, 0, 1));
@@ -203,29 +208,15 @@ public final class Id implements Comparable<Id> {
 
   /** The digit at {@code index}, 0 being the most significant of {@value #DIGITS}; 0 to 15. */
   public int digit(int index) {
-    if (index < 16) {
-      return (int) (high >>> (60 - DIGIT_BITS * index)) & 0xf;
-    }
-    if (index < 32) {
-      return (int) (middle >>> (60 - DIGIT_BITS * (index - 16))) & 0xf;
-    }
-    return (low >>> (28 - DIGIT_BITS * (index - 32))) & 0xf;
+    return bits(index * DIGIT_BITS, DIGIT_BITS);
   }
 
-  /** How many leading digits this id shares with {@code other}: 0 to {@value #DIGITS}. */
+  /** Counts the leading digits that this id shares with {@code other}: 0 to {@value #DIGITS}. */
   public int sharedPrefix(Id other) {
-    if (high != other.high) {
-      return Long.numberOfLeadingZeros(high ^ other.high) / DIGIT_BITS;
-    }
-    if (middle != other.middle) {
-      return 16 + Long.numberOfLeadingZeros(middle ^ other.middle) / DIGIT_BITS;
-    }
-    return low == other.low
-        ? DIGITS
-        : 32 + Integer.numberOfLeadingZeros(low ^ other.low) / DIGIT_BITS;
+    return sharedBits(other) / DIGIT_BITS;
   }
 
-  /** How many leading bits this id shares with {@code other}: 0 to 160. */
+  /** Counts the leading bits that this id shares with {@code other}: 0 to 160. */
   public int sharedBits(Id other) {
     if (high != other.high) {
       return Long.numberOfLeadingZeros(high ^ other.high);

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -246,7 +247,7 @@ public final class LeafSet {
 
   /** Returns the fraction of the circle between the first and the last leaf; 0 without leaves. */
   public double span() {
-    return (last.minus(first).high() >>> 1) / (double) Long.MAX_VALUE;
+    return last.minus(first).fraction();
   }
 
   /**
@@ -330,6 +331,14 @@ public final class LeafSet {
     all.add(self);
     all.sort((a, b) -> a.id().equals(b.id()) ? 0 : key.isCloserTo(a.id(), b.id()) ? -1 : 1);
     return List.copyOf(all.subList(0, Math.min(count, all.size())));
+  }
+
+  /** Returns the usable leaf closest to {@code key}, if it is closer than the node itself. */
+  public Optional<Peer> closerLeaf(Id key, Predicate<Peer> usable) {
+    return peers.stream()
+        .filter(usable)
+        .filter(leaf -> key.isCloserTo(leaf.id(), self.id()))
+        .reduce((one, other) -> key.isCloserTo(other.id(), one.id()) ? other : one);
   }
 
   /** The arc that the node owns. */

@@ -29,7 +29,7 @@ public interface RingView {
   }
 
   /** Probes the given peers if they would be leaves. */
-  default void found(List<Peer> peers) {}
+  default void discovered(List<Peer> peers) {}
 
   /** Adds a listener, which cannot be removed. */
   void listen(RingListener listener);

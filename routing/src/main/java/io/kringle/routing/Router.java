@@ -15,25 +15,15 @@ import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.routing.messages.RoutingMessage.Acks;
-import io.kringle.routing.messages.RoutingMessage.Gone;
-import io.kringle.routing.messages.RoutingMessage.Holders;
 import io.kringle.routing.messages.RoutingMessage.Hop;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Nack;
-import io.kringle.routing.messages.RoutingMessage.NearestReply;
-import io.kringle.routing.messages.RoutingMessage.NearestRequest;
 import io.kringle.routing.messages.RoutingMessage.Ping;
 import io.kringle.routing.messages.RoutingMessage.Refusal;
 import io.kringle.routing.messages.RoutingMessage.Reply;
-import io.kringle.routing.messages.RoutingMessage.RowReply;
-import io.kringle.routing.messages.RoutingMessage.RowRequest;
-import io.kringle.routing.messages.RoutingMessage.SignedNearestReply;
-import io.kringle.routing.messages.RoutingMessage.SignedNearestRequest;
 import io.kringle.routing.messages.RoutingMessage.Stuck;
-import io.kringle.routing.messages.RoutingMessage.Taken;
 import io.kringle.routing.messages.RoutingMessage.Underway;
 import io.kringle.routing.messages.SequenceGenerator;
-import io.kringle.routing.secure.AddressBook;
 import io.kringle.routing.secure.OwnerSearches;
 import io.kringle.routing.secure.SecureRoutingConfig;
 import io.kringle.routing.secure.Trust;
@@ -224,14 +214,7 @@ public final class Router implements Routing {
    * {@link io.kringle.ring.membership.NextHopFinder}.
    */
   public Optional<Peer> towards(Id target, Predicate<Peer> usable) {
-    return nextHop(target).filter(usable).or(() -> throughLeaves(target, usable));
-  }
-
-  private Optional<Peer> throughLeaves(Id target, Predicate<Peer> usable) {
-    return ring.leafSet().peers().stream()
-        .filter(usable)
-        .filter(leaf -> target.isCloserTo(leaf.id(), self.id()))
-        .reduce((one, other) -> target.isCloserTo(other.id(), one.id()) ? other : one);
+    return nextHop(target).filter(usable).or(() -> ring.leafSet().closerLeaf(target, usable));
   }
 
   /** Handles a message of the routing layer, as one step. */
@@ -261,28 +244,7 @@ public final class Router implements Routing {
       answered(from, refusal.request(), Result.failed(refusal.kind(), refusal.text()));
     } else if (message instanceof Ping ping) {
       acknowledgements.owe(from, ping.sequence());
-    } else if (message instanceof RowRequest request) {
-      maintenance.rowRequested(from, request);
-    } else if (message instanceof RowReply reply) {
-      maintenance.sighted(from, reply);
-    } else if (message instanceof Taken taken) {
-      maintenance.taken(from, taken);
-    } else if (message instanceof Holders holders) {
-      maintenance.entrusted(from, holders);
-    } else if (message instanceof Gone gone) {
-      maintenance.gone(from, gone);
-    } else if (message instanceof NearestRequest request) {
-      searches.requested(from, request.sequence(), request.key());
-    } else if (message instanceof NearestReply reply) {
-      searches.answered(
-          from, reply.sequence(), reply.peers().stream().map(AddressBook::unsigned).toList());
-    } else if (message instanceof SignedNearestRequest request) {
-      searches.introduced(from, request.sender());
-      searches.requested(from, request.sequence(), request.key());
-    } else if (message instanceof SignedNearestReply reply) {
-      searches.introduced(from, reply.sender());
-      searches.answered(from, reply.sequence(), reply.peers());
-    } else {
+    } else if (!maintenance.received(from, message) && !searches.received(from, message)) {
       throw new IllegalStateException("no case for " + message);
     }
   }

@@ -79,7 +79,7 @@ final class FixedRing implements RingView {
   }
 
   @Override
-  public void found(List<Peer> peers) {
+  public void discovered(List<Peer> peers) {
     found.addAll(peers);
   }
 

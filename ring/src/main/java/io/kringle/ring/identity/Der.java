@@ -83,25 +83,19 @@ final class Der {
   static byte[] object(String dotted) {
     int[] arcs = Arrays.stream(dotted.split("\\.")).mapToInt(Integer::parseInt).toArray();
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    writeArc(out, arcs[0] * FIRST_ARC + arcs[1]);
+    writeArc(out, arcs[0] * FIRST_ARC + arcs[1], 0);
     for (int i = 2; i < arcs.length; i++) {
-      writeArc(out, arcs[i]);
+      writeArc(out, arcs[i], 0);
     }
     return value(OBJECT_IDENTIFIER, out.toByteArray());
   }
 
-  private static void writeArc(ByteArrayOutputStream out, int arc) {
+  /** Writes seven bits per byte; all bytes but the last have the continuation bit. */
+  private static void writeArc(ByteArrayOutputStream out, int arc, int continuation) {
     if (arc > LOW_BITS) {
-      writeHighBits(out, arc >>> BITS_OF_AN_ARC);
+      writeArc(out, arc >>> BITS_OF_AN_ARC, SHORT_LENGTH);
     }
-    out.write(arc & LOW_BITS);
-  }
-
-  private static void writeHighBits(ByteArrayOutputStream out, int arc) {
-    if (arc > LOW_BITS) {
-      writeHighBits(out, arc >>> BITS_OF_AN_ARC);
-    }
-    out.write(arc & LOW_BITS | SHORT_LENGTH);
+    out.write(arc & LOW_BITS | continuation);
   }
 
   static byte[] explicit(int tag, byte[] value) {

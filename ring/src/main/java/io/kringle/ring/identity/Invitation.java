@@ -8,7 +8,6 @@ import java.security.MessageDigest;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 import java.security.cert.Certificate;
-import java.util.Arrays;
 import java.util.Base64;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -79,7 +78,7 @@ public record Invitation(Endpoint at, String ring, String secret) {
   }
 
   public static PublicKey keyOf(SSLSession session) throws SSLPeerUnverifiedException {
-    return Arrays.asList(session.getPeerCertificates()).get(0).getPublicKey();
+    return session.getPeerCertificates()[0].getPublicKey();
   }
 
   /** Returns the invitation as one word, including the secret. */

@@ -3,7 +3,6 @@ package io.kringle.ring.identity;
 import io.kringle.ring.identity.CertificateVerdict.Unproven;
 import java.net.Socket;
 import java.security.GeneralSecurityException;
-import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -158,15 +157,11 @@ public final class PeerAuthenticator {
   public CertificateVerdict check(SSLSession session) {
     try {
       List<X509Certificate> chain =
-          Arrays.stream(session.getPeerCertificates()).map(PeerAuthenticator::x509).toList();
+          Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
       return credentials().check(chain, revocations, clock.instant());
     } catch (SSLPeerUnverifiedException missing) {
       return new Unproven("it shows no certificate");
     }
-  }
-
-  private static X509Certificate x509(Certificate certificate) {
-    return (X509Certificate) certificate;
   }
 
   /** Whether a verified certificate has since expired, been revoked, or lost its issuer. */

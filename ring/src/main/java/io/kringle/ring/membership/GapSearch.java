@@ -2,6 +2,7 @@ package io.kringle.ring.membership;
 
 import io.kringle.ring.BackOff;
 import io.kringle.ring.Id;
+import io.kringle.ring.Invariant;
 import io.kringle.ring.LeafSet;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
@@ -143,7 +144,7 @@ final class GapSearch {
           List.of(
               new Gap(self, leaves.successor().id(), true),
               new Gap(self, leaves.predecessor().id(), false))) {
-        if (share(gap.length()) > max) {
+        if (gap.length().fraction() > max) {
           wide.add(gap);
         }
       }
@@ -156,20 +157,15 @@ final class GapSearch {
     List<Double> distances = new ArrayList<>();
     for (List<Peer> side : List.of(leaves.clockwise(), leaves.counterClockwise())) {
       for (int i = 1; i < side.size(); i++) {
-        distances.add(share(side.get(i).id().distanceTo(side.get(i - 1).id())));
+        distances.add(side.get(i).id().distanceTo(side.get(i - 1).id()).fraction());
       }
     }
     double[] sorted = distances.stream().mapToDouble(Double::doubleValue).sorted().toArray();
     return sorted[sorted.length / 2];
   }
 
-  private static double share(Id length) {
-    return (length.high() >>> 1) * 0x1p-63;
-  }
-
   void checkInvariants() {
-    if (running && timer.isEmpty() && !wideGaps().isEmpty()) {
-      throw new IllegalStateException("a wide gap, and no timer to search it");
-    }
+    Invariant.holds(
+        !running || timer.isPresent() || wideGaps().isEmpty(), "a wide gap is searched");
   }
 }

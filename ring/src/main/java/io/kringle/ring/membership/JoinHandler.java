@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Predicate;
 
 /**
  * Forwards join requests towards the joining node's id, and answers those that end at this node.
@@ -27,13 +26,14 @@ final class JoinHandler {
   private final Probes probes;
   private final LiveLeafSet leafSet;
   private final Map<Peer, RingMessage.JoinRequest> contested = new LinkedHashMap<>();
-  private NextHopFinder pathfinder = this::throughLeaves;
+  private NextHopFinder pathfinder;
 
   JoinHandler(Peer self, LeafTraffic traffic, Probes probes, LiveLeafSet leafSet) {
     this.self = self;
     this.traffic = traffic;
     this.probes = probes;
     this.leafSet = leafSet;
+    this.pathfinder = (target, usable) -> leafSet.leaves().closerLeaf(target, usable);
   }
 
   void pathfinder(NextHopFinder better) {
@@ -131,16 +131,6 @@ final class JoinHandler {
       path.add(self);
     }
     return new RingMessage.JoinRequest(request.joiner(), request.hopsLeft() - 1, path);
-  }
-
-  private Optional<Peer> throughLeaves(Id target, Predicate<Peer> usable) {
-    Peer best = self;
-    for (Peer leaf : leafSet.leaves().peers()) {
-      if (usable.test(leaf) && target.isCloserTo(leaf.id(), best.id())) {
-        best = leaf;
-      }
-    }
-    return best.equals(self) ? Optional.empty() : Optional.of(best);
   }
 
   /** Refuses a joining node temporarily; it may retry. */

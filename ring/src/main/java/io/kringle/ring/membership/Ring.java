@@ -254,23 +254,17 @@ public final class Ring implements RingView {
 
   public void contactFailed(Endpoint endpoint, String reason) {
     membership.contactFailed(endpoint, reason);
-    if (isActive()) {
-      partitionSearch.failed(endpoint);
-    }
+    searchFailed(endpoint);
   }
 
   public void contactIsSelf(Endpoint endpoint) {
     membership.contactIsSelf(endpoint);
-    if (isActive()) {
-      partitionSearch.failed(endpoint);
-    }
+    searchFailed(endpoint);
   }
 
   public void cannotBeReached(Endpoint endpoint, boolean certain, String reason) {
     membership.cannotBeReached(endpoint, certain, reason);
-    if (isActive()) {
-      partitionSearch.failed(endpoint);
-    }
+    searchFailed(endpoint);
   }
 
   /**
@@ -283,6 +277,12 @@ public final class Ring implements RingView {
 
   public void otherRing(Endpoint endpoint, OtherRing ring, String reason) {
     refused(endpoint, Optional.of(ring), reason);
+  }
+
+  private void searchFailed(Endpoint endpoint) {
+    if (isActive()) {
+      partitionSearch.failed(endpoint);
+    }
   }
 
   private void refused(Endpoint endpoint, Optional<OtherRing> ring, String reason) {
@@ -373,7 +373,7 @@ public final class Ring implements RingView {
   }
 
   @Override
-  public void found(List<Peer> peers) {
+  public void discovered(List<Peer> peers) {
     if (isActive()) {
       gossip.consider(peers);
     }

@@ -3,6 +3,7 @@ package io.kringle.ring.membership;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
+import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.RingListener;
@@ -440,16 +441,10 @@ final class RingMembership {
   }
 
   void checkInvariants() {
-    check(!isMember() || ringId.isPresent(), "is in no ring");
-    check(isMember() || probes.isEmpty(), "probes from outside");
-    check(
+    Invariant.holds(!isMember() || ringId.isPresent(), "a member knows its ring");
+    Invariant.holds(isMember() || probes.isEmpty(), "only a member probes");
+    Invariant.holds(
         joining.isPresent() == (state == State.SEEKING || state == State.ANNOUNCING),
-        "searches although " + state);
-  }
-
-  private void check(boolean holds, String otherwise) {
-    if (!holds) {
-      throw new IllegalStateException(self + " " + otherwise);
-    }
+        "a join search exists exactly while joining");
   }
 }

@@ -5,15 +5,8 @@ import io.kringle.ring.Id;
 import io.kringle.ring.MalformedMessageException;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
-import io.kringle.ring.UnknownMessage;
 import io.kringle.ring.tcp.Greeting.Hello;
-import io.kringle.ring.wire.CertificatesRevoked;
 import io.kringle.ring.wire.GoAway;
-import io.kringle.ring.wire.LivenessProbe;
-import io.kringle.ring.wire.LivenessReply;
-import io.kringle.ring.wire.RevocationsKnown;
-import io.kringle.ring.wire.UnknownType;
-import io.kringle.ring.wire.WireMessages;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
@@ -330,20 +323,8 @@ final class Connection extends ByteToMessageDecoder {
   private void received(Message message) {
     if (message instanceof GoAway) {
       farewell();
-    } else if (message instanceof LivenessProbe) {
-      listener.askedForLife(peer());
-    } else if (message instanceof LivenessReply
-        || (message instanceof UnknownType unknown
-            && unknown.number() == WireMessages.ARE_YOU_THERE)) {
-      listener.isAlive(peer());
-    } else if (message instanceof RevocationsKnown known) {
-      listener.comparesRevocations(peer(), known);
-    } else if (message instanceof CertificatesRevoked revoked) {
-      listener.toldOfRevocations(revoked);
-    } else if (message instanceof UnknownMessage unknown) {
-      listener.sentUnknown(peer(), unknown.number());
     } else {
-      context.inbound().received(peer(), message);
+      listener.received(peer(), message);
     }
   }
 

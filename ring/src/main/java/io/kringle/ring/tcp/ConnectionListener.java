@@ -1,10 +1,9 @@
 package io.kringle.ring.tcp;
 
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.tcp.Greeting.Hello;
-import io.kringle.ring.wire.CertificatesRevoked;
-import io.kringle.ring.wire.RevocationsKnown;
 import java.util.Optional;
 
 /**
@@ -34,18 +33,6 @@ interface ConnectionListener {
   /** A connection has ended, or a dial has failed. */
   void closed(Connection connection);
 
-  /** A peer asks whether this node is alive. */
-  void askedForLife(Peer peer);
-
-  /** A peer has answered the question whether it is alive. */
-  void isAlive(Peer peer);
-
-  /** A peer says which revocations it knows. */
-  void comparesRevocations(Peer peer, RevocationsKnown known);
-
-  /** A peer names certificates that were revoked. */
-  void toldOfRevocations(CertificatesRevoked revoked);
-
-  /** A peer has sent a message with a number that this node does not know. */
-  void sentUnknown(Peer peer, int number);
+  /** Handles any message but a GoAway. */
+  void received(Peer from, Message message);
 }

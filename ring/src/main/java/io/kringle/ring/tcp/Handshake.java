@@ -11,17 +11,17 @@ import io.netty.buffer.ByteBuf;
 import java.util.Optional;
 
 /**
- * The layout of greetings: magic (4 bytes), kind (1), length of the rest (2), the rest. It is
- * written by hand because it must be readable by every version that there will ever be. What stands
- * after the fields known here is skipped.
+ * Encodes and decodes greetings: magic (4 bytes), kind (1), body length (2), body. The format is
+ * hand-written, because every future version must be able to read it. Unknown trailing fields are
+ * skipped.
  *
  * <pre>
  * hello, answer:  min version 1, max version 1, features 8, id 20, incarnation 8, session 8, dial 4,
  *                 ring 1 + 20 (0: absent), wanted 1 + 20 (0: absent), port 2, host length 2, host (UTF-8)
- * refusal, refusal for good: reason (UTF-8)
- * other ring: ring 20, provisional 1, reason (UTF-8); only to those that have the feature
- * double: reason (UTF-8); only to those that have the feature
- * unreachable: certain 1, reason (UTF-8); only to those that have the feature
+ * refusal, permanent refusal: reason (UTF-8)
+ * other ring: ring 20, provisional 1, reason (UTF-8)
+ * duplicate: reason (UTF-8)
+ * unreachable: certain 1, reason (UTF-8)
  * </pre>
  */
 final class Handshake {
@@ -30,12 +30,6 @@ final class Handshake {
 
   /** The protocol version; the only one so far. */
   static final int VERSION = 1;
-
-  /** A feature: understands the refusal that names the other ring. */
-  static final long TELLS_RINGS = 1;
-
-  /** A feature: understands the refusal of a copy of a node. */
-  static final long KNOWS_DOUBLES = 2;
 
   /**
    * A feature bit: the dialling node is joining, and requests a dial-back to its advertised

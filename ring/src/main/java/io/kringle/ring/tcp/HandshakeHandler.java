@@ -130,10 +130,7 @@ final class HandshakeHandler {
         throw new HandshakeException("another node answers: " + hello.id());
       }
     } catch (HandshakeException refused) {
-      boolean understands = (hello.features() & Handshake.TELLS_RINGS) != 0;
-      refuse(
-          new Refusal(
-              refused.isForGood(), refused.ring().filter(own -> understands), reason(refused)));
+      refuse(new Refusal(refused.isForGood(), refused.ring(), reason(refused)));
       return;
     }
     if (listener.isOnTrial(connection, hello)) {
@@ -168,11 +165,10 @@ final class HandshakeHandler {
   /** Refuses a duplicate of the live node at {@code original}. */
   void refuseDouble(Hello hello, Endpoint original) {
     if (connection.isGreeting()) {
-      boolean understands = (hello.features() & Handshake.KNOWS_DOUBLES) != 0;
       String why =
           "node %s lives at %s; the one at %s has a copy of its data directory and must not serve"
               .formatted(hello.id(), original, hello.advertised());
-      say(understands ? new Greeting.InUse(why) : new Refusal(true, why));
+      say(new Greeting.InUse(why));
       fail(new ConnectionEnd.Refused(why));
     }
   }

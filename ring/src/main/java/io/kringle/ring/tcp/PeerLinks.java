@@ -4,6 +4,7 @@ import io.kringle.ring.Endpoint;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
+import io.kringle.ring.UnknownMessage;
 import io.kringle.ring.identity.PeerAuthenticator.Mode;
 import io.kringle.ring.identity.Revocation;
 import io.kringle.ring.tcp.Greeting.Hello;
@@ -159,9 +160,25 @@ final class PeerLinks implements ConnectionListener {
     dirty.clear();
   }
 
-  /** Answers with {@link UnknownType}, unless the message was one of the wire itself. */
   @Override
-  public void sentUnknown(Peer peer, int number) {
+  public void received(Peer from, Message message) {
+    if (message instanceof LivenessProbe) {
+      sendOwn(from, new LivenessReply());
+    } else if (message instanceof LivenessReply) {
+      contests.lives(from);
+    } else if (message instanceof RevocationsKnown known) {
+      revocations.compare(known, reply -> sendOwn(from, reply));
+    } else if (message instanceof CertificatesRevoked revoked) {
+      revocations.learn(revoked);
+    } else if (message instanceof UnknownMessage unknown) {
+      sentUnknown(from, unknown.number());
+    } else {
+      context.inbound().received(from, message);
+    }
+  }
+
+  /** Replies with {@link UnknownType}, except to an UnknownType or a GoAway. */
+  private void sentUnknown(Peer peer, int number) {
     log.debug("{} sent a message of number {}, which is not known here", peer, number);
     if (number != WireMessages.UNKNOWN_TYPE && number != WireMessages.FAREWELL) {
       sendOwn(peer, new UnknownType(number));
@@ -172,26 +189,6 @@ final class PeerLinks implements ConnectionListener {
   private void sendOwn(Peer peer, Message message) {
     int length = context.codec().encodeToBuffer(message);
     send(peer, context.codec().buffer(), length);
-  }
-
-  @Override
-  public void askedForLife(Peer peer) {
-    sendOwn(peer, new LivenessReply());
-  }
-
-  @Override
-  public void isAlive(Peer peer) {
-    contests.lives(peer);
-  }
-
-  @Override
-  public void comparesRevocations(Peer peer, RevocationsKnown known) {
-    revocations.compare(known, message -> sendOwn(peer, message));
-  }
-
-  @Override
-  public void toldOfRevocations(CertificatesRevoked revoked) {
-    revocations.learn(revoked);
   }
 
   /** Spreads revocations that this node has learned of locally. */
@@ -344,11 +341,8 @@ final class PeerLinks implements ConnectionListener {
     PeerLink link = links.get(connection.peer().id());
     if (link != null && link.current() == connection) {
       link.writeTo(connection);
-      link.clearCurrent();
-      link.retire(connection);
-    } else {
-      connection.retire();
     }
+    partFrom(connection);
   }
 
   @Override

@@ -49,12 +49,12 @@ record TransportContext(
     return greeting(true, dials, Optional.empty(), 0);
   }
 
-  private Hello greeting(boolean answer, int dial, Optional<Id> wanted, long wishes) {
+  private Hello greeting(boolean answer, int dial, Optional<Id> wanted, long features) {
     return new Hello(
         answer,
         Handshake.VERSION,
         Handshake.VERSION,
-        Handshake.TELLS_RINGS | Handshake.KNOWS_DOUBLES | wishes,
+        features,
         self.id(),
         self.incarnation(),
         session,

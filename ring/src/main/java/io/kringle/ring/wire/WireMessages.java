@@ -5,13 +5,9 @@ import io.kringle.ring.Schema;
 /** Registers the transport's own messages, which every schema for TCP must contain. */
 public final class WireMessages {
   public static final int FAREWELL = 48;
-
   public static final int UNKNOWN_TYPE = 49;
-
-  public static final int ARE_YOU_THERE = 46;
-
-  public static final int HERE_I_AM = 47;
-
+  private static final int ARE_YOU_THERE = 46;
+  private static final int HERE_I_AM = 47;
   private static final int REVOCATIONS_KNOWN = 44;
   private static final int CERTIFICATES_REVOKED = 45;
 

@@ -185,7 +185,7 @@ class HandshakeFuzzTest {
   }
 
   private static Hello hello(boolean answer, Id id, Id ring, String host) {
-    long features = Handshake.TELLS_RINGS | Handshake.KNOWS_DOUBLES;
+    long features = 3;
     return new Hello(
         answer,
         1,

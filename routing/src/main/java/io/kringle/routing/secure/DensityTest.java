@@ -26,12 +26,8 @@ public final class DensityTest {
   /** {@code nearest} holds nodes on both sides of the key, farthest last, and is not empty. */
   public boolean isPassed(Id key, List<Peer> nearest) {
     Id farthest = nearest.get(nearest.size() - 1).id();
-    double apart = 2 * share(key.distanceTo(farthest)) / nearest.size();
+    double apart = 2 * key.distanceTo(farthest).fraction() / nearest.size();
     LeafSet leaves = ring.leafSet();
     return apart <= MAX_SIZE * leaves.span() / leaves.peers().size();
-  }
-
-  private static double share(Id length) {
-    return (length.high() >>> 1) * 0x1p-63;
   }
 }

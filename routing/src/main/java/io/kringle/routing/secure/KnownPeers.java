@@ -57,7 +57,7 @@ final class KnownPeers {
 
   /** Removes an unresponsive peer from the table. */
   void silent(Peer peer) {
-    if (table.rival(peer.id()).filter(entry -> entry.peer().equals(peer)).isPresent()) {
+    if (table.contains(peer)) {
       table.remove(peer.id());
     }
   }

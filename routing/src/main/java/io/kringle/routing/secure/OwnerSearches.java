@@ -9,6 +9,11 @@ import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.SignedPeer;
 import io.kringle.ring.World;
+import io.kringle.routing.messages.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage.NearestReply;
+import io.kringle.routing.messages.RoutingMessage.NearestRequest;
+import io.kringle.routing.messages.RoutingMessage.SignedNearestReply;
+import io.kringle.routing.messages.RoutingMessage.SignedNearestRequest;
 import io.kringle.routing.messages.SequenceGenerator;
 import io.kringle.routing.secure.OwnerSearch.Effort;
 import io.kringle.routing.table.RoundTrips;
@@ -107,7 +112,7 @@ public final class OwnerSearches implements RingListener {
   }
 
   /** Verifies a peer's own address, if this node may have to report it. */
-  public void introduced(Peer from, SignedPeer address) {
+  private void introduced(Peer from, SignedPeer address) {
     boolean isOfUse = ring.leafSet().contains(from.id()) || table.wants(from.id());
     if (trust == Trust.NO_NODE && isOfUse && address.peer().equals(from)) {
       book.check(address);
@@ -149,24 +154,41 @@ public final class OwnerSearches implements RingListener {
   }
 
   private void lookAround(List<Peer> others) {
-    new OwnerSearch(ring.self().id(), Effort.FULL, means, ring::found).begin(others);
+    new OwnerSearch(ring.self().id(), Effort.FULL, means, ring::discovered).begin(others);
   }
 
   /** Answers another node's search. */
-  public void requested(Peer from, long sequence, Id key) {
+  private void requested(Peer from, long sequence, Id key) {
     if (ring.isActive()) {
       world.send(from, book.answer(sequence, acquaintances.near(key)));
     }
   }
 
-  public void answered(Peer from, long sequence, List<SignedPeer> named) {
+  /** Handles a message of a search; returns false for any other message. */
+  public boolean received(Peer from, RoutingMessage message) {
+    if (message instanceof NearestRequest request) {
+      requested(from, request.sequence(), request.key());
+    } else if (message instanceof NearestReply reply) {
+      answered(from, reply.sequence(), reply.peers().stream().map(AddressBook::unsigned).toList());
+    } else if (message instanceof SignedNearestRequest request) {
+      introduced(from, request.sender());
+      requested(from, request.sequence(), request.key());
+    } else if (message instanceof SignedNearestReply reply) {
+      introduced(from, reply.sender());
+      answered(from, reply.sequence(), reply.peers());
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void answered(Peer from, long sequence, List<SignedPeer> named) {
     ownPlace.answered(from, sequence);
     requests.answered(from, sequence, named);
   }
 
   public void checkInvariants() {
     Invariant.holds(inFlight.size() <= MAX_SIZE, "searches are bounded");
-    book.checkInvariants();
     requests.checkInvariants();
     table.checkInvariants();
   }

@@ -6,10 +6,9 @@ public enum Trust {
   EVERY_NODE,
 
   /**
-   * Some nodes are hostile: they drop messages, or pass them on to accomplices. Before a message
-   * leaves, its owner is searched for, and then the message goes straight to it ({@link
-   * OwnerSearch}). That takes many messages for each that is sent. What a forward hook has to see
-   * on its way is not protected.
+   * Some nodes may drop messages, or forward them to colluders. The origin searches for the owner
+   * ({@link OwnerSearch}) and then sends directly, which costs many extra messages. Messages with a
+   * forward hook are not protected.
    */
   NO_NODE
 }

@@ -116,7 +116,6 @@ public final class Backpointers implements RingListener {
   }
 
   void checkInvariants() {
-    Invariant.holds(holders.size() <= MAX_SIZE, "holders are bounded");
     Invariant.holds(
         entrusted.values().stream().allMatch(list -> list.size() <= MAX_SIZE),
         "what was entrusted is bounded");

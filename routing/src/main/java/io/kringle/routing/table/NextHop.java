@@ -7,6 +7,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.RingView;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Chooses the next hop for a key: Rowstron and Druschel 2001, figure 1.
@@ -78,47 +79,21 @@ public final class NextHop {
       Peer closest = leaves.closest(key);
       return closest.id().equals(ring.self().id()) ? Optional.empty() : Optional.of(closest);
     }
-    Search search = new Search(key, 0, avoided);
-    leaves.peers().forEach(search::consider);
-    return search.found();
+    return leaves.closerLeaf(key, leaf -> isUsable(leaf, avoided));
   }
 
   /** Handles the rare case of an empty cell. */
   private Optional<Peer> anyCloser(Id key, List<Id> avoided) {
     int shared = Digits.shared(ring.self().id(), key);
-    Search search = new Search(key, shared, avoided);
-    leaves.peers().forEach(search::consider);
-    table.forEachFrom(shared, entry -> search.consider(entry.peer()));
-    return search.found();
+    return Stream.concat(
+            leaves.peers().stream(),
+            table.entriesFrom(shared).stream().map(RoutingTable.Entry::peer))
+        .filter(peer -> Digits.shared(peer.id(), key) >= shared && isUsable(peer, avoided))
+        .reduce((best, peer) -> key.isCloserTo(peer.id(), best.id()) ? peer : best)
+        .filter(peer -> key.isCloserTo(peer.id(), ring.self().id()));
   }
 
   private boolean isUsable(Peer peer, List<Id> avoided) {
     return !avoided.contains(peer.id()) && !ring.isFailed(peer.id());
-  }
-
-  /** Finds the peer closest to the key among those that share enough digits with it. */
-  private final class Search {
-    private final Id key;
-    private final int minShared;
-    private final List<Id> avoided;
-    private Peer best = ring.self();
-
-    Search(Id key, int minShared, List<Id> avoided) {
-      this.key = key;
-      this.minShared = minShared;
-      this.avoided = avoided;
-    }
-
-    void consider(Peer peer) {
-      if (Digits.shared(peer.id(), key) >= minShared
-          && key.isCloserTo(peer.id(), best.id())
-          && isUsable(peer, avoided)) {
-        best = peer;
-      }
-    }
-
-    Optional<Peer> found() {
-      return best.id().equals(ring.self().id()) ? Optional.empty() : Optional.of(best);
-    }
   }
 }

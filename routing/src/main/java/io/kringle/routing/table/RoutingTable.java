@@ -172,6 +172,17 @@ public final class RoutingTable {
     }
   }
 
+  /** Returns a copy of the entries that {@link #forEachFrom} visits. */
+  List<Entry> entriesFrom(int from) {
+    List<Entry> entries = new ArrayList<>();
+    forEachFrom(from, entries::add);
+    return entries;
+  }
+
+  public boolean contains(Peer peer) {
+    return rival(peer.id()).filter(entry -> entry.peer.equals(peer)).isPresent();
+  }
+
   public int size() {
     return size;
   }

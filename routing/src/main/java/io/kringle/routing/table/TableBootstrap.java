@@ -5,7 +5,6 @@ import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import java.time.Duration;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Fills the routing table of a node that has just joined. Requests the shared rows from its ring
@@ -78,21 +77,11 @@ final class TableBootstrap {
     world.after(BETWEEN_SEARCHES, () -> search(nearest));
   }
 
+  /** Returns the nearest measured entry. */
   private Optional<Peer> nearest() {
-    Nearest nearest = new Nearest();
-    table.forEachFrom(0, entry -> nearest.consider(entry.peer()));
-    return Optional.ofNullable(nearest.found);
-  }
-
-  /** Finds the nearest measured peer. */
-  private final class Nearest {
-    private @Nullable Peer found;
-
-    void consider(Peer peer) {
-      boolean isNearer = found == null || trips.isNearer(peer.id(), found.id());
-      if (trips.isMeasured(peer.id()) && isNearer) {
-        found = peer;
-      }
-    }
+    return table.entriesFrom(0).stream()
+        .map(RoutingTable.Entry::peer)
+        .filter(peer -> trips.isMeasured(peer.id()))
+        .reduce((best, peer) -> trips.isNearer(peer.id(), best.id()) ? peer : best);
   }
 }

@@ -6,6 +6,7 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
+import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.routing.messages.RoutingMessage.Gone;
 import io.kringle.routing.messages.RoutingMessage.Holders;
 import io.kringle.routing.messages.RoutingMessage.RowReply;
@@ -134,7 +135,7 @@ public final class TableMaintenance implements RingListener {
   }
 
   public void drop(Peer peer) {
-    if (isEntry(peer)) {
+    if (table.contains(peer)) {
       thinned.add(Digits.shared(ring.self().id(), peer.id()));
     }
     backpointers.dropped(peer);
@@ -153,7 +154,25 @@ public final class TableMaintenance implements RingListener {
     pings.acknowledged(from, sequence);
   }
 
-  public void taken(Peer from, Taken taken) {
+  /** Handles a message about the table; returns false for any other message. */
+  public boolean received(Peer from, RoutingMessage message) {
+    if (message instanceof RowRequest request) {
+      rowExchange.told(from, request).ifPresent(reply -> world.send(from, reply));
+    } else if (message instanceof RowReply reply) {
+      sighted(from, reply);
+    } else if (message instanceof Taken taken) {
+      taken(from, taken);
+    } else if (message instanceof Holders holders) {
+      backpointers.entrusted(from, holders);
+    } else if (message instanceof Gone gone) {
+      gone(from, gone);
+    } else {
+      return false;
+    }
+    return true;
+  }
+
+  private void taken(Peer from, Taken taken) {
     backpointers.heldBy(from);
     if (taken.roundTripMicros() > 0 && !trips.isMeasured(from.id())) {
       trips.suppose(from.id(), taken.roundTripMicros() * 1_000);
@@ -161,22 +180,14 @@ public final class TableMaintenance implements RingListener {
     heard(from);
   }
 
-  public void entrusted(Peer from, Holders holders) {
-    backpointers.entrusted(from, holders);
-  }
-
-  public void gone(Peer from, Gone gone) {
+  private void gone(Peer from, Gone gone) {
     if (!gone.peer().equals(ring.self())) {
       lost(gone.peer());
       heard(from);
     }
   }
 
-  public void rowRequested(Peer from, RowRequest request) {
-    rowExchange.told(from, request).ifPresent(reply -> world.send(from, reply));
-  }
-
-  public void sighted(Peer from, RowReply row) {
+  private void sighted(Peer from, RowReply row) {
     pings.acknowledged(from, row.sequence());
     List<RowExchange.Candidate> promising = rowExchange.heard(from, row, silence());
     if (!bootstrap.isDone()) {
@@ -208,17 +219,12 @@ public final class TableMaintenance implements RingListener {
   }
 
   private void askSilent() {
-    List<RoutingTable.Entry> silent = new ArrayList<>();
     long before = world.now() - silence().toNanos();
-    table.forEachFrom(
-        0,
-        entry -> {
-          if (entry.heardAt() - before < 0) {
-            silent.add(entry);
-          }
-        });
-    silent.sort(Comparator.comparingLong(RoutingTable.Entry::heardAt));
-    silent.stream().limit(ASKED_IN_A_TICK).map(RoutingTable.Entry::peer).forEach(this::askForRow);
+    table.entriesFrom(0).stream()
+        .filter(entry -> entry.heardAt() - before < 0)
+        .sorted(Comparator.comparingLong(RoutingTable.Entry::heardAt))
+        .limit(ASKED_IN_A_TICK)
+        .forEach(entry -> askForRow(entry.peer()));
   }
 
   private void askForRow(Peer peer) {
@@ -231,13 +237,11 @@ public final class TableMaintenance implements RingListener {
    */
   private void tellEntries(Duration steady) {
     long before = world.now() - steady.toNanos();
-    table.forEachFrom(
-        0,
-        entry -> {
-          if (entry.since() - before <= 0 && !ring.leafSet().contains(entry.peer().id())) {
-            backpointers.tell(entry.peer(), trips.to(entry.peer().id()).orElse(0));
-          }
-        });
+    for (RoutingTable.Entry entry : table.entriesFrom(0)) {
+      if (entry.since() - before <= 0 && !ring.leafSet().contains(entry.peer().id())) {
+        backpointers.tell(entry.peer(), trips.to(entry.peer().id()).orElse(0));
+      }
+    }
   }
 
   /** Requests the first row in which entries died from a near peer, whose entries are near too. */
@@ -265,15 +269,11 @@ public final class TableMaintenance implements RingListener {
 
     @Override
     public void silent(Peer peer) {
-      if (isEntry(peer)) {
+      if (table.contains(peer)) {
         failureRate.died();
         lost(peer);
       }
     }
-  }
-
-  private boolean isEntry(Peer peer) {
-    return table.rival(peer.id()).filter(entry -> entry.peer().equals(peer)).isPresent();
   }
 
   public void checkInvariants() {
