@@ -19,7 +19,8 @@ public final class BackOff {
    */
   public BackOff(Duration first, Duration max, RandomGenerator random) {
     if (first.isNegative() || max.compareTo(first) < 0) {
-      throw new IllegalArgumentException("waits from " + first + " to " + max);
+      throw new IllegalArgumentException(
+          "back-off needs 0 <= first <= max, was " + first + " and " + max);
     }
     this.random = random;
     this.meanNanos = first.toNanos();

@@ -42,20 +42,20 @@ public record Endpoint(String host, int port) {
   public static Endpoint parse(String text) {
     int colon = text.lastIndexOf(':');
     if (colon <= 0) {
-      throw new IllegalArgumentException("not host:port: '" + text + "'");
+      throw new IllegalArgumentException("expected HOST:PORT, was '" + text + "'");
     }
     String host = text.substring(0, colon);
     boolean bracketed = host.startsWith("[") && host.endsWith("]");
     if (!bracketed && host.indexOf(':') >= 0) {
       throw new IllegalArgumentException(
-          "an IPv6 address stands in brackets, [::1]:7400: '" + text + "'");
+          "an IPv6 address needs brackets, as in [::1]:7400, was '" + text + "'");
     }
     try {
       int port = Integer.parseInt(text.substring(colon + 1));
       return new Endpoint(bracketed ? host.substring(1, host.length() - 1) : host, port);
     } catch (NumberFormatException notANumber) {
       throw new IllegalArgumentException(
-          "not a port number after the colon: '" + text + "'", notANumber);
+          "expected a port number after the colon, was '" + text + "'", notANumber);
     }
   }
 
@@ -72,9 +72,9 @@ public record Endpoint(String host, int port) {
   /** Returns why this endpoint can never be reached, if its syntax alone shows that. */
   public Optional<String> whyUnreachable() {
     if (isWildcard()) {
-      return Optional.of(host + " is the wildcard address, which leads other nodes nowhere");
+      return Optional.of(host + " is the wildcard address, which other nodes cannot connect to");
     } else if (port == 0) {
-      return Optional.of("port 0 leads nowhere");
+      return Optional.of("other nodes cannot connect to port 0");
     } else if (!NAME.matcher(host).matches() && !IPV6.matcher(host).matches()) {
       return Optional.of("'" + host + "' is neither a host name nor an address");
     }

@@ -94,12 +94,12 @@ public final class Id implements Comparable<Id> {
   public static Id ofHex(String hex) {
     if (hex.length() != DIGITS) {
       throw new IllegalArgumentException(
-          "an id has " + DIGITS + " hexadecimal digits, this has " + hex.length() + " characters");
+          "an id must have " + DIGITS + " hexadecimal digits, was " + hex.length() + " characters");
     }
     try {
       return fromBytes(HEX.parseHex(hex), 0);
     } catch (IllegalArgumentException notHex) {
-      throw new IllegalArgumentException("an id has hexadecimal digits only: " + hex, notHex);
+      throw new IllegalArgumentException("an id must have only hexadecimal digits: " + hex, notHex);
     }
   }
 

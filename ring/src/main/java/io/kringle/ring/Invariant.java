@@ -7,7 +7,7 @@ public final class Invariant {
 
   public static void holds(boolean condition, String what) {
     if (!condition) {
-      throw new IllegalStateException("broken invariant: " + what);
+      throw new IllegalStateException("invariant violated: " + what);
     }
   }
 }

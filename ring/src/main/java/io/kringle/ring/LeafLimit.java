@@ -24,7 +24,7 @@ import java.util.stream.Stream;
 record LeafLimit(int max) {
 
   LeafLimit {
-    Ranges.within("leaves of one network", max, 2, SubnetCounter.ANY_NUMBER);
+    Ranges.within("leaves per subnet", max, 2, SubnetCounter.ANY_NUMBER);
   }
 
   /** Returns the peers that exceed the limit of their subnet. */

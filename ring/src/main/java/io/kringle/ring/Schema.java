@@ -23,7 +23,7 @@ public final class Schema {
   public Schema add(int number, Class<? extends Record> type) {
     if (number < 1 || types.containsKey(number) || types.containsValue(type)) {
       throw new IllegalArgumentException(
-          type.getName() + " as number " + number + ": one of the two is taken");
+          "cannot register " + type.getName() + " as " + number + ": type or number is taken");
     }
     types.put(number, type);
     return this;

@@ -67,6 +67,7 @@ class EndpointTest {
 
   @Test
   void portZeroLeadsNowhere() {
-    assertThat(new Endpoint("127.0.0.1", 0).whyUnreachable()).contains("port 0 leads nowhere");
+    assertThat(new Endpoint("127.0.0.1", 0).whyUnreachable())
+        .contains("other nodes cannot connect to port 0");
   }
 }

@@ -18,7 +18,8 @@ public record AskOptions(Duration timeout, Duration tryTimeout) {
         || timeout.isZero()
         || tryTimeout.isNegative()
         || tryTimeout.isZero()) {
-      throw new IllegalArgumentException("timeouts are positive: " + timeout + ", " + tryTimeout);
+      throw new IllegalArgumentException(
+          "timeouts must be positive: " + timeout + ", " + tryTimeout);
     }
   }
 

@@ -315,9 +315,9 @@ final class Forwarder {
   }
 
   void checkInvariants() {
-    Invariant.holds(resting.size() <= maxResting, "resting messages are bounded");
+    Invariant.holds(resting.size() <= maxResting, "parked messages are bounded");
     for (Rest rest : resting) {
-      Invariant.holds(rest.isSet(), "a resting message has a deadline");
+      Invariant.holds(rest.isSet(), "a parked message has a deadline");
     }
   }
 

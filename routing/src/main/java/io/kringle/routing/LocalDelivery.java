@@ -146,7 +146,9 @@ final class LocalDelivery {
       } else if (state == ReplyCache.State.FORGOTTEN) {
         send(
             journey,
-            Result.failed(Failure.Kind.OUTCOME_UNKNOWN, "it was handled, but the answer is gone"));
+            Result.failed(
+                Failure.Kind.OUTCOME_UNKNOWN,
+                "the request was handled, but its response is no longer cached"));
       } else if (journey.kind() == Kind.ASK) {
         tellUnderway(journey.origin(), journey.request());
       }
@@ -244,7 +246,7 @@ final class LocalDelivery {
         answer(
             Result.failed(
                 Failure.Kind.TOO_LARGE,
-                "the answer has " + body.size() + " bytes, more than " + maxBodyBytes));
+                "the response has " + body.size() + " bytes, more than " + maxBodyBytes));
       } else {
         answer(Result.ok(body));
       }

@@ -85,7 +85,8 @@ final class PendingRequests {
       Message message = codec.decode(body.array());
       return message instanceof UnknownMessage unknown
           ? Result.failed(
-              Failure.Kind.INVALID, "the answer has the unknown number " + unknown.number())
+              Failure.Kind.INVALID,
+              "the response has the unknown message number " + unknown.number())
           : Result.ok(message);
     } catch (MalformedMessageException malformed) {
       return Result.failed(Failure.Kind.INVALID, LocalDelivery.text(malformed));
@@ -143,7 +144,8 @@ final class PendingRequests {
         requests.remove(journey.request());
         end(
             Result.failed(
-                Failure.Kind.TIMEOUT, "no answer within " + options.timeout().toMillis() + " ms"));
+                Failure.Kind.TIMEOUT,
+                "no response within " + options.timeout().toMillis() + " ms"));
       }
     }
 

@@ -137,7 +137,7 @@ final class ReplyCache {
   Result<Bytes> answer(Name name) {
     Entry entry = entries.get(name);
     if (entry == null || entry.answer == null) {
-      throw new IllegalStateException("no answer is kept for " + name);
+      throw new IllegalStateException("no reply is cached for " + name);
     }
     return entry.answer;
   }
@@ -176,8 +176,7 @@ final class ReplyCache {
     Invariant.holds(busy.size() <= limits.ids(), "requests with their handlers are bounded");
     Invariant.holds(answers <= limits.count(), "remembered answers are bounded");
     Invariant.holds(bytes <= limits.bytes(), "bytes of remembered answers are bounded");
-    Invariant.holds(
-        answered.size() <= answers + limits.ids(), "what waits to be taken out is bounded");
+    Invariant.holds(answered.size() <= answers + limits.ids(), "the eviction queue is bounded");
     if (++checks > entries.size()) {
       checks = 0;
       count();

@@ -31,7 +31,7 @@ final class Upcalls {
     DeliveryHandler<Message> untyped =
         (delivery, message, responder) -> handler.deliver(delivery, type.cast(message), responder);
     if (handlers.putIfAbsent(type, untyped) != null) {
-      throw new IllegalStateException(type.getName() + " has a handler");
+      throw new IllegalStateException(type.getName() + " already has a handler");
     }
   }
 
@@ -39,7 +39,7 @@ final class Upcalls {
     ForwardHook<Message> untyped =
         (delivery, message, next) -> hook.forward(delivery, type.cast(message), next);
     if (hooks.putIfAbsent(type, untyped) != null) {
-      throw new IllegalStateException(type.getName() + " has a hook");
+      throw new IllegalStateException(type.getName() + " already has a hook");
     }
   }
 

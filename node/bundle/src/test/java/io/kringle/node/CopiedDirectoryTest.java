@@ -75,7 +75,7 @@ class CopiedDirectoryTest {
     for (String[] seeds : new String[][] {{nodes.get(0).endpoint()}, {}}) {
       assertThatThrownBy(() -> Kringle.builder().data(copy).seeds(seeds).startAndWait())
           .isInstanceOf(KringleException.class)
-          .hasMessageContaining("node " + original.id() + " lives at " + original.endpoint());
+          .hasMessageContaining("node " + original.id() + " is running at " + original.endpoint());
     }
     awaitRingOf(3);
     assertThat(Await.join(original.store().put("key", "two")).written()).isTrue();
@@ -92,7 +92,7 @@ class CopiedDirectoryTest {
     Kringle original = nodes.get(0);
     assertThatThrownBy(() -> Kringle.builder().data(copy).startAndWait())
         .isInstanceOf(KringleException.class)
-        .hasMessageContaining("node " + original.id() + " lives at " + original.endpoint());
+        .hasMessageContaining("node " + original.id() + " is running at " + original.endpoint());
     assertThat(Await.join(original.store().put("key", "two")).written()).isTrue();
 
     nodes.remove(0).close();

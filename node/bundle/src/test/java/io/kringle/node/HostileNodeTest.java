@@ -172,7 +172,7 @@ class HostileNodeTest {
 
   @Test
   void withAKeyOfItsOwn() {
-    attack(Optional.of(Credentials.of(SigningKey.create())), "no ring has admitted it");
+    attack(Optional.of(Credentials.of(SigningKey.create())), "is self-signed");
   }
 
   @Test
@@ -181,7 +181,7 @@ class HostileNodeTest {
     SigningKey key = SigningKey.create();
     String forged = certificate(other, key, Optional.of(Id.ofHex(NODES.get(1).id())));
 
-    attack(Optional.of(Credentials.admitted(key, forged)), "is of another ring");
+    attack(Optional.of(Credentials.admitted(key, forged)), "belongs to another ring");
   }
 
   @Test
@@ -189,6 +189,6 @@ class HostileNodeTest {
     SigningKey key = SigningKey.create();
     String own = certificate(RING, key, Optional.empty());
 
-    attack(Optional.of(Credentials.admitted(key, own)), "it claims to be node");
+    attack(Optional.of(Credentials.admitted(key, own)), "the peer claims to be node");
   }
 }

@@ -145,7 +145,7 @@ class OneRingTest {
     assertThat(lonely)
         .failsWithin(Await.LIMIT)
         .withThrowableThat()
-        .withMessageContaining("1 of the 2 expected nodes")
-        .withMessageContaining("nothing was heard from [" + addresses.get(1) + "]");
+        .withMessageContaining("1 of 2 expected nodes")
+        .withMessageContaining("no response from [" + addresses.get(1) + "]");
   }
 }

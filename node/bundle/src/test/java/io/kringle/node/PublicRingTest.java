@@ -93,14 +93,15 @@ class PublicRingTest {
         inPublic().set("security.id-work", 0).data(idle()).seeds(NODES.get(0).endpoint());
 
     assertThatThrownBy(idle::startAndWait)
-        .hasMessageContaining("bits of work, and this ring asks for 8");
+        .hasMessageContaining("bits of work, but this ring requires 8");
   }
 
   @Test
   void aNodeThatProvesNothingIsRefusedAndLearnsWhy() {
     KringleBuilder open = Kringle.builder().seeds(NODES.get(0).endpoint());
 
-    assertThatThrownBy(open::startAndWait).hasMessageContaining("this ring is public");
+    assertThatThrownBy(open::startAndWait)
+        .hasMessageContaining("in a public ring each node must prove");
   }
 
   private static String answerTo(Socket socket, String claimed) throws IOException {
@@ -123,8 +124,8 @@ class PublicRingTest {
             answerTo(
                 thief.tls().getSocketFactory().createSocket(target.host(), target.port()),
                 NODES.get(1).id()))
-        .contains("it claims to be node " + NODES.get(1).id());
+        .contains("the peer claims to be node " + NODES.get(1).id());
     assertThat(answerTo(new Socket(target.host(), target.port()), NODES.get(1).id()))
-        .contains("a plain connection was turned away");
+        .contains("rejected an unencrypted connection");
   }
 }

@@ -27,7 +27,7 @@ final class SimulatedEventsTest {
       String dead = ring.node(3).id();
       ring.get(ring.node(0).store().put("greeting", "hello"), SOON);
       ring.run(SOON);
-      assertThat(events(ring, 3)).anyMatch(line -> line.startsWith("ring-entered "));
+      assertThat(events(ring, 3)).anyMatch(line -> line.startsWith("ring-joined "));
       assertThat(events(ring, 0)).anyMatch(line -> line.startsWith("node-joined node=" + dead));
 
       ring.crash(3);
@@ -53,7 +53,7 @@ final class SimulatedEventsTest {
 
       ring.restart(3);
       ring.run(SOON);
-      assertThat(events(ring, 0)).anyMatch(line -> line.startsWith("node-back node=" + dead));
+      assertThat(events(ring, 0)).anyMatch(line -> line.startsWith("node-returned node=" + dead));
     }
   }
 

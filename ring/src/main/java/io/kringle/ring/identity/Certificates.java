@@ -103,7 +103,7 @@ final class Certificates {
     try {
       return parse(signed);
     } catch (CertificateException impossible) {
-      throw new IllegalStateException("a certificate that cannot be read", impossible);
+      throw new IllegalStateException("cannot parse a generated certificate", impossible);
     }
   }
 
@@ -142,7 +142,7 @@ final class Certificates {
     try {
       return Der.implicit(IP, InetAddress.getByName(host).getAddress());
     } catch (UnknownHostException malformed) {
-      throw new IllegalArgumentException("'" + host + "' is no address", malformed);
+      throw new IllegalArgumentException("'" + host + "' is not a valid IP address", malformed);
     }
   }
 
@@ -168,7 +168,7 @@ final class Certificates {
             .map(block -> ofBytes(block.bytes()))
             .toList();
     if (found.isEmpty()) {
-      throw new IllegalArgumentException("there is no certificate in it");
+      throw new IllegalArgumentException("it contains no certificate");
     }
     return found;
   }
@@ -178,7 +178,7 @@ final class Certificates {
       return parse(bytes);
     } catch (CertificateException malformed) {
       throw new IllegalArgumentException(
-          "a malformed certificate: " + malformed.getMessage(), malformed);
+          "malformed certificate: " + malformed.getMessage(), malformed);
     }
   }
 
@@ -188,7 +188,7 @@ final class Certificates {
       try {
         text.append(Pem.write(Pem.CERTIFICATE, certificate.getEncoded()));
       } catch (CertificateException impossible) {
-        throw new IllegalStateException("a certificate without bytes", impossible);
+        throw new IllegalStateException("cannot encode a certificate", impossible);
       }
     }
     return text.toString();
@@ -203,7 +203,7 @@ final class Certificates {
     try {
       return Id.fromBytes(MessageDigest.getInstance("SHA-256").digest(bytes), 0);
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("every Java has SHA-256", impossible);
+      throw new IllegalStateException("SHA-256 is not available", impossible);
     }
   }
 

@@ -78,7 +78,7 @@ public final class Credentials {
   public static Credentials admitted(SigningKey key, String admission) {
     List<X509Certificate> chain = Certificates.ofPem(admission);
     if (chain.size() < 2) {
-      throw new IllegalArgumentException("the certificate of the ring is missing in it");
+      throw new IllegalArgumentException("it lacks the certificate of the ring");
     }
     List<X509Certificate> issuer = chain.subList(chain.size() - 1, chain.size());
     return checked(key.secretHalf(), chain, new Issuers(issuer));
@@ -127,7 +127,7 @@ public final class Credentials {
       return checked(secret, own, new Issuers(Certificates.ofPem(authorities)));
     } catch (GeneralSecurityException malformed) {
       throw new IllegalArgumentException(
-          "its private key is not of the kind of its certificate, " + publicKey.getAlgorithm(),
+          "its private key does not match the certificate's algorithm, " + publicKey.getAlgorithm(),
           malformed);
     }
   }
@@ -135,7 +135,7 @@ public final class Credentials {
   private static Credentials checked(PrivateKey key, List<X509Certificate> chain, Issuers issuers) {
     X509Certificate node = chain.get(0);
     if (!belongTogether(key, node.getPublicKey())) {
-      throw new IllegalArgumentException("its certificate is that of another key");
+      throw new IllegalArgumentException("its certificate belongs to another key");
     }
     Id id =
         Certificates.admittedId(node)

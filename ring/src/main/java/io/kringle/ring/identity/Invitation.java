@@ -39,7 +39,7 @@ public record Invitation(Endpoint at, String ring, String secret) {
     try {
       return text(MessageDigest.getInstance("SHA-256").digest(certificate.getEncoded()));
     } catch (GeneralSecurityException impossible) {
-      throw new IllegalStateException("a certificate without bytes", impossible);
+      throw new IllegalStateException("cannot encode a certificate", impossible);
     }
   }
 
@@ -51,7 +51,7 @@ public record Invitation(Endpoint at, String ring, String secret) {
   public static Invitation parse(String text) {
     String[] parts = text.strip().split(SEPARATOR, -1);
     if (parts.length != 3) {
-      throw new IllegalArgumentException("an invitation is HOST:PORT/RING/SECRET");
+      throw new IllegalArgumentException("an invitation must have the form HOST:PORT/RING/SECRET");
     }
     return new Invitation(Endpoint.parse(parts[0]), parts[1], parts[2]);
   }

@@ -70,7 +70,7 @@ final class Issuers {
     List<X509Certificate> path =
         chain.stream().filter(certificate -> !certificates.contains(certificate)).toList();
     if (certificates.contains(node)) {
-      return new Unproven("the certificate of an issuer is not that of a node");
+      return new Unproven("an issuer's certificate cannot be used as a node certificate");
     }
     try {
       X509Certificate issuer = validate(path, now);
@@ -79,7 +79,7 @@ final class Issuers {
       }
       return Certificates.admittedId(node)
           .<CertificateVerdict>map(id -> proven(id, node, Optional.of(issuer)))
-          .orElseGet(() -> unproven(node, "names no node"));
+          .orElseGet(() -> unproven(node, "contains no node id"));
     } catch (CertPathValidatorException refused) {
       return unproven(node, why(refused, node));
     } catch (GeneralSecurityException malformed) {
@@ -120,12 +120,12 @@ final class Issuers {
       return "is not valid before " + node.getNotBefore().toInstant();
     } else if (reason == PKIXReason.NO_TRUST_ANCHOR
         && node.getIssuerX500Principal().equals(node.getSubjectX500Principal())) {
-      return "is its own: no ring has admitted it ('kringle ring-key admit')";
+      return "is self-signed: admit the node with 'kringle ring-key admit'";
     } else if (reason == PKIXReason.NO_TRUST_ANCHOR) {
-      return "is of another ring: its issuer is " + node.getIssuerX500Principal().getName();
+      return "belongs to another ring: its issuer is " + node.getIssuerX500Principal().getName();
     } else if (reason == BasicReason.INVALID_SIGNATURE) {
-      return "was changed after it was signed";
+      return "has an invalid signature";
     }
-    return "is refused: " + refused.getMessage();
+    return "is invalid: " + refused.getMessage();
   }
 }

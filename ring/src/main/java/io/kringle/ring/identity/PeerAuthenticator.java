@@ -119,7 +119,7 @@ public final class PeerAuthenticator {
           null);
       return context;
     } catch (GeneralSecurityException missing) {
-      throw new IllegalStateException("this Java has no " + PROTOCOL, missing);
+      throw new IllegalStateException("this JVM does not support " + PROTOCOL, missing);
     }
   }
 
@@ -160,7 +160,7 @@ public final class PeerAuthenticator {
           Arrays.stream(session.getPeerCertificates()).map(X509Certificate.class::cast).toList();
       return credentials().check(chain, revocations, clock.instant());
     } catch (SSLPeerUnverifiedException missing) {
-      return new Unproven("it shows no certificate");
+      return new Unproven("the peer presented no certificate");
     }
   }
 

@@ -51,6 +51,6 @@ final class Pem {
         .filter(block -> block.label().equals(label))
         .findFirst()
         .map(Block::bytes)
-        .orElseThrow(() -> new IllegalArgumentException("there is no " + label + " in it"));
+        .orElseThrow(() -> new IllegalArgumentException("it contains no " + label));
   }
 }

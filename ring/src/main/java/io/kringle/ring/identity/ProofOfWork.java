@@ -66,13 +66,13 @@ public record ProofOfWork(int bits) {
     return serial.signum() > 0 && serial.bitLength() < Long.SIZE
         ? check(shown.getPublicKey(), serial.longValue())
         : new Unproven(
-            "the certificate of '%s' is not that of a node of a public ring (kringle.security.mode = public)"
+            "the certificate of '%s' is not valid in a public ring (kringle.security.mode = public)"
                 .formatted(Certificates.subject(shown)));
   }
 
   CertificateVerdict check(PublicKey key, long nonce) {
     if (!SigningKey.hasOneOwner(key)) {
-      return new Unproven("its key is not of one node alone: any program can sign with it");
+      return new Unproven("the peer's key is weak: anyone can forge its signatures");
     }
     Hashes hashes = new Hashes(key);
     int done = hashes.work(nonce);
@@ -80,7 +80,7 @@ public record ProofOfWork(int bits) {
     return done >= bits
         ? new Proven(id, id.toString(), SigningKey.text(key), Optional.empty(), Certificates.NEVER)
         : new Unproven(
-            "node %s has an id with %d bits of work, and this ring asks for %d (kringle.security.id-work)"
+            "node %s has an id with %d bits of work, but this ring requires %d (kringle.security.id-work)"
                 .formatted(id, done, bits));
   }
 
@@ -97,7 +97,7 @@ public record ProofOfWork(int bits) {
       try {
         sha256 = MessageDigest.getInstance("SHA-256");
       } catch (GeneralSecurityException impossible) {
-        throw new IllegalStateException("every Java has SHA-256", impossible);
+        throw new IllegalStateException("SHA-256 is not available", impossible);
       }
       input.put(SigningKey.bytes(key));
     }

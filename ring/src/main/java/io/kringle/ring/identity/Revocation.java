@@ -59,8 +59,7 @@ public record Revocation(String key, Instant at, String signature) {
   public static Revocation parse(String line) {
     Matcher matcher = LINE.matcher(line.strip());
     if (!matcher.matches()) {
-      throw new IllegalArgumentException(
-          "not a revocation: it has the form 'revoked KEY TIME SIGNATURE'");
+      throw new IllegalArgumentException("not a revocation: expected 'revoked KEY TIME SIGNATURE'");
     }
     try {
       return new Revocation(matcher.group(1), Instant.parse(matcher.group(2)), matcher.group(3));

@@ -125,7 +125,7 @@ public final class RingKey {
       hosts = List.copyOf(hosts);
       hosts.forEach(host -> word("host", host));
       if (validity.compareTo(Duration.ofMinutes(1)) < 0) {
-        throw new IllegalArgumentException("a certificate is valid for at least a minute");
+        throw new IllegalArgumentException("a certificate must be valid for at least a minute");
       }
     }
   }
@@ -171,7 +171,7 @@ public final class RingKey {
   private static String word(String what, String text) {
     if (!WORD.matcher(text).matches()) {
       throw new IllegalArgumentException(
-          "the %s has 1 to 64 letters, digits or . _ = : -, not '%s'".formatted(what, text));
+          "the %s must have 1 to 64 letters, digits or . _ = : -, was '%s'".formatted(what, text));
     }
     return text;
   }

@@ -76,7 +76,7 @@ public final class SigningKey {
       }
       return read;
     } catch (GeneralSecurityException malformed) {
-      throw new IllegalArgumentException("it is no Ed25519 key", malformed);
+      throw new IllegalArgumentException("it is not an Ed25519 key", malformed);
     }
   }
 
@@ -110,7 +110,7 @@ public final class SigningKey {
   public static PublicKey publicKey(String text) {
     if (!FORM.matcher(text).matches()) {
       throw new IllegalArgumentException(
-          "'%s' is no public key, which has 64 hexadecimal digits".formatted(text));
+          "'%s' is not a public key: expected 64 hexadecimal digits".formatted(text));
     }
     return publicKey(HexFormat.of().parseHex(text));
   }
@@ -122,7 +122,7 @@ public final class SigningKey {
     try {
       return KeyFactory.getInstance(ALGORITHM).generatePublic(new X509EncodedKeySpec(encoded));
     } catch (GeneralSecurityException malformed) {
-      throw new IllegalArgumentException("it is no Ed25519 public key", malformed);
+      throw new IllegalArgumentException("it is not an Ed25519 public key", malformed);
     }
   }
 
@@ -174,7 +174,7 @@ public final class SigningKey {
   }
 
   private static IllegalStateException missing(GeneralSecurityException cause) {
-    return new IllegalStateException("this Java has no Ed25519", cause);
+    return new IllegalStateException("this JVM does not support Ed25519", cause);
   }
 
   /** Returns the public key only. */

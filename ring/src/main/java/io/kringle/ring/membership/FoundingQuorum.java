@@ -87,13 +87,10 @@ final class FoundingQuorum {
     Set<Endpoint> missing = new LinkedHashSet<>(seeds);
     missing.removeAll(present);
     String told =
-        "%d of the %d expected nodes wait, at %s; nothing was heard from %s"
+        "%d of %d expected nodes are waiting, at %s; no response from %s"
             .formatted(present.size(), expected, present, missing);
     return others.isEmpty()
         ? told
-        : told
-            + "; nodes that advertise "
-            + others
-            + " wait too, and the seeds do not name them so";
+        : told + "; also waiting, but not listed as seeds under these addresses: " + others;
   }
 }

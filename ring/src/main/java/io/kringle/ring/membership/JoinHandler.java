@@ -71,7 +71,7 @@ final class JoinHandler {
       contested.put(holder, request);
       probes.begin(holder);
     } else {
-      refuse(request.joiner(), "many others want an id that is in use");
+      refuse(request.joiner(), "too many duplicate ids are being checked; retry later");
     }
   }
 
@@ -103,7 +103,7 @@ final class JoinHandler {
     if (next.isEmpty()) {
       answer(request, ringId);
     } else if (request.hopsLeft() <= 0) {
-      refuse(request.joiner(), "the request was passed on too often; it ended at " + self);
+      refuse(request.joiner(), "the join request exceeded its hop limit at " + self);
     } else {
       traffic.send(next.get(), step(request));
     }
@@ -115,9 +115,9 @@ final class JoinHandler {
     if (full.isPresent()) {
       refuse(
           joiner,
-          "enough nodes beside its place have addresses of "
+          "too many neighbours of this id are in the subnet "
               + full.get()
-              + ": it may join with another id, or from another network");
+              + ": join with another id, or from another network");
     } else {
       List<Peer> leaves = new ArrayList<>(leafSet.leaves().peers());
       leaves.removeIf(leaf -> leaf.id().equals(joiner.id()));

@@ -26,7 +26,7 @@ final class JoinProgressLog implements Timer {
     next = world.after(EVERY, this::tell);
     long seconds = Duration.ofNanos(world.now() - since).toSeconds();
     world.report(
-        Event.of("ring-awaited").with("for", seconds + "s").with("missing", waitsFor.get()));
+        Event.of("join-pending").with("elapsed", seconds + "s").with("missing", waitsFor.get()));
   }
 
   @Override

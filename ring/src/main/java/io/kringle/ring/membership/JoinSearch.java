@@ -166,7 +166,7 @@ final class JoinSearch {
 
   String reasons() {
     Map<Endpoint, String> all = new LinkedHashMap<>();
-    doors.forEach(door -> all.put(door, "no answer"));
+    doors.forEach(door -> all.put(door, "no response"));
     all.putAll(reasons);
     return all.entrySet().stream()
         .map(each -> each.getKey() + ": " + each.getValue())

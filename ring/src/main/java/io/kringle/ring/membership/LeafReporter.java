@@ -29,7 +29,7 @@ final class LeafReporter {
   }
 
   void entered(Id ring, LeafSet leaves) {
-    world.report(Event.of("ring-entered").with("ring", ring).with("leaves", leaves.peers().size()));
+    world.report(Event.of("ring-joined").with("ring", ring).with("leaves", leaves.peers().size()));
   }
 
   /** Logs a new leaf. One that is not {@code between} other leaves only replaces a lost leaf. */
@@ -38,7 +38,7 @@ final class LeafReporter {
         .keySet()
         .removeIf(dead -> dead.id().equals(peer.id()) || dead.endpoint().equals(peer.endpoint()));
     if (absent.remove(peer.id()) != null) {
-      world.report(Event.of("node-back").with(peer));
+      world.report(Event.of("node-returned").with(peer));
     } else if (between) {
       world.report(Event.of("node-joined").with(peer));
     }

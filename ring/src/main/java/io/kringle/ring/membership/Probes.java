@@ -109,7 +109,7 @@ final class Probes {
     } else {
       long lasted = world.now() - probe.startedAt();
       boolean alive = traffic.silenceOf(peer) < lasted;
-      String text = "no answer to probes within " + Duration.ofNanos(lasted);
+      String text = "no response to probes within " + Duration.ofNanos(lasted);
       verdict.unanswered(peer, alive, text);
     }
   }

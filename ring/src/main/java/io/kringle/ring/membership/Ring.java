@@ -223,7 +223,7 @@ public final class Ring implements RingView {
     if (isActive() && ringId.isPresent()) {
       admission.handle(request, ringId.get());
     } else {
-      admission.refuse(request.joiner(), "not yet: " + self + " is still announcing itself");
+      admission.refuse(request.joiner(), self + " is still joining the ring");
     }
   }
 

@@ -187,7 +187,7 @@ final class RingMembership {
   /** Describes what the joining node is waiting for. */
   private String missing() {
     if (state == State.ANNOUNCING) {
-      return "answers of " + probes.size() + " nodes to which it has announced itself";
+      return "responses from " + probes.size() + " future neighbours";
     }
     String seeds = founding.map(count -> count.progress() + "; ").orElse("");
     return seeds + joining.map(JoinSearch::reasons).orElse("");
@@ -195,13 +195,13 @@ final class RingMembership {
 
   private void expectOutside() {
     if (state != State.OUTSIDE) {
-      throw new IllegalStateException(self + " is " + state + " and cannot enter a ring");
+      throw new IllegalStateException(self + " is " + state + " and cannot join a ring");
     }
   }
 
   private void joinTimedOut() {
     if (joining.isPresent()) {
-      giveUp(Failure.of(Failure.Kind.UNAVAILABLE, "no way into a ring: " + missing()));
+      giveUp(Failure.of(Failure.Kind.UNAVAILABLE, "cannot join a ring: " + missing()));
     }
   }
 
@@ -272,7 +272,7 @@ final class RingMembership {
     if (state == State.SEEKING && founding.isPresent()) {
       traffic.send(joiner, new RingMessage.Expecting(founding.get().expected()));
     } else {
-      admission.refuse(joiner, "not yet: " + self + " is still on its way into the ring itself");
+      admission.refuse(joiner, self + " has not joined a ring yet");
     }
   }
 
@@ -282,7 +282,7 @@ final class RingMembership {
         search ->
             search.answered(
                 from.endpoint(),
-                "waits until %d nodes do, to start a ring".formatted(expecting.expected())));
+                "waiting for %d nodes to start a ring".formatted(expecting.expected())));
     foundIfDue();
   }
 
@@ -392,7 +392,7 @@ final class RingMembership {
         giveUp(
             Failure.of(
                 Failure.Kind.REFUSED,
-                "no node that answers can reach this one, so correct the address that it"
+                "no responding node can reach this node; correct the address that it"
                     + " advertises: "
                     + search.reasons()));
       }
@@ -404,7 +404,7 @@ final class RingMembership {
         Failure.Kind.INVALID,
         "the node has no seed but itself, "
             + seeds
-            + ": name another node, or start without seeds to begin a ring");
+            + ": add another seed, or start without seeds to create a ring");
   }
 
   /**
@@ -418,7 +418,9 @@ final class RingMembership {
       ends = ringId.isEmpty() && isOneNodeEnough() || refusing.containsAll(doors(seeds));
     }
     if (ends) {
-      giveUp(Failure.of(Failure.Kind.REFUSED, "the seed " + endpoint + " is no way in: " + reason));
+      giveUp(
+          Failure.of(
+              Failure.Kind.REFUSED, "cannot join through the seed " + endpoint + ": " + reason));
     }
     return ends;
   }

@@ -21,12 +21,12 @@ final class AddressCheck {
     @Nullable InetAddress named = NetUtil.createInetAddressFromIpAddressString(advertised.host());
     if (named == null) {
       throw HandshakeException.forGood(
-          "node %s advertises %s, and in a public ring that has to be an address, not a name"
+          "node %s advertises %s, but a public ring requires an IP address, not a host name"
               .formatted(hello.id().brief(), advertised));
     }
     if (!isSame(named, at)) {
       throw HandshakeException.forGood(
-          "node %s advertises %s, and its connection leads to %s: in a public ring both have to be the same address"
+          "node %s advertises %s, but its connection is with %s: a public ring requires the same address"
               .formatted(hello.id().brief(), advertised, at.getHostAddress()));
     }
   }

@@ -64,7 +64,7 @@ final class AddressProbe extends ByteToMessageDecoder {
       proof.shown(channel);
     }
     if (proof.objection().isPresent()) {
-      failed(false, "the program that answers there is not authenticated");
+      failed(false, "the program at that address is not authenticated");
     } else if (!(greeting instanceof Refusal refusal)) {
       failed(true, "another node answers");
     } else if (refusal.reason().equals(TransportContext.ITSELF)) {
@@ -82,12 +82,12 @@ final class AddressProbe extends ByteToMessageDecoder {
   @Override
   public void channelInactive(ChannelHandlerContext ctx) throws Exception {
     super.channelInactive(ctx);
-    failed(false, "the connection was closed without an answer");
+    failed(false, "the connection was closed without a response");
   }
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    failed(false, "the connection broke: " + cause.getMessage());
+    failed(false, "connection failed: " + cause.getMessage());
   }
 
   /** Ends the check; only the first outcome counts. */

@@ -144,7 +144,7 @@ final class Connection extends ByteToMessageDecoder {
 
   private Hello hello() {
     if (remote == null) {
-      throw new IllegalStateException("no hello has come yet");
+      throw new IllegalStateException("no hello received yet");
     }
     return remote;
   }
@@ -366,7 +366,7 @@ final class Connection extends ByteToMessageDecoder {
     if (phase == Phase.OPEN) {
       listener.parting(this);
     } else {
-      fail("parted in order");
+      fail("closed gracefully");
     }
   }
 
@@ -409,8 +409,8 @@ final class Connection extends ByteToMessageDecoder {
 
   @Override
   public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-    log.debug("connection with {} broke", remoteAddress(), cause);
-    fail("connection broke: " + cause.getMessage());
+    log.debug("connection with {} failed", remoteAddress(), cause);
+    fail("connection failed: " + cause.getMessage());
   }
 
   /** Checks the timeouts; called several times within the shortest one. */
@@ -426,7 +426,7 @@ final class Connection extends ByteToMessageDecoder {
       fail(end.reason());
     } else if (phase == Phase.RETIRING
         && ConnectionActivity.isOver(retiredAt, timeouts.handshake(), now)) {
-      fail("did not part in order");
+      fail("graceful close timed out");
     } else if (phase == Phase.OPEN) {
       tickOpen(timeouts, now);
     }

@@ -69,11 +69,11 @@ final class ConnectionActivity {
   /** Returns why the peer counts as unreachable, if it does. */
   Optional<String> failure(Channel channel, TcpConfig.Timeouts timeouts, long now) {
     if (midFrame && isOver(frameBegun, timeouts.frame(), now)) {
-      return Optional.of("did not finish a frame in time");
+      return Optional.of("timed out in the middle of a frame");
     } else if (isOver(writes.stuckSince(channel, now), timeouts.stalled(), now)) {
-      return Optional.of("takes nothing of what is sent to it");
+      return Optional.of("write timed out: the peer has stopped reading");
     } else if (isOver(lastRead, timeouts.silence(), now)) {
-      return Optional.of("fell silent");
+      return Optional.of("read timed out: the peer is silent");
     }
     return Optional.empty();
   }

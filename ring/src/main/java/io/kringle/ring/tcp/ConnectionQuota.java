@@ -81,9 +81,7 @@ final class ConnectionQuota {
               max ->
                   max.get(0)
                       .introduction()
-                      .refuse(
-                          "too many connections have not shaken hands, and this one was the"
-                              + " oldest"));
+                      .refuse("too many pending handshakes, and this one was the" + " oldest"));
     }
   }
 
@@ -97,8 +95,7 @@ final class ConnectionQuota {
     boolean isStranger = id.map(this::isStranger).orElse(true);
     TcpConfig.Limits limits = config.limits();
     if (isStranger && from.filter(this::isCrowded).isPresent()) {
-      return Optional.of(
-          "no more than " + limits.maxPerAddress() + " connections from one address");
+      return Optional.of("limit of " + limits.maxPerAddress() + " connections per address reached");
     }
     if (count(connection -> !isHalfOpen(connection)) >= limits.maxConnections()) {
       hurryOldestParting();
@@ -107,7 +104,7 @@ final class ConnectionQuota {
     max -= isStranger ? max / RESERVED_PART : 0;
     boolean isFull = count(connection -> !isHalfOpen(connection)) >= max;
     if (isFull && !closeIdle(stranger()) && (isStranger || !closeAny())) {
-      return Optional.of("no room for more connections");
+      return Optional.of("connection limit reached");
     }
     return Optional.empty();
   }
@@ -116,7 +113,7 @@ final class ConnectionQuota {
   private void hurryOldestParting() {
     for (Connection connection : connections) {
       if (connection.isRetiring()) {
-        connection.fail("did not part before its room was needed");
+        connection.fail("graceful close aborted at the connection limit");
         return;
       }
     }

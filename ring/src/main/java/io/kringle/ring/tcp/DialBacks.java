@@ -50,7 +50,7 @@ final class DialBacks {
       AddressProbe echo =
           new AddressProbe(hello, new PeerProof(context.identification()), this::end);
       long timeout = context.config().timeouts().duplicateCheck().toMillis();
-      Runnable giveUp = () -> echo.end(Optional.of(new Unreachable(false, "no answer in time")));
+      Runnable giveUp = () -> echo.end(Optional.of(new Unreachable(false, "timed out")));
       context.loop().schedule(giveUp, timeout, TimeUnit.MILLISECONDS);
       sockets.connect(to, echo, reason -> echo.end(Optional.of(reason.asVerdict())));
     }
@@ -62,7 +62,7 @@ final class DialBacks {
               told ->
                   new Unreachable(
                       told.certain(),
-                      "cannot reach you at %s, which you advertise: %s"
+                      "cannot reach your advertised address %s: %s"
                           .formatted(hello.advertised(), told.reason())));
       newcomers.forEach(this::tell);
       newcomers.clear();

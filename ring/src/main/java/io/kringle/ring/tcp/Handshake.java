@@ -103,7 +103,7 @@ final class Handshake {
     }
     int length = in.getUnsignedShort(in.readerIndex() + HEADER - 2);
     if (HEADER + length > MAX_BYTES) {
-      throw new HandshakeException("a greeting of " + (HEADER + length) + " bytes");
+      throw new HandshakeException("greeting too large: " + (HEADER + length) + " bytes");
     }
     if (in.readableBytes() < HEADER + length) {
       return Optional.empty();
@@ -123,10 +123,10 @@ final class Handshake {
         case OTHER_RING ->
             new Refusal(
                 true, Optional.of(new OtherRing(readId(in), in.readBoolean())), readReason(in));
-        default -> throw new HandshakeException("a greeting of unknown kind " + kind);
+        default -> throw new HandshakeException("unknown kind of greeting: " + kind);
       };
     } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {
-      throw new HandshakeException("a malformed greeting: " + malformed.getMessage());
+      throw new HandshakeException("malformed greeting: " + malformed.getMessage());
     }
   }
 
@@ -139,7 +139,7 @@ final class Handshake {
     int max = in.readUnsignedByte();
     if (VERSION < min || VERSION > max) {
       throw new HandshakeException(
-          "version mismatch: one speaks " + VERSION + ", the other " + min + " to " + max);
+          "version mismatch: one side supports " + VERSION + ", the other " + min + " to " + max);
     }
     return new Hello(
         answer,

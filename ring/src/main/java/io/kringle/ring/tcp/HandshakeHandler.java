@@ -111,7 +111,7 @@ final class HandshakeHandler {
       refuse(new Refusal(true, objection.get()));
     } else if (!connection.isDialled() && context.isOwn(hello)) {
       say(new Refusal(false, TransportContext.ITSELF));
-      connection.over(new ConnectionEnd.Broken("a greeting of this node's own"));
+      connection.over(new ConnectionEnd.Broken("this node has dialled itself"));
     } else if (!connection.isDialled() && context.isCopy(hello)) {
       refuseDouble(hello, context.self().endpoint());
     } else {
@@ -122,7 +122,7 @@ final class HandshakeHandler {
   private void consider(Hello hello) {
     try {
       if (hello.answer() != connection.isDialled()) {
-        throw new HandshakeException("a greeting out of turn");
+        throw new HandshakeException("unexpected greeting");
       }
       context.check(hello);
       proof.check(hello, connection.otherEnd());
@@ -166,7 +166,7 @@ final class HandshakeHandler {
   void refuseDouble(Hello hello, Endpoint original) {
     if (connection.isGreeting()) {
       String why =
-          "node %s lives at %s; the one at %s has a copy of its data directory and must not serve"
+          "node %s is running at %s; the process at %s uses a copy of its data directory and must stop"
               .formatted(hello.id(), original, hello.advertised());
       say(new Greeting.InUse(why));
       fail(new ConnectionEnd.Refused(why));

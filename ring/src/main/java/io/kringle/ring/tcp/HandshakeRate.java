@@ -44,7 +44,7 @@ final class HandshakeRate {
     try {
       return InetAddress.getByAddress(bytes);
     } catch (UnknownHostException impossible) {
-      throw new IllegalStateException("an address has the length of an address", impossible);
+      throw new IllegalStateException("invalid address length", impossible);
     }
   }
 }

@@ -179,7 +179,7 @@ final class PeerLinks implements ConnectionListener {
 
   /** Replies with {@link UnknownType}, except to an UnknownType or a GoAway. */
   private void sentUnknown(Peer peer, int number) {
-    log.debug("{} sent a message of number {}, which is not known here", peer, number);
+    log.debug("{} sent the unknown message number {}", peer, number);
     if (number != WireMessages.UNKNOWN_TYPE && number != WireMessages.FAREWELL) {
       sendOwn(peer, new UnknownType(number));
     }
@@ -246,7 +246,7 @@ final class PeerLinks implements ConnectionListener {
   boolean isWelcome(InetAddress from) {
     boolean isWelcome = quota.mayBeginHandshake(from);
     if (!isWelcome) {
-      context.counters().refused("an address dials too often");
+      context.counters().refused("too many connection attempts from one address");
     }
     return isWelcome;
   }

@@ -16,12 +16,11 @@ import java.util.Optional;
 final class PeerProof {
   private static final CertificateVerdict NOT_ADMITTED =
       new Unproven(
-          "a node without a certificate was turned away: this ring admits only those that its key"
-              + " has admitted ('kringle ring-key admit')");
+          "rejected a node without a certificate: admit it with" + " 'kringle ring-key admit'");
 
   private static final CertificateVerdict NOT_PUBLIC =
       new Unproven(
-          "a plain connection was turned away: this ring is public, and each of its nodes proves"
+          "rejected an unencrypted connection: in a public ring each node must prove"
               + " its id (kringle.security.mode = public)");
 
   private final PeerAuthenticator identification;
@@ -59,7 +58,7 @@ final class PeerProof {
   void check(Hello hello, Optional<InetAddress> at) throws HandshakeException {
     if (isRequired() && verdict instanceof Proven proven && !proven.id().equals(hello.id())) {
       throw HandshakeException.forGood(
-          "it claims to be node %s, and its certificate '%s' is that of node %s"
+          "the peer claims to be node %s, but its certificate '%s' belongs to node %s"
               .formatted(hello.id(), proven.name(), proven.id()));
     }
     if (identification.mode() == Mode.PUBLIC && at.isPresent()) {

@@ -63,7 +63,7 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
         throw new IllegalArgumentException(
             "a queue of "
                 + maxQueuedBytes
-                + " bytes does not fit a half of what may wait in all, "
+                + " bytes exceeds half of the limit for all queues, "
                 + maxQueuedInAll);
       }
     }

@@ -248,7 +248,7 @@ public final class TcpTransport {
         .warnings()
         .log(
             System.nanoTime(),
-            "%s not sent: %s, and a frame has at most %d"
+            "%s not sent: %s, but the maximum frame size is %d"
                 .formatted(message.getClass().getSimpleName(), size, limit));
     return -1;
   }

@@ -89,14 +89,14 @@ record TransportContext(
     Optional<String> unreachable = hello.advertised().whyUnreachable();
     if (unreachable.isPresent()) {
       throw HandshakeException.forGood(
-          "node %s cannot be reached at %s, which it advertises: %s"
+          "node %s advertises the unreachable address %s: %s"
               .formatted(hello.id().brief(), hello.advertised(), unreachable.get()));
     }
     Optional<Id> own = ring.ringId();
     if (own.isPresent() && hello.ring().isPresent() && !own.equals(hello.ring())) {
       throw HandshakeException.otherRing(
           new OtherRing(own.get(), ring.isProvisional()),
-          "other ring id: %s is of ring %s, %s of ring %s"
+          "ring id mismatch: %s is in ring %s, but %s is in ring %s"
               .formatted(self.endpoint(), own.get(), hello.advertised(), hello.ring().get()));
     }
   }

@@ -112,7 +112,7 @@ public final class KryoCodec implements Codec {
     Message message = decode(bytes, offset, length);
     if (schema.isCarried(message.getClass())) {
       throw new MalformedMessageException(
-          message.getClass().getSimpleName() + " is not a message by itself");
+          message.getClass().getSimpleName() + " is not a top-level message");
     }
     return message;
   }

@@ -105,7 +105,7 @@ final class RecordShape {
     for (RecordComponent component : components.subList(base, components.size())) {
       if (!isAdded(component)) {
         throw new IllegalArgumentException(
-            name(component) + " follows an added component, so it is one too");
+            name(component) + " follows an added component, so it must be @Added");
       }
     }
     return base;
@@ -114,7 +114,7 @@ final class RecordShape {
   private Format format(RecordComponent component) {
     if (component.getType() == UnknownFields.class) {
       throw new IllegalArgumentException(
-          name(component) + " keeps unknown fields, so it stands last");
+          name(component) + " keeps unknown fields, so it must be last");
     }
     Format format;
     try {

@@ -46,7 +46,7 @@ final class WireInput extends Input {
   boolean takeBoolean() {
     byte value = readByte();
     if (value != 0 && value != 1) {
-      throw new MalformedMessageException("neither true nor false: " + value);
+      throw new MalformedMessageException("invalid boolean: " + value);
     }
     return value == 1;
   }
@@ -81,7 +81,7 @@ final class WireInput extends Input {
 
   Id takeId() {
     if (remaining() < Id.BYTES) {
-      throw new MalformedMessageException("ends within an id");
+      throw new MalformedMessageException("truncated id");
     }
     Id id = Id.fromBytes(buffer, position);
     position += Id.BYTES;
@@ -107,7 +107,7 @@ final class WireInput extends Input {
   String takeString() {
     int length = takeCount();
     if (length > WireLimits.MAX_STRING_BYTES) {
-      throw new MalformedMessageException("a text of " + length + " bytes");
+      throw new MalformedMessageException("string too long: " + length + " bytes");
     }
     String text = new String(buffer, position, length, StandardCharsets.UTF_8);
     if (text.indexOf(REPLACEMENT) >= 0) {
@@ -121,7 +121,7 @@ final class WireInput extends Input {
   private void checkUtf8(String text, int length) {
     byte[] again = text.getBytes(StandardCharsets.UTF_8);
     if (!Arrays.equals(again, 0, again.length, buffer, position, position + length)) {
-      throw new MalformedMessageException("a text that is not UTF-8");
+      throw new MalformedMessageException("string is not valid UTF-8");
     }
   }
 
@@ -129,7 +129,7 @@ final class WireInput extends Input {
     long seconds = readVarLong(false);
     int nanos = readVarInt(true);
     if (nanos < 0 || nanos >= NANOS_PER_SECOND) {
-      throw new MalformedMessageException("a second with " + nanos + " ns");
+      throw new MalformedMessageException("invalid nanoseconds: " + nanos);
     }
     return Duration.ofSeconds(seconds, nanos);
   }
@@ -138,7 +138,7 @@ final class WireInput extends Input {
     int ordinal = readVarInt(true);
     if (ordinal < 0 || ordinal >= constants.length) {
       throw new MalformedMessageException(
-          "one of " + constants.length + " constants, number " + ordinal);
+          "invalid ordinal " + ordinal + " for " + constants.length + " constants");
     }
     return constants[ordinal];
   }
@@ -161,7 +161,7 @@ final class WireInput extends Input {
     }
     if (!wanted.isAssignableFrom(registration.getType())) {
       throw new MalformedMessageException(
-          "number " + number + " where only a " + wanted.getSimpleName() + " may stand");
+          "number " + number + " is not a " + wanted.getSimpleName());
     }
     return takeBody(registration);
   }
@@ -195,7 +195,7 @@ final class WireInput extends Input {
       return message;
     }
     throw new MalformedMessageException(
-        record.getClass().getSimpleName() + " is not a message by itself");
+        record.getClass().getSimpleName() + " is not a top-level message");
   }
 
   @SuppressWarnings(

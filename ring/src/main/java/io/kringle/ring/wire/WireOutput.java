@@ -70,11 +70,7 @@ final class WireOutput extends Output {
     byte[] utf8 = text.getBytes(StandardCharsets.UTF_8);
     if (utf8.length > WireLimits.MAX_STRING_BYTES) {
       throw new IllegalArgumentException(
-          "a text of "
-              + utf8.length
-              + " bytes, and "
-              + WireLimits.MAX_STRING_BYTES
-              + " are allowed");
+          "string too long: " + utf8.length + " bytes, maximum " + WireLimits.MAX_STRING_BYTES);
     }
     putByteArray(utf8);
   }

@@ -149,7 +149,7 @@ class CredentialsTest {
   void theCertificateOfAnotherNodeIsRefused() {
     assertThatThrownBy(
             () -> Credentials.admitted(SigningKey.create(), admit(Optional.empty()).pem()))
-        .hasMessage("its certificate is that of another key");
+        .hasMessage("its certificate belongs to another key");
   }
 
   @Test
@@ -158,14 +158,14 @@ class CredentialsTest {
     String first = pem.substring(0, pem.indexOf("-----BEGIN", 1));
 
     assertThatThrownBy(() -> Credentials.admitted(node, first))
-        .hasMessage("the certificate of the ring is missing in it");
+        .hasMessage("it lacks the certificate of the ring");
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"", "two words", "a\nb", "ü"})
   void namesAreWords(String name) {
     assertThatThrownBy(() -> RingKey.create(name, NOW))
-        .hasMessageContaining("the name has 1 to 64");
+        .hasMessageContaining("the name must have 1 to 64");
   }
 
   private static String resource(String name) throws IOException {

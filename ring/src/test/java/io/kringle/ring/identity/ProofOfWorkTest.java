@@ -54,7 +54,7 @@ class ProofOfWorkTest {
     }
 
     assertThat(reason(check(Credentials.worked(key, nonce, new ProofOfWork(3)))))
-        .matches("node .{40} has an id with \\d bits of work, and this ring asks for 10 .*");
+        .matches("node .{40} has an id with \\d bits of work, but this ring requires 10 .*");
   }
 
   /** A hash of each nonce in turn: half of the ids have no work, a quarter one bit, and so on. */
@@ -98,7 +98,7 @@ class ProofOfWorkTest {
 
     assertThat(reason(check(Credentials.admitted(key, admitted))))
         .isEqualTo(
-            "the certificate of 'oven-1' is not that of a node of a public ring"
+            "the certificate of 'oven-1' is not valid in a public ring"
                 + " (kringle.security.mode = public)");
   }
 
@@ -125,7 +125,7 @@ class ProofOfWorkTest {
                 .anyMatch(message -> SigningKey.isSigned(anybodys, message, signature)))
         .isTrue();
     assertThat(reason(new ProofOfWork(0).check(anybodys, 1)))
-        .contains("any program can sign with it");
+        .contains("anyone can forge its signatures");
     assertThat(SigningKey.hasOneOwner(key.publicHalf())).isTrue();
   }
 }

@@ -17,7 +17,7 @@ class RingCutOffTest extends OneNode {
     assertThat(outcomes)
         .singleElement()
         .asString()
-        .contains("REFUSED", "no node that answers", witness.endpoint() + ": " + WHY);
+        .contains("REFUSED", "no responding node", witness.endpoint() + ": " + WHY);
     assertThat(world.timers()).isZero();
   }
 

@@ -83,21 +83,20 @@ class RingFoundingTest extends OneNode {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
     ring.received(NEAR, new Expecting(3));
     world.pass(JoinProgressLog.EVERY);
-    assertThat(world.reported("ring-awaited"))
+    assertThat(world.reported("join-pending"))
         .singleElement()
         .satisfies(
             event ->
                 assertThat(event.fields())
-                    .contains(new Event.Field("for", "5s"))
+                    .contains(new Event.Field("elapsed", "5s"))
                     .anyMatch(
-                        field ->
-                            field.value().contains("nothing was heard from [" + FAR.endpoint())));
+                        field -> field.value().contains("no response from [" + FAR.endpoint())));
 
     ring.received(NEAR, new Expecting(3));
     ring.received(FAR, new Expecting(3));
     assertThat(ring.isActive()).isTrue();
     world.pass(JoinProgressLog.EVERY.multipliedBy(3));
-    assertThat(world.reported("ring-awaited")).hasSize(1);
+    assertThat(world.reported("join-pending")).hasSize(1);
   }
 
   @Test
@@ -105,10 +104,10 @@ class RingFoundingTest extends OneNode {
     found(3, SILENT, NEAR.endpoint(), new Endpoint("far-by-name", 7400));
     ring.received(FAR, new Expecting(3));
     world.pass(JoinProgressLog.EVERY);
-    assertThat(world.reported("ring-awaited"))
+    assertThat(world.reported("join-pending"))
         .singleElement()
         .asString()
-        .contains("that advertise [" + FAR.endpoint() + ", " + SELF.endpoint() + "]");
+        .contains("under these addresses: [" + FAR.endpoint() + ", " + SELF.endpoint() + "]");
   }
 
   @Test
@@ -130,6 +129,6 @@ class RingFoundingTest extends OneNode {
     world.pass(Duration.ofSeconds(2));
     assertThat(outcomes).hasSize(1);
     assertThat(((Result.Failed<Id>) outcomes.get(0)).failure().message())
-        .contains("2 of the 3 expected nodes", "nothing was heard from [" + SILENT + "]");
+        .contains("2 of 3 expected nodes", "no response from [" + SILENT + "]");
   }
 }

@@ -196,7 +196,7 @@ class RingJoinTest extends OneNode {
         .contains(
             "nowhere.example:1: unknown host",
             FAR.endpoint() + ": connection refused",
-            "10.9.9.9:1: no answer");
+            "10.9.9.9:1: no response");
   }
 
   private static Peer inOneNetwork(int id) {

@@ -27,13 +27,13 @@ class RingReturnTest extends OneNode {
   void aSeedOfAnotherRingEndsTheWayBack() {
     ring.resume(RING_ID, List.of(FAR.endpoint()), outcomes::add);
 
-    ring.contactRefused(FAR.endpoint(), "other ring id");
+    ring.contactRefused(FAR.endpoint(), "ring id mismatch");
 
     assertThat(outcomes)
         .containsExactly(
             Result.failed(
                 Failure.Kind.REFUSED,
-                "the seed " + FAR.endpoint() + " is no way in: other ring id"));
+                "cannot join through the seed " + FAR.endpoint() + ": ring id mismatch"));
     assertThat(world.timers()).isZero();
   }
 
@@ -41,7 +41,7 @@ class RingReturnTest extends OneNode {
   void aSeedOfAnotherRingEndsNothingWhileThereIsAnotherSeed() {
     ring.resume(RING_ID, List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
 
-    ring.contactRefused(FAR.endpoint(), "other ring id");
+    ring.contactRefused(FAR.endpoint(), "ring id mismatch");
 
     assertThat(outcomes).isEmpty();
     world.pass(Duration.ofSeconds(3));
@@ -49,14 +49,14 @@ class RingReturnTest extends OneNode {
     assertThat(ring.otherRings())
         .singleElement()
         .asString()
-        .contains(FAR.endpoint().toString(), "other ring id");
+        .contains(FAR.endpoint().toString(), "ring id mismatch");
   }
 
   @Test
   void seedsThatAreAllOfAnotherRingEndTheWayBack() {
     ring.resume(RING_ID, List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
-    ring.contactRefused(FAR.endpoint(), "other ring id");
-    ring.contactRefused(NEAR.endpoint(), "other ring id");
+    ring.contactRefused(FAR.endpoint(), "ring id mismatch");
+    ring.contactRefused(NEAR.endpoint(), "ring id mismatch");
     assertThat(outcomes).singleElement().matches(outcome -> !outcome.isOk());
   }
 
@@ -64,7 +64,7 @@ class RingReturnTest extends OneNode {
   void aStrangerWhereARememberedPeerWasEndsNothing() {
     ring.resume(RING_ID, List.of(FAR.endpoint()), outcomes::add);
 
-    ring.contactRefused(NEAR.endpoint(), "other ring id");
+    ring.contactRefused(NEAR.endpoint(), "ring id mismatch");
 
     assertThat(outcomes).isEmpty();
   }
@@ -110,20 +110,20 @@ class RingReturnTest extends OneNode {
     world.pass(Duration.ofMinutes(1));
     assertThat(world.take(FAR, JoinRequest.class)).as("goes on looking").isNotEmpty();
 
-    ring.contactRefused(NEAR.endpoint(), "other ring id");
+    ring.contactRefused(NEAR.endpoint(), "ring id mismatch");
     assertThat(reported).isEmpty();
-    ring.contactRefused(FAR.endpoint(), "other ring id");
+    ring.contactRefused(FAR.endpoint(), "ring id mismatch");
     assertThat(reported).containsExactly(FAR.endpoint());
   }
 
   @Test
   void aSeedOfAnotherRingIsNamedUntilItIsMetInThisOne() {
     ring.create(RING_ID, List.of(FAR.endpoint()));
-    ring.otherRing(FAR.endpoint(), new OtherRing(Id.ofKey("other"), false), "other ring id");
+    ring.otherRing(FAR.endpoint(), new OtherRing(Id.ofKey("other"), false), "ring id mismatch");
     assertThat(ring.otherRings())
         .singleElement()
         .asString()
-        .contains(FAR.endpoint().toString(), "other ring id");
+        .contains(FAR.endpoint().toString(), "ring id mismatch");
     ring.received(FAR, new RingMessage.Probe(true, List.of()));
     assertThat(ring.otherRings()).isEmpty();
   }

@@ -59,7 +59,10 @@ class ContestTest {
     copy.contact(witness.endpoint(), new Numbered(2));
     eventually(() -> !copy.doubles.isEmpty());
     assertThat(copy.doubles.get(0))
-        .contains(ID.toString(), "lives at " + first.endpoint(), "the one at " + copy.endpoint());
+        .contains(
+            ID.toString(),
+            "is running at " + first.endpoint(),
+            "the process at " + copy.endpoint());
     eventually(() -> copy.contactRefused.size() == 1);
 
     first.send(witness.self(), new Numbered(3));
@@ -77,7 +80,10 @@ class ContestTest {
     copy.lookBack(first.endpoint());
     eventually(() -> !copy.doubles.isEmpty());
     assertThat(copy.doubles.get(0))
-        .contains(ID.toString(), "lives at " + first.endpoint(), "the one at " + copy.endpoint());
+        .contains(
+            ID.toString(),
+            "is running at " + first.endpoint(),
+            "the process at " + copy.endpoint());
     assertThat(first.doubles).isEmpty();
   }
 
@@ -100,7 +106,8 @@ class ContestTest {
     TestNode copy = one();
     witness.contact(copy.endpoint(), new Numbered(5));
     eventually(() -> witness.contactRefused.size() == 1);
-    assertThat(witness.contactRefused.get(0).reason()).contains("lives at " + first.endpoint());
+    assertThat(witness.contactRefused.get(0).reason())
+        .contains("is running at " + first.endpoint());
     assertThat(witness.unreachable).isEmpty();
     assertThat(copy.numbers()).isEmpty();
   }

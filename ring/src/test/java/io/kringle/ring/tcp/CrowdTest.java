@@ -154,7 +154,8 @@ class CrowdTest {
                 return !node.unreachable.isEmpty();
               });
         });
-    assertThat(node.unreachable.get(0).reason()).isEqualTo("takes nothing of what is sent to it");
+    assertThat(node.unreachable.get(0).reason())
+        .isEqualTo("write timed out: the peer has stopped reading");
     eventually(
         () -> {
           sockets.forEach(CrowdTest::talk);
@@ -177,7 +178,7 @@ class CrowdTest {
         () -> {
           sockets.forEach(CrowdTest::talk);
           stranger(node, sockets.size());
-          return node.stats().lastRefusal().equals(Optional.of("no room for more connections"));
+          return node.stats().lastRefusal().equals(Optional.of("connection limit reached"));
         });
     exchange(late, node, 2);
     exchange(friend, node, 3);
@@ -205,7 +206,7 @@ class CrowdTest {
     for (int i = 0; i < 10; i++) {
       talk(stranger(node, i));
     }
-    String reason = "no more than 5 connections from one address";
+    String reason = "limit of 5 connections per address reached";
     eventually(() -> node.stats().lastRefusal().equals(Optional.of(reason)));
     exchange(friend, node, 1);
   }

@@ -81,7 +81,8 @@ class DialBackTest {
     CutOff verdict = verdict(newcomer("lost", nowhere));
     assertThat(verdict.certain()).isTrue();
     assertThat(verdict.endpoint()).isEqualTo(member.endpoint());
-    assertThat(verdict.reason()).contains("cannot reach you at " + nowhere, "Connection refused");
+    assertThat(verdict.reason())
+        .contains("cannot reach your advertised address " + nowhere, "Connection refused");
   }
 
   @Test
@@ -89,7 +90,8 @@ class DialBackTest {
     TestNode other = add(TestNode.start(loops.next(), "other"));
     assertThat(verdict(newcomer("confused", other.endpoint())).certain()).isTrue();
     TestNode second = newcomer("more confused", member.endpoint());
-    assertThat(verdict(second).reason()).contains("cannot reach you at " + member.endpoint());
+    assertThat(verdict(second).reason())
+        .contains("cannot reach your advertised address " + member.endpoint());
     assertThat(other.unreachable).isEmpty();
   }
 
@@ -98,7 +100,7 @@ class DialBackTest {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       CutOff verdict = verdict(newcomer("slow", new Endpoint("127.0.0.1", silent.getLocalPort())));
       assertThat(verdict.certain()).isFalse();
-      assertThat(verdict.reason()).contains("no answer");
+      assertThat(verdict.reason()).contains("timed out");
     }
   }
 

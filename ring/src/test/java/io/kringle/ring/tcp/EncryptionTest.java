@@ -162,8 +162,7 @@ class EncryptionTest {
   @Test
   void aNodeWithoutAdmissionIsRefused() {
     SigningKey key = SigningKey.create();
-    assertRefused(
-        node(member("a")), stranger(key.id(), Credentials.of(key)), "no ring has admitted it");
+    assertRefused(node(member("a")), stranger(key.id(), Credentials.of(key)), "is self-signed");
   }
 
   @Test
@@ -189,7 +188,9 @@ class EncryptionTest {
   void aNodeOfAnotherRingIsRefused() {
     RingKey other = RingKey.create("test", CLOCK.instant());
     assertRefused(
-        node(member("a")), stranger(admit(other, "b", CLOCK.instant(), DAY)), "of another ring");
+        node(member("a")),
+        stranger(admit(other, "b", CLOCK.instant(), DAY)),
+        "belongs to another ring");
   }
 
   @Test
@@ -216,7 +217,7 @@ class EncryptionTest {
     eventually(() -> !stranger.contactRefused.isEmpty());
 
     assertThat(stranger.contactRefused.get(0).reason())
-        .contains("it claims to be node " + victim.id(), "that of node " + thief.id());
+        .contains("the peer claims to be node " + victim.id(), "belongs to node " + thief.id());
     assertThat(member.received).isEmpty();
   }
 
@@ -237,7 +238,7 @@ class EncryptionTest {
     assertRefused(
         node(member("a")),
         stranger(member.id(), Credentials.admitted(member.key(), changed)),
-        "was changed after it was signed");
+        "has an invalid signature");
   }
 
   @Test
@@ -350,7 +351,7 @@ class EncryptionTest {
     liar.contact(second.endpoint(), new Numbered(2));
 
     eventually(() -> !liar.contactRefused.isEmpty() && second.count.get() > 0);
-    assertThat(liar.contactRefused.get(0).reason()).contains("it claims to be node");
+    assertThat(liar.contactRefused.get(0).reason()).contains("the peer claims to be node");
     assertThat(second.numbers()).containsExactly(1);
   }
 
@@ -363,7 +364,7 @@ class EncryptionTest {
 
     eventually(() -> !plain.contactRefused.isEmpty());
     assertThat(plain.contactRefused.get(0).reason())
-        .contains("a node without a certificate was turned away");
+        .contains("rejected a node without a certificate");
     assertThat(member.received).isEmpty();
   }
 

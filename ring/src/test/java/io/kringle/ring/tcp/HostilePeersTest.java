@@ -116,7 +116,7 @@ class HostilePeersTest {
         send(socket, hello(STRANGER, nowhere));
         Refusal refusal = (Refusal) readGreeting(socket);
         assertThat(refusal.forGood()).isTrue();
-        assertThat(refusal.reason()).contains("cannot be reached at " + nowhere);
+        assertThat(refusal.reason()).contains("advertises the unreachable address " + nowhere);
         assertClosed(socket);
       }
     }
@@ -194,7 +194,7 @@ class HostilePeersTest {
       assertClosed(socket);
     }
     eventually(() -> node.unreachable.size() == 1);
-    assertThat(node.unreachable.get(0).reason()).contains("Carried is not a message by itself");
+    assertThat(node.unreachable.get(0).reason()).contains("Carried is not a top-level message");
     assertThat(node.stats().malformed()).isEqualTo(1);
   }
 
@@ -205,7 +205,7 @@ class HostilePeersTest {
       assertClosed(socket);
     }
     eventually(() -> node.unreachable.size() == 1);
-    assertThat(node.unreachable.get(0).reason()).isEqualTo("did not finish a frame in time");
+    assertThat(node.unreachable.get(0).reason()).isEqualTo("timed out in the middle of a frame");
   }
 
   @Test
@@ -218,7 +218,7 @@ class HostilePeersTest {
             return node.unreachable.size() == 1;
           });
     }
-    assertThat(node.unreachable.get(0).reason()).isEqualTo("did not finish a frame in time");
+    assertThat(node.unreachable.get(0).reason()).isEqualTo("timed out in the middle of a frame");
   }
 
   private static void drip(Socket socket) {
@@ -245,7 +245,7 @@ class HostilePeersTest {
       assertClosed(socket);
     }
     eventually(() -> node.unreachable.size() == 1);
-    assertThat(node.unreachable.get(0).reason()).isEqualTo("fell silent");
+    assertThat(node.unreachable.get(0).reason()).isEqualTo("read timed out: the peer is silent");
   }
 
   @Test

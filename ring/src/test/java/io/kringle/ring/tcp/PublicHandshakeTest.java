@@ -97,20 +97,22 @@ class PublicHandshakeTest {
   @Test
   void tooLittleWorkIsRefused() {
     Credentials cheap = credentials(false);
-    assertRefused(node(cheap.id(), cheap, Optional.empty()), "bits of work, and this ring asks");
+    assertRefused(
+        node(cheap.id(), cheap, Optional.empty()), "bits of work, but this ring requires");
   }
 
   @Test
   void theIdOfAnotherIsRefused() {
     assertRefused(
-        node(node().self().id(), credentials(true), Optional.empty()), "it claims to be node");
+        node(node().self().id(), credentials(true), Optional.empty()),
+        "the peer claims to be node");
   }
 
   @Test
   void aPlainConnectionIsRefused() {
     TestNode plain = TestNode.start(loops.next(), "plain");
     nodes.add(plain);
-    assertRefused(plain, "a plain connection was turned away: this ring is public");
+    assertRefused(plain, "rejected an unencrypted connection: in a public ring");
   }
 
   @Test
@@ -119,7 +121,7 @@ class PublicHandshakeTest {
     Endpoint elsewhere = new Endpoint("203.0.113.7", 7400);
     assertRefused(
         node(credentials.id(), credentials, Optional.of(elsewhere)),
-        "advertises 203.0.113.7:7400, and its connection leads to 127.0.0.1");
+        "advertises 203.0.113.7:7400, but its connection is with 127.0.0.1");
   }
 
   @Test
@@ -127,7 +129,7 @@ class PublicHandshakeTest {
     Credentials credentials = credentials(true);
     assertRefused(
         node(credentials.id(), credentials, Optional.of(new Endpoint("localhost", 7400))),
-        "has to be an address, not a name");
+        "requires an IP address, not a host name");
   }
 
   @ParameterizedTest

@@ -252,11 +252,11 @@ class TcpTransportTest {
     a.contact(b.endpoint(), new Numbered(1));
     eventually(() -> a.contactRefused.size() == 1);
     assertThat(a.contactRefused.get(0).reason())
-        .contains("other ring id")
+        .contains("ring id mismatch")
         .contains(TestNode.RING.toString())
         .contains(Id.ofKey("other").toString());
     assertThat(b.stats().lastRefusal())
-        .hasValueSatisfying(reason -> assertThat(reason).contains("other ring id"));
+        .hasValueSatisfying(reason -> assertThat(reason).contains("ring id mismatch"));
     assertThat(b.stats().refusedHandshakes()).isEqualTo(1);
     assertThat(b.received).isEmpty();
   }
@@ -273,7 +273,7 @@ class TcpTransportTest {
     a.contact(b.endpoint(), new Numbered(2));
 
     eventually(() -> a.contactRefused.size() == 1);
-    assertThat(a.contactRefused.get(0).reason()).contains("other ring id");
+    assertThat(a.contactRefused.get(0).reason()).contains("ring id mismatch");
     assertThat(b.count.get()).isEqualTo(1);
   }
 

@@ -101,7 +101,7 @@ class SchemaEvolutionTest {
   @Test
   void unknownFieldsStandLast() {
     assertThatThrownBy(() -> new KryoCodec(new Schema().add(1000, Misplaced.class)))
-        .hasMessageContaining("Misplaced.unknown keeps unknown fields, so it stands last");
+        .hasMessageContaining("Misplaced.unknown keeps unknown fields, so it must be last");
   }
 
   private static Message oldEntry() {

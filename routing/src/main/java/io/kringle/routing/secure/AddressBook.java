@@ -3,6 +3,7 @@ package io.kringle.routing.secure;
 import io.kringle.ring.BoundedMap;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
+import io.kringle.ring.Invariant;
 import io.kringle.ring.Peer;
 import io.kringle.ring.PeerSignatures;
 import io.kringle.ring.SignedPeer;
@@ -88,5 +89,9 @@ public final class AddressBook {
             sequence,
             signatures.get().own(),
             peers.stream().flatMap(peer -> find(peer).stream()).toList());
+  }
+
+  public void checkInvariants() {
+    Invariant.holds(checked.size() <= MAX_SIZE, "the address book is bounded");
   }
 }

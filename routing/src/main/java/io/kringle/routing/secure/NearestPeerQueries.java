@@ -73,7 +73,7 @@ final class NearestPeerQueries {
 
   void checkInvariants() {
     for (Question request : requests.values()) {
-      Invariant.holds(request.isSet(), "a question waits for its timeout");
+      Invariant.holds(request.isSet(), "a query has a deadline");
     }
   }
 

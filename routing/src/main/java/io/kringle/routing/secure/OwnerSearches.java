@@ -189,6 +189,7 @@ public final class OwnerSearches implements RingListener {
 
   public void checkInvariants() {
     Invariant.holds(inFlight.size() <= MAX_SIZE, "searches are bounded");
+    book.checkInvariants();
     requests.checkInvariants();
     table.checkInvariants();
   }

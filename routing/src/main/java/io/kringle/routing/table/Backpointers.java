@@ -116,8 +116,9 @@ public final class Backpointers implements RingListener {
   }
 
   void checkInvariants() {
+    Invariant.holds(holders.size() <= MAX_SIZE, "holders are bounded");
     Invariant.holds(
         entrusted.values().stream().allMatch(list -> list.size() <= MAX_SIZE),
-        "what was entrusted is bounded");
+        "the successor's holders are bounded");
   }
 }

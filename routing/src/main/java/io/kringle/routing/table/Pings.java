@@ -111,7 +111,7 @@ public final class Pings {
 
   void checkInvariants() {
     Invariant.holds(bySequence.size() <= MAX, "pings are bounded");
-    Invariant.holds(bySequence.size() == asked.size(), "a question is asked once at a time");
+    Invariant.holds(bySequence.size() == asked.size(), "outstanding pings are distinct");
     for (Pinged ping : bySequence.values()) {
       Invariant.holds(ping.isSet(), "a ping waits for its timeout");
     }

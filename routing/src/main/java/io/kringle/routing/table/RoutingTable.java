@@ -210,8 +210,8 @@ public final class RoutingTable {
         if (each != null) {
           counted++;
           Id id = each.peer.id();
-          Invariant.holds(Digits.shared(self, id) == row, "an entry stands in its row");
-          Invariant.holds(Digits.at(id, row) == column, "an entry stands in its column");
+          Invariant.holds(Digits.shared(self, id) == row, "an entry is in its row");
+          Invariant.holds(Digits.at(id, row) == column, "an entry is in its column");
         }
       }
     }

@@ -94,7 +94,7 @@ final class EmbeddingTest {
         .anyMatch(line -> line.startsWith("logs with " + PrintingLogs.class.getName()))
         .contains("read hello")
         .anyMatch(line -> line.startsWith("refused cannot serve HTTP on 127.0.0.1:"))
-        .anyMatch(line -> line.contains("of io.kringle.events: ring-entered"));
+        .anyMatch(line -> line.contains("of io.kringle.events: ring-joined"));
   }
 
   @Test

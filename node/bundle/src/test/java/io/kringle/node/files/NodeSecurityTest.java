@@ -200,7 +200,7 @@ class NodeSecurityTest {
   @Test
   void inPublicANodeAdvertisesAnAddress() {
     assertThatThrownBy(() -> inPublic(0, "advertise", "node.example:7400"))
-        .hasMessageContaining("that has to be an address, not a name");
+        .hasMessageContaining("requires an IP address, not a host name");
   }
 
   @Test

@@ -49,7 +49,7 @@ final class LifecycleLogTest {
     "disk-full, WARN",
     "memory-full, WARN",
     "arc-unavailable, WARN",
-    "node-back, INFO"
+    "node-returned, INFO"
   })
   void faultsAreWarnings(String event, String level) {
     EventLog.TO_SLF4J.accept(event + " a=b");

@@ -117,7 +117,7 @@ final class RestartingSupervisorTest {
         new ArrayDeque<>(
             List.of(
                 entered,
-                CompletableFuture.failedFuture(ApiFailures.cannotStart("other ring id")),
+                CompletableFuture.failedFuture(ApiFailures.cannotStart("ring id mismatch")),
                 entered));
     CompletableFuture<Void> restarted = new CompletableFuture<>();
     RestartingSupervisor supervisor =

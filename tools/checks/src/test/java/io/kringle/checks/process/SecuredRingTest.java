@@ -106,7 +106,7 @@ final class SecuredRingTest {
             "--seeds",
             ring.node("1").listen());
     assertThat(stranger.exit()).isEqualTo(1);
-    assertThat(stranger.err()).contains("this ring admits only those that its key has admitted");
+    assertThat(stranger.err()).contains("rejected a node without a certificate");
 
     bash(List.of("./kringle ring-key revoke oven-2 >> data/1/revoked.txt"));
     Await.await().until(() -> ring.log("1").contains("was revoked"));

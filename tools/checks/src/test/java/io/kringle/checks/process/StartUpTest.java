@@ -109,7 +109,7 @@ class StartUpTest {
     assertThat(said.get(said.size() - 1))
         .startsWith("kringle: ")
         .contains(running.listen(), ring, other);
-    assertThat(processes.log("running")).contains("other ring id").contains(ring, other);
+    assertThat(processes.log("running")).contains("ring id mismatch").contains(ring, other);
   }
 
   @Test
