@@ -13,10 +13,10 @@ public interface Codec {
   byte[] encode(Message message);
 
   /** Encodes a message after {@code headroom} bytes that the caller fills. */
-  default byte[] encode(int room, Message message) {
+  default byte[] encode(int headroom, Message message) {
     byte[] encoded = encode(message);
-    byte[] bytes = new byte[room + encoded.length];
-    System.arraycopy(encoded, 0, bytes, room, encoded.length);
+    byte[] bytes = new byte[headroom + encoded.length];
+    System.arraycopy(encoded, 0, bytes, headroom, encoded.length);
     return bytes;
   }
 

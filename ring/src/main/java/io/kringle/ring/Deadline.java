@@ -2,7 +2,7 @@ package io.kringle.ring;
 
 /** A cancellable timeout, scheduled in at most one {@link Deadlines}. Not thread-safe. */
 public abstract class Deadline {
-  static final int NOWHERE = -1;
+  static final int NO_SLOT = -1;
 
   /** On the world's clock; only differences are meaningful. */
   long due;
@@ -11,7 +11,7 @@ public abstract class Deadline {
   long order;
 
   /** The index in the heap. */
-  int slot = NOWHERE;
+  int slot = NO_SLOT;
 
   protected Deadline() {}
 
@@ -19,7 +19,7 @@ public abstract class Deadline {
   protected abstract void expire();
 
   public final boolean isSet() {
-    return slot != NOWHERE;
+    return slot != NO_SLOT;
   }
 
   final boolean isBefore(Deadline other) {

@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
  * heap is empty, the timer is set for no later than the first deadline.
  */
 public final class Deadlines {
-  private static final int INITIAL_ROOM = 64;
+  private static final int INITIAL_CAPACITY = 64;
 
   /** About 146 years. Longer delays are capped, so that differences do not overflow. */
-  private static final long FARTHEST = Long.MAX_VALUE / 2;
+  private static final long MAX_DELAY = Long.MAX_VALUE / 2;
 
   private final World world;
-  private @Nullable Deadline[] heap = new Deadline[INITIAL_ROOM];
+  private @Nullable Deadline[] heap = new Deadline[INITIAL_CAPACITY];
   private int size;
   private long orders;
   private @Nullable Timer timer;
@@ -31,7 +31,7 @@ public final class Deadlines {
   /** Schedules or reschedules a deadline {@code delay} nanoseconds from now. */
   public void set(Deadline deadline, long delay) {
     cancel(deadline);
-    deadline.due = world.now() + Math.min(delay, FARTHEST);
+    deadline.due = world.now() + Math.min(delay, MAX_DELAY);
     deadline.order = orders++;
     if (size == heap.length) {
       heap = Arrays.copyOf(heap, 2 * size);
@@ -77,7 +77,7 @@ public final class Deadlines {
   }
 
   private void remove(int slot) {
-    at(slot).slot = Deadline.NOWHERE;
+    at(slot).slot = Deadline.NO_SLOT;
     size--;
     Deadline last = at(size);
     heap[size] = null;

@@ -70,7 +70,7 @@ public record Endpoint(String host, int port) {
   }
 
   /** Returns why this endpoint can never be reached, if its syntax alone shows that. */
-  public Optional<String> whyUnreachable() {
+  public Optional<String> unreachableReason() {
     if (isWildcard()) {
       return Optional.of(host + " is the wildcard address, which other nodes cannot connect to");
     } else if (port == 0) {

@@ -18,7 +18,7 @@ public interface Inbound {
    * Reports that another live process has this node's id and incarnation. Both run on copies of one
    * data directory, and this node is the later one.
    */
-  default void isDouble(String reason) {}
+  default void duplicateDetected(String reason) {}
 
   /** Reports that no node of this ring responds at the endpoint. */
   void contactFailed(Endpoint endpoint, String reason);
@@ -43,10 +43,10 @@ public interface Inbound {
    *
    * @param certain whether the failure is permanent: nothing, or another program, listens there
    */
-  default void cannotBeReached(Endpoint endpoint, boolean certain, String reason) {
+  default void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
     contactFailed(endpoint, reason);
   }
 
   /** Reports that either side rejected a connection. The reason may be the remote side's text. */
-  default void turnedAway(String remote, String reason) {}
+  default void connectionRejected(String remote, String reason) {}
 }

@@ -24,12 +24,12 @@ import java.util.stream.Stream;
 record LeafLimit(int max) {
 
   LeafLimit {
-    Ranges.within("leaves per subnet", max, 2, SubnetCounter.ANY_NUMBER);
+    Ranges.within("leaves per subnet", max, 2, SubnetCounter.UNLIMITED);
   }
 
   /** Returns the peers that exceed the limit of their subnet. */
   List<Peer> surplus(LeafSet nearest) {
-    if (max == SubnetCounter.ANY_NUMBER) {
+    if (max == SubnetCounter.UNLIMITED) {
       return List.of();
     }
     SubnetCounter tally = new SubnetCounter(max);
@@ -51,7 +51,7 @@ record LeafLimit(int max) {
   }
 
   /** Returns the newcomer's subnet, if a node and its leaves already fill that subnet's limit. */
-  Optional<Subnet> without(LeafSet leaves, Peer newcomer) {
+  Optional<Subnet> fullSubnetOf(LeafSet leaves, Peer newcomer) {
     SubnetCounter tally = new SubnetCounter(max);
     Stream.concat(Stream.of(leaves.self()), leaves.peers().stream())
         .filter(peer -> !peer.id().equals(newcomer.id()))

@@ -58,16 +58,16 @@ public final class LeafSet {
    * @param size Pastry's l: even, at least 2
    */
   public static LeafSet alone(Peer self, int size) {
-    return alone(self, size, SubnetCounter.ANY_NUMBER);
+    return alone(self, size, SubnetCounter.UNLIMITED);
   }
 
   /** Returns an empty leaf set that takes at most {@code maxPerSubnet} (≥ 2) leaves per subnet. */
-  public static LeafSet alone(Peer self, int size, int ofANetwork) {
+  public static LeafSet alone(Peer self, int size, int maxPerSubnet) {
     if (size < 2 || size % 2 != 0) {
       throw new IllegalArgumentException(
           "the size of a leaf set must be even and at least 2, was " + size);
     }
-    return new LeafSet(self, size / 2, new LeafLimit(ofANetwork), List.of(), List.of());
+    return new LeafSet(self, size / 2, new LeafLimit(maxPerSubnet), List.of(), List.of());
   }
 
   /** Returns an empty leaf set for {@code node}, with the size and limit of this one. */
@@ -157,7 +157,7 @@ public final class LeafSet {
 
   /** Whether leaves are limited per subnet, as in public rings. */
   public boolean isLimited() {
-    return limit.max() != SubnetCounter.ANY_NUMBER;
+    return limit.max() != SubnetCounter.UNLIMITED;
   }
 
   /** Whether a subnet is at its limit, so that non-leaves may lie between the leaves. */
@@ -168,8 +168,8 @@ public final class LeafSet {
   /**
    * Returns the newcomer's subnet, if this node and its leaves already fill that subnet's limit.
    */
-  public Optional<Subnet> withoutRoomFor(Peer newcomer) {
-    return limit.without(this, newcomer);
+  public Optional<Subnet> fullSubnetOf(Peer newcomer) {
+    return limit.fullSubnetOf(this, newcomer);
   }
 
   private static Peer last(List<Peer> peers) {
@@ -290,7 +290,7 @@ public final class LeafSet {
   }
 
   /** Returns the leaves on either side of a leaf, excluding the node itself. */
-  public List<Peer> besides(Id leaf) {
+  public List<Peer> neighboursOf(Id leaf) {
     int at = countBefore(leaf);
     Peer before = circle.get((at == 0 ? circle.size() : at) - 1);
     Peer after = circle.get((at + 1) % circle.size());

@@ -24,7 +24,7 @@ public interface RingListener {
   /**
    * This node has no neighbours, and another live process has its identity: this node must stop.
    */
-  default void isDouble(String reason) {}
+  default void duplicateDetected(String reason) {}
 
   /** A peer has become a leaf of this node. */
   default void arrived(Peer peer) {}

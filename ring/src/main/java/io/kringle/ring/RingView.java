@@ -24,7 +24,7 @@ public interface RingView {
   void suspect(Peer peer);
 
   /** Returns the addresses of the seeds and of the remembered peers. */
-  default List<Endpoint> doors() {
+  default List<Endpoint> contactPoints() {
     return List.of();
   }
 

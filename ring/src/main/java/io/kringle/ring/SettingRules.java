@@ -8,10 +8,10 @@ import java.util.Locale;
  * relative to its record; the configuration reader prepends the path.
  */
 public final class SettingRules {
-  private static final Duration SHORTEST = Duration.ofMillis(1);
+  private static final Duration MIN_DURATION = Duration.ofMillis(1);
 
   /** Hundreds of such durations still fit in a long, in nanoseconds. */
-  private static final Duration LONGEST = Duration.ofDays(365);
+  private static final Duration MAX_DURATION = Duration.ofDays(365);
 
   private SettingRules() {}
 
@@ -35,13 +35,13 @@ public final class SettingRules {
 
   /** Requires a duration between 1 ms and 365 days. */
   public static void requireTime(String setting, Duration value) {
-    boolean inRange = value.compareTo(SHORTEST) >= 0 && value.compareTo(LONGEST) <= 0;
+    boolean inRange = value.compareTo(MIN_DURATION) >= 0 && value.compareTo(MAX_DURATION) <= 0;
     require(inRange, setting, "must be between 1ms and 365d", value);
   }
 
   /** Requires a duration between 0 and 365 days. */
   public static void requireTimeOrZero(String setting, Duration value) {
-    boolean inRange = !value.isNegative() && value.compareTo(LONGEST) <= 0;
+    boolean inRange = !value.isNegative() && value.compareTo(MAX_DURATION) <= 0;
     require(inRange, setting, "must be between 0s and 365d", value);
   }
 

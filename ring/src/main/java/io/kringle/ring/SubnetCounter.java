@@ -11,7 +11,7 @@ import java.util.Optional;
  */
 public final class SubnetCounter {
   /** The limit that disables counting. */
-  public static final int ANY_NUMBER = Integer.MAX_VALUE;
+  public static final int UNLIMITED = Integer.MAX_VALUE;
 
   private final int max;
   private final Map<Subnet, Integer> counts = new LinkedHashMap<>();
@@ -22,7 +22,7 @@ public final class SubnetCounter {
 
   /** Counts a peer; returns false if its subnet is at the limit. */
   public boolean add(Peer peer) {
-    Optional<Subnet> network = network(peer);
+    Optional<Subnet> network = subnet(peer);
     int count = network.map(counts::get).orElse(0);
     if (count == max) {
       return false;
@@ -33,12 +33,12 @@ public final class SubnetCounter {
 
   /** Removes a peer that was counted. */
   public void remove(Peer peer) {
-    network(peer)
+    subnet(peer)
         .ifPresent(each -> counts.computeIfPresent(each, (key, old) -> old == 1 ? null : old - 1));
   }
 
-  private Optional<Subnet> network(Peer peer) {
-    return max == ANY_NUMBER ? Optional.empty() : Subnet.of(peer.endpoint());
+  private Optional<Subnet> subnet(Peer peer) {
+    return max == UNLIMITED ? Optional.empty() : Subnet.of(peer.endpoint());
   }
 
   /** Whether any subnet is at the limit. */

@@ -24,14 +24,14 @@ class EndpointTest {
   void wildcardsLeadNowhere(String host) {
     Endpoint endpoint = new Endpoint(host, 7400);
     assertThat(endpoint.isWildcard()).isTrue();
-    assertThat(endpoint.whyUnreachable()).get().asString().contains(host, "wildcard");
+    assertThat(endpoint.unreachableReason()).get().asString().contains(host, "wildcard");
   }
 
   @ParameterizedTest
   @ValueSource(
       strings = {"not a host", "a..b", "http://a", "a/b", "\u0000", "127.0.0.1 ", "node:1:"})
   void neitherNamesNorAddresses(String host) {
-    assertThat(new Endpoint(host, 7400).whyUnreachable()).isPresent();
+    assertThat(new Endpoint(host, 7400).unreachableReason()).isPresent();
   }
 
   @ParameterizedTest
@@ -48,7 +48,7 @@ class EndpointTest {
       })
   void namesAndAddresses(String host) {
     assertThat(new Endpoint(host, 1).isWildcard()).isFalse();
-    assertThat(new Endpoint(host, 1).whyUnreachable()).isEmpty();
+    assertThat(new Endpoint(host, 1).unreachableReason()).isEmpty();
   }
 
   @ParameterizedTest
@@ -67,7 +67,7 @@ class EndpointTest {
 
   @Test
   void portZeroLeadsNowhere() {
-    assertThat(new Endpoint("127.0.0.1", 0).whyUnreachable())
+    assertThat(new Endpoint("127.0.0.1", 0).unreachableReason())
         .contains("other nodes cannot connect to port 0");
   }
 }

@@ -54,8 +54,7 @@ class LeafLimitTest {
 
   @Property(tries = TRIES)
   void theArcIsThatWithoutALimit(@ForAll("rings") List<Peer> ring) {
-    assertThat(leaves(ring, MAX_SIZE).arc())
-        .isEqualTo(leaves(ring, SubnetCounter.ANY_NUMBER).arc());
+    assertThat(leaves(ring, MAX_SIZE).arc()).isEqualTo(leaves(ring, SubnetCounter.UNLIMITED).arc());
   }
 
   @Property(tries = TRIES)
@@ -67,7 +66,7 @@ class LeafLimitTest {
 
   @Property(tries = TRIES)
   void whereNoNetworkHasTooManyNothingIsLeftOut(@ForAll("rings") List<Peer> ring) {
-    LeafSet unlimited = leaves(ring, SubnetCounter.ANY_NUMBER);
+    LeafSet unlimited = leaves(ring, SubnetCounter.UNLIMITED);
     boolean isWithin = count(unlimited).values().stream().allMatch(count -> count <= MAX_SIZE);
     boolean isSame = leaves(ring, MAX_SIZE).peers().equals(unlimited.peers());
     assertThat(isSame).isEqualTo(isWithin);

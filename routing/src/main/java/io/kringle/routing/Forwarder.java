@@ -45,8 +45,8 @@ final class Forwarder {
   /** The maximum number of nodes that a message bypasses before it is parked and starts over. */
   private static final int MAX_AVOIDED = 8;
 
-  private static final long MIN_REST = Duration.ofMillis(100).toNanos();
-  private static final int REST_DOUBLINGS = 3;
+  private static final long MIN_BACK_OFF = Duration.ofMillis(100).toNanos();
+  private static final int MAX_DOUBLINGS = 3;
 
   private final World world;
   private final RingView ring;
@@ -57,10 +57,10 @@ final class Forwarder {
   private final UnacknowledgedHops unacknowledged;
   private final Deadlines deadlines;
   private final DeferredCalls deferred;
-  private final OriginRetransmitter custody;
+  private final OriginRetransmitter retransmitter;
   private final RouterCounters counters;
-  private final int maxResting;
-  private final Set<Rest> resting = new LinkedHashSet<>();
+  private final int maxParked;
+  private final Set<Parked> parked = new LinkedHashSet<>();
 
   Forwarder(
       World world,
@@ -72,7 +72,7 @@ final class Forwarder {
       UnacknowledgedHops unacknowledged,
       Deadlines deadlines,
       DeferredCalls deferred,
-      OriginRetransmitter custody,
+      OriginRetransmitter retransmitter,
       RouterCounters counters,
       RouterConfig config) {
     this.world = world;
@@ -84,14 +84,14 @@ final class Forwarder {
     this.unacknowledged = unacknowledged;
     this.deadlines = deadlines;
     this.deferred = deferred;
-    this.custody = custody;
+    this.retransmitter = retransmitter;
     this.counters = counters;
-    this.maxResting = config.maxInFlight();
+    this.maxParked = config.maxInFlight();
     ring.listen(
         new RingListener() {
           @Override
           public void leafSetChanged(LeafSet before, LeafSet after) {
-            if (!resting.isEmpty()) {
+            if (!parked.isEmpty()) {
               deferred.add(Forwarder.this::wakeAll);
             }
           }
@@ -99,30 +99,30 @@ final class Forwarder {
   }
 
   /** Sends a local message. Handlers and hooks run in a later step, never within the call. */
-  void begin(RoutedMessage journey) {
-    if (journey.holder().filter(ring.self()::equals).isPresent()) {
-      deferred.add(() -> localDelivery.deliver(journey));
+  void begin(RoutedMessage routed) {
+    if (routed.holder().filter(ring.self()::equals).isPresent()) {
+      deferred.add(() -> localDelivery.deliver(routed));
       return;
     }
-    Optional<Peer> next = next(journey);
-    if (next.isEmpty() || upcalls.hookOf(journey).isPresent()) {
-      deferred.add(() -> proceed(journey));
+    Optional<Peer> next = next(routed);
+    if (next.isEmpty() || upcalls.hookOf(routed).isPresent()) {
+      deferred.add(() -> proceed(routed));
     } else {
-      send(journey, next.get());
+      send(routed, next.get());
     }
   }
 
   /** Sends a local request to one peer. */
-  void begin(RoutedMessage journey, Peer to) {
+  void begin(RoutedMessage routed, Peer to) {
     if (to.id().equals(ring.self().id())) {
-      deferred.add(() -> localDelivery.deliver(journey));
+      deferred.add(() -> localDelivery.deliver(routed));
     } else {
-      send(journey, to);
+      send(routed, to);
     }
   }
 
-  private Optional<Peer> next(RoutedMessage journey) {
-    return journey.holder().or(() -> nextHop.towards(journey.key(), journey.avoided()));
+  private Optional<Peer> next(RoutedMessage routed) {
+    return routed.holder().or(() -> nextHop.towards(routed.key(), routed.avoided()));
   }
 
   /**
@@ -130,18 +130,18 @@ final class Forwarder {
    * received is not forwarded, even after ownership has moved.
    */
   void received(Peer from, Hop hop) {
-    RoutedMessage journey = RoutedMessage.brought(from, hop);
+    RoutedMessage routed = RoutedMessage.brought(from, hop);
     if (hop.kind() == Kind.DIRECT) {
       acknowledgements.oweUnlessAnswered(from, hop.sequence());
-      localDelivery.deliver(journey);
+      localDelivery.deliver(routed);
       return;
     }
-    if (hop.kind() == Kind.ASK && localDelivery.knows(journey)) {
+    if (hop.kind() == Kind.ASK && localDelivery.knows(routed)) {
       oweAtTheEnd(from, hop);
-      localDelivery.deliver(journey);
+      localDelivery.deliver(routed);
       return;
     }
-    Optional<Peer> next = nextHop.towards(hop.key(), journey.avoided());
+    Optional<Peer> next = nextHop.towards(hop.key(), routed.avoided());
     if (!ring.isActive() || (next.isEmpty() && !ring.owns(hop.key()))) {
       world.send(from, new Nack(hop.sequence()));
       return;
@@ -151,7 +151,7 @@ final class Forwarder {
     } else {
       acknowledgements.owe(from, hop.sequence());
     }
-    proceed(journey, next);
+    proceed(routed, next);
   }
 
   /** The reply to a request that came directly from its origin can carry the acknowledgement. */
@@ -164,44 +164,44 @@ final class Forwarder {
   }
 
   /** Reroutes after a missing acknowledgement or a lost connection. */
-  void silent(RoutedMessage journey, Peer peer) {
-    detour(journey, peer, true);
+  void silent(RoutedMessage routed, Peer peer) {
+    detour(routed, peer, true);
   }
 
   /** Reroutes after a {@link Nack}. */
-  void refused(RoutedMessage journey, Peer peer) {
-    detour(journey, peer, false);
+  void refused(RoutedMessage routed, Peer peer) {
+    detour(routed, peer, false);
   }
 
-  private void detour(RoutedMessage journey, Peer peer, boolean mayHaveBeenLost) {
-    journey.await(null);
+  private void detour(RoutedMessage routed, Peer peer, boolean mayHaveBeenLost) {
+    routed.await(null);
     // A request to one peer has no other route; its origin retries.
-    if (journey.isOver() || journey.kind() == Kind.DIRECT || !hasPatience(journey)) {
+    if (routed.isOver() || routed.kind() == Kind.DIRECT || !mayRetry(routed)) {
       return;
     }
     counters.rerouted++;
-    if (journey.holder().filter(peer::equals).isPresent()) {
-      holderSilent(journey, mayHaveBeenLost && mayLive(peer));
+    if (routed.holder().filter(peer::equals).isPresent()) {
+      holderSilent(routed, mayHaveBeenLost && mayLive(peer));
       return;
     }
-    if (nextHop.isOwner(peer, journey.key())) {
-      if (mayHaveBeenLost && journey.rests() == 0) {
-        journey.rested();
-        custody.share(journey);
-        proceed(journey);
+    if (nextHop.isOwner(peer, routed.key())) {
+      if (mayHaveBeenLost && routed.retries() == 0) {
+        routed.retried();
+        retransmitter.share(routed);
+        proceed(routed);
       } else {
-        rest(journey);
+        park(routed);
       }
       return;
     }
-    journey.avoid(peer.id());
-    Optional<Peer> next = next(journey);
-    if (next.isPresent() && journey.avoided().size() <= MAX_AVOIDED) {
-      send(journey, next.get());
-    } else if (ring.owns(journey.key())) {
-      proceed(journey, next);
+    routed.avoid(peer.id());
+    Optional<Peer> next = next(routed);
+    if (next.isPresent() && routed.avoided().size() <= MAX_AVOIDED) {
+      send(routed, next.get());
+    } else if (ring.owns(routed.key())) {
+      proceed(routed, next);
     } else {
-      rest(journey);
+      park(routed);
     }
   }
 
@@ -210,128 +210,128 @@ final class Forwarder {
     return !ring.isFailed(peer.id()) && ring.find(peer.id()).map(peer::equals).orElse(true);
   }
 
-  private void holderSilent(RoutedMessage journey, boolean mayLive) {
+  private void holderSilent(RoutedMessage routed, boolean mayLive) {
     if (mayLive) {
-      rest(journey);
+      park(routed);
     } else {
-      journey.release();
-      proceed(journey);
+      routed.release();
+      proceed(routed);
     }
   }
 
   /** Whether to keep retrying a message; if not, counts it as lost. */
-  private boolean hasPatience(RoutedMessage journey) {
-    boolean patient = journey.troubledFor(world.now()) <= TIMEOUT.toNanos();
-    if (!patient) {
+  private boolean mayRetry(RoutedMessage routed) {
+    boolean mayRetry = routed.troubledFor(world.now()) <= TIMEOUT.toNanos();
+    if (!mayRetry) {
       counters.lost++;
     }
-    return patient;
+    return mayRetry;
   }
 
-  private void proceed(RoutedMessage journey) {
-    if (!journey.isOver()) {
-      proceed(journey, next(journey));
+  private void proceed(RoutedMessage routed) {
+    if (!routed.isOver()) {
+      proceed(routed, next(routed));
     }
   }
 
-  private void proceed(RoutedMessage journey, Optional<Peer> next) {
-    Optional<ForwardHook<Message>> hook = upcalls.hookOf(journey);
+  private void proceed(RoutedMessage routed, Optional<Peer> next) {
+    Optional<ForwardHook<Message>> hook = upcalls.hookOf(routed);
     if (hook.isEmpty()) {
-      move(journey, next);
-    } else if (next.isPresent() || ring.owns(journey.key())) {
-      if (next.isPresent() || !localDelivery.isRepeated(journey)) {
-        decide(journey, hook.get(), next);
+      move(routed, next);
+    } else if (next.isPresent() || ring.owns(routed.key())) {
+      if (next.isPresent() || !localDelivery.isRepeated(routed)) {
+        decide(routed, hook.get(), next);
       }
     } else {
-      restUnlessLost(journey);
+      parkUnlessLost(routed);
     }
   }
 
-  private void decide(RoutedMessage journey, ForwardHook<Message> hook, Optional<Peer> next) {
+  private void decide(RoutedMessage routed, ForwardHook<Message> hook, Optional<Peer> next) {
     ForwardHook.Decision decision;
     try {
-      Message message = upcalls.message(journey);
-      decision = hook.forward(LocalDelivery.delivery(journey), message, next.orElse(ring.self()));
+      Message message = upcalls.message(routed);
+      decision = hook.forward(LocalDelivery.delivery(routed), message, next.orElse(ring.self()));
     } catch (RuntimeException refusal) {
       // As with a handler, an exception fails only this message.
-      localDelivery.refuse(journey, Failure.Kind.REFUSED, LocalDelivery.text(refusal));
+      localDelivery.refuse(routed, Failure.Kind.REFUSED, LocalDelivery.text(refusal));
       return;
     }
     if (decision instanceof ForwardHook.Decision.Continue) {
-      move(journey, next);
+      move(routed, next);
     } else if (decision instanceof ForwardHook.Decision.Redirect redirect) {
-      journey.redirect(redirect.key());
-      move(journey, nextHop.towards(journey.key(), journey.avoided()));
+      routed.redirect(redirect.key());
+      move(routed, nextHop.towards(routed.key(), routed.avoided()));
     }
   }
 
-  private void move(RoutedMessage journey, Optional<Peer> next) {
+  private void move(RoutedMessage routed, Optional<Peer> next) {
     if (next.isPresent()) {
-      send(journey, next.get());
-    } else if (ring.owns(journey.key())) {
-      localDelivery.deliver(journey);
+      send(routed, next.get());
+    } else if (ring.owns(routed.key())) {
+      localDelivery.deliver(routed);
     } else {
-      restUnlessLost(journey);
+      parkUnlessLost(routed);
     }
   }
 
-  private void send(RoutedMessage journey, Peer next) {
-    if (journey.hops() >= MAX_HOPS) {
+  private void send(RoutedMessage routed, Peer next) {
+    if (routed.hops() >= MAX_HOPS) {
       counters.lost++;
       localDelivery.refuse(
-          journey, Failure.Kind.UNAVAILABLE, "no owner was found within " + MAX_HOPS + " hops");
+          routed, Failure.Kind.UNAVAILABLE, "no owner was found within " + MAX_HOPS + " hops");
     } else if (unacknowledged.isFull()) {
       counters.lost++;
-    } else if (unacknowledged.send(journey, next)) {
+    } else if (unacknowledged.send(routed, next)) {
       counters.forwarded++;
     } else {
-      silent(journey, next);
+      silent(routed, next);
     }
   }
 
-  private void restUnlessLost(RoutedMessage journey) {
-    if (hasPatience(journey)) {
-      rest(journey);
+  private void parkUnlessLost(RoutedMessage routed) {
+    if (mayRetry(routed)) {
+      park(routed);
     }
   }
 
-  private void rest(RoutedMessage journey) {
-    if (resting.size() == maxResting) {
+  private void park(RoutedMessage routed) {
+    if (parked.size() == maxParked) {
       counters.lost++;
       return;
     }
-    journey.avoidNone();
-    Rest rest = new Rest(journey);
-    resting.add(rest);
-    deadlines.set(rest, MIN_REST << Math.min(journey.rests(), REST_DOUBLINGS));
-    journey.rested();
+    routed.avoidNone();
+    Parked rest = new Parked(routed);
+    parked.add(rest);
+    deadlines.set(rest, MIN_BACK_OFF << Math.min(routed.retries(), MAX_DOUBLINGS));
+    routed.retried();
   }
 
   private void wakeAll() {
-    for (Rest rest : List.copyOf(resting)) {
+    for (Parked rest : List.copyOf(parked)) {
       deadlines.cancel(rest);
       rest.expire();
     }
   }
 
   void checkInvariants() {
-    Invariant.holds(resting.size() <= maxResting, "parked messages are bounded");
-    for (Rest rest : resting) {
+    Invariant.holds(parked.size() <= maxParked, "parked messages are bounded");
+    for (Parked rest : parked) {
       Invariant.holds(rest.isSet(), "a parked message has a deadline");
     }
   }
 
-  private final class Rest extends Deadline {
-    private final RoutedMessage journey;
+  private final class Parked extends Deadline {
+    private final RoutedMessage routed;
 
-    Rest(RoutedMessage journey) {
-      this.journey = journey;
+    Parked(RoutedMessage routed) {
+      this.routed = routed;
     }
 
     @Override
     protected void expire() {
-      resting.remove(this);
-      proceed(journey);
+      parked.remove(this);
+      proceed(routed);
     }
   }
 }

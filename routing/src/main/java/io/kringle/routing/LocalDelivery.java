@@ -9,10 +9,10 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.ring.World;
+import io.kringle.routing.messages.RoutingMessage.InProgress;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Refusal;
 import io.kringle.routing.messages.RoutingMessage.Reply;
-import io.kringle.routing.messages.RoutingMessage.Underway;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -41,7 +41,7 @@ final class LocalDelivery {
   private final Acknowledgements acknowledgements;
   private final RouterCounters counters;
   private final int maxBodyBytes;
-  private final OwnAnswers ownAnswers;
+  private final LocalReplies localReplies;
 
   LocalDelivery(
       World world,
@@ -51,7 +51,7 @@ final class LocalDelivery {
       Upcalls upcalls,
       Acknowledgements acknowledgements,
       RouterCounters counters,
-      OwnAnswers ownAnswers) {
+      LocalReplies localReplies) {
     this.world = world;
     this.self = self;
     this.codec = codec;
@@ -60,31 +60,29 @@ final class LocalDelivery {
     this.acknowledgements = acknowledgements;
     this.counters = counters;
     this.maxBodyBytes = config.maxBodyBytes();
-    this.ownAnswers = ownAnswers;
+    this.localReplies = localReplies;
   }
 
   /** Receives the replies to requests that this node has sent to itself. */
-  interface OwnAnswers {
+  interface LocalReplies {
     void answered(long request, Result<Bytes> answer);
 
     /** A local handler has the request, even if ownership of its key has moved. */
-    void underway(long request);
+    void inProgress(long request);
   }
 
   /** Passes a message to its handler, unless it is a duplicate. */
-  void deliver(RoutedMessage journey) {
-    boolean isRemembered = journey.kind() != Kind.DIRECT || !upcalls.isSentOnce(journey);
+  void deliver(RoutedMessage routed) {
+    boolean isRemembered = routed.kind() != Kind.DIRECT || !upcalls.isSentOnce(routed);
     boolean isCopy =
-        isRemembered
-            ? isRepeated(journey)
-            : !sentOnce.add(journey.origin().id(), journey.request());
+        isRemembered ? isRepeated(routed) : !sentOnce.add(routed.origin().id(), routed.request());
     if (isCopy) {
       return;
     }
-    Responder responder = isRemembered ? begin(journey) : new Asker(journey, false);
+    Responder responder = isRemembered ? begin(routed) : new OriginResponder(routed, false);
     Message message;
     try {
-      message = upcalls.message(journey);
+      message = upcalls.message(routed);
     } catch (MalformedMessageException malformed) {
       responder.fail(Failure.of(Failure.Kind.INVALID, text(malformed)));
       return;
@@ -94,30 +92,30 @@ final class LocalDelivery {
       responder.fail(
           Failure.of(
               Failure.Kind.NO_SERVICE,
-              "message number " + Upcalls.number(journey.body()) + " has no handler here"));
+              "message number " + Upcalls.number(routed.body()) + " has no handler here"));
       return;
     }
     counters.delivered++;
-    call(handler.get(), journey, message, responder);
+    call(handler.get(), routed, message, responder);
   }
 
-  private Responder begin(RoutedMessage journey) {
-    if (journey.kind() == Kind.ROUTE) {
-      replies.passed(name(journey));
+  private Responder begin(RoutedMessage routed) {
+    if (routed.kind() == Kind.ROUTE) {
+      replies.passed(name(routed));
       return NO_CALLER;
     }
     replies.begin(
-        name(journey), new ReplyCache.Busy(journey.key(), journey.origin(), journey.request()));
-    return new Asker(journey, true);
+        name(routed), new ReplyCache.Running(routed.key(), routed.origin(), routed.request()));
+    return new OriginResponder(routed, true);
   }
 
   private static void call(
       DeliveryHandler<Message> handler,
-      RoutedMessage journey,
+      RoutedMessage routed,
       Message message,
       Responder responder) {
     try {
-      handler.deliver(delivery(journey), message, responder);
+      handler.deliver(delivery(routed), message, responder);
     } catch (RuntimeException refusal) {
       // By the contract of DeliveryHandler, an exception fails only this request.
       responder.fail(Failure.of(Failure.Kind.REFUSED, text(refusal)));
@@ -125,32 +123,32 @@ final class LocalDelivery {
   }
 
   /** Whether a request was already delivered here. */
-  boolean knows(RoutedMessage journey) {
-    return replies.state(name(journey)) != ReplyCache.State.NEW;
+  boolean knows(RoutedMessage routed) {
+    return replies.state(name(routed)) != ReplyCache.State.NEW;
   }
 
   /**
    * Whether a message is a duplicate. If it is a request, resends the reply, or reports it as in
    * progress.
    */
-  boolean isRepeated(RoutedMessage journey) {
-    ReplyCache.Name name = name(journey);
+  boolean isRepeated(RoutedMessage routed) {
+    ReplyCache.MessageKey name = name(routed);
     ReplyCache.State state = replies.state(name);
     if (state == ReplyCache.State.NEW) {
       return false;
     }
-    if (journey.kind() != Kind.ROUTE) {
+    if (routed.kind() != Kind.ROUTE) {
       if (state == ReplyCache.State.ANSWERED) {
         counters.repliesFromCache++;
-        send(journey, replies.answer(name));
+        send(routed, replies.answer(name));
       } else if (state == ReplyCache.State.FORGOTTEN) {
         send(
-            journey,
+            routed,
             Result.failed(
                 Failure.Kind.OUTCOME_UNKNOWN,
                 "the request was handled, but its response is no longer cached"));
-      } else if (journey.kind() == Kind.ASK) {
-        tellUnderway(journey.origin(), journey.request());
+      } else if (routed.kind() == Kind.ASK) {
+        sendInProgress(routed.origin(), routed.request());
       }
     }
     return true;
@@ -161,30 +159,30 @@ final class LocalDelivery {
    * them at the new owner.
    */
   void ownershipChanged(Predicate<Id> owned) {
-    for (ReplyCache.Busy request : replies.inFlight()) {
+    for (ReplyCache.Running request : replies.inFlight()) {
       if (!owned.test(request.key())) {
-        tellUnderway(request.origin(), request.request());
+        sendInProgress(request.origin(), request.request());
       }
     }
   }
 
-  private void tellUnderway(Peer origin, long request) {
+  private void sendInProgress(Peer origin, long request) {
     if (origin.id().equals(self)) {
-      ownAnswers.underway(request);
+      localReplies.inProgress(request);
     } else {
-      world.send(origin, new Underway(request));
+      world.send(origin, new InProgress(request));
     }
   }
 
   /** Fails a request in transit; it counts as never handled. */
-  void refuse(RoutedMessage journey, Failure.Kind kind, String text) {
-    if (journey.kind() != Kind.ROUTE) {
-      send(journey, Result.failed(kind, brief(text)));
+  void refuse(RoutedMessage routed, Failure.Kind kind, String text) {
+    if (routed.kind() != Kind.ROUTE) {
+      send(routed, Result.failed(kind, brief(text)));
     }
   }
 
-  static Delivery delivery(RoutedMessage journey) {
-    return new Delivery(journey.key(), journey.origin(), journey.hops());
+  static Delivery delivery(RoutedMessage routed) {
+    return new Delivery(routed.key(), routed.origin(), routed.hops());
   }
 
   static String text(RuntimeException exception) {
@@ -196,29 +194,29 @@ final class LocalDelivery {
     return text.length() <= MAX_FAILURE_TEXT ? text : text.substring(0, MAX_FAILURE_TEXT);
   }
 
-  private static ReplyCache.Name name(RoutedMessage journey) {
-    return new ReplyCache.Name(journey.origin().id(), journey.request());
+  private static ReplyCache.MessageKey name(RoutedMessage routed) {
+    return new ReplyCache.MessageKey(routed.origin().id(), routed.request());
   }
 
   /** Needs no timer: if the reply is lost, the origin retries. */
-  private void send(RoutedMessage journey, Result<Bytes> answer) {
-    if (journey.origin().id().equals(self)) {
-      ownAnswers.answered(journey.request(), answer);
+  private void send(RoutedMessage routed, Result<Bytes> answer) {
+    if (routed.origin().id().equals(self)) {
+      localReplies.answered(routed.request(), answer);
       return;
     }
-    long acked = settled(journey);
-    long request = journey.request();
+    long acked = settled(routed);
+    long request = routed.request();
     world.send(
-        journey.origin(),
+        routed.origin(),
         answer.fold(
             body -> new Reply(request, acked, body),
             failure -> new Refusal(request, acked, failure.kind(), failure.message())));
   }
 
-  private long settled(RoutedMessage journey) {
-    boolean straight = journey.from().id().equals(journey.origin().id());
-    return straight && acknowledgements.settle(journey.from(), journey.sequence())
-        ? journey.sequence()
+  private long settled(RoutedMessage routed) {
+    boolean straight = routed.from().id().equals(routed.origin().id());
+    return straight && acknowledgements.settle(routed.from(), routed.sequence())
+        ? routed.sequence()
         : RoutedMessage.NO_HOP;
   }
 
@@ -226,13 +224,13 @@ final class LocalDelivery {
     return replies;
   }
 
-  private final class Asker implements Responder {
-    private final RoutedMessage journey;
+  private final class OriginResponder implements Responder {
+    private final RoutedMessage routed;
     private final boolean isRemembered;
     private boolean answered;
 
-    Asker(RoutedMessage journey, boolean isRemembered) {
-      this.journey = journey;
+    OriginResponder(RoutedMessage routed, boolean isRemembered) {
+      this.routed = routed;
       this.isRemembered = isRemembered;
     }
 
@@ -262,9 +260,9 @@ final class LocalDelivery {
     private void answer(Result<Bytes> answer) {
       answered = true;
       if (isRemembered) {
-        replies.answered(name(journey), answer);
+        replies.answered(name(routed), answer);
       }
-      send(journey, answer);
+      send(routed, answer);
     }
   }
 }

@@ -19,15 +19,15 @@ import java.util.function.Consumer;
  * resent once.
  */
 final class OriginRetransmitter {
-  static final int MAX_SIZE = 1_024;
+  static final int MAX_RETURNED = 1_024;
 
   /** Longer than the time to detect a dead owner. */
-  static final Duration UNTIL_AGAIN = Duration.ofSeconds(5);
+  static final Duration RESEND_DELAY = Duration.ofSeconds(5);
 
   private final World world;
   private final Peer self;
   private final Consumer<RoutedMessage> again;
-  private final Set<Long> givenBack = BoundedMap.newSet(MAX_SIZE);
+  private final Set<Long> returned = BoundedMap.newSet(MAX_RETURNED);
 
   OriginRetransmitter(World world, Peer self, Consumer<RoutedMessage> again) {
     this.world = world;
@@ -36,17 +36,17 @@ final class OriginRetransmitter {
   }
 
   /** Returns a copy of a message that starts waiting here to its origin. */
-  void share(RoutedMessage journey) {
-    if (journey.kind() == Kind.ROUTE && !journey.origin().equals(self)) {
-      world.send(journey.origin(), new Stuck(journey.request(), journey.key(), journey.body()));
+  void share(RoutedMessage routed) {
+    if (routed.kind() == Kind.ROUTE && !routed.origin().equals(self)) {
+      world.send(routed.origin(), new Stuck(routed.request(), routed.key(), routed.body()));
     }
   }
 
   /** Schedules the retransmission of a local message that waits at another node. */
-  void givenBack(Stuck stuck) {
-    if (givenBack.add(stuck.request())) {
+  void returned(Stuck stuck) {
+    if (returned.add(stuck.request())) {
       world.after(
-          UNTIL_AGAIN,
+          RESEND_DELAY,
           () -> again.accept(RoutedMessage.back(stuck.key(), self, stuck.request(), stuck.body())));
     }
   }

@@ -25,26 +25,26 @@ final class OutboundRouting {
     this.forwarder = forwarder;
   }
 
-  void begin(RoutedMessage journey) {
-    if (trust == Trust.NO_NODE && isSearchedFor(journey)) {
-      journey.answeredByNone();
-      searches.find(journey.key(), owner -> begin(journey, owner));
+  void begin(RoutedMessage routed) {
+    if (trust == Trust.NO_NODE && isSearchedFor(routed)) {
+      routed.answeredByNone();
+      searches.find(routed.key(), owner -> begin(routed, owner));
     } else {
-      forwarder.begin(journey);
+      forwarder.begin(routed);
     }
   }
 
   /** A hook must see its messages in transit, and a request in progress stays at its handler. */
-  private boolean isSearchedFor(RoutedMessage journey) {
-    return ring.isActive() && journey.holder().isEmpty() && upcalls.hookOf(journey).isEmpty();
+  private boolean isSearchedFor(RoutedMessage routed) {
+    return ring.isActive() && routed.holder().isEmpty() && upcalls.hookOf(routed).isEmpty();
   }
 
-  void begin(RoutedMessage journey, Peer to) {
+  void begin(RoutedMessage routed, Peer to) {
     if (trust == Trust.NO_NODE) {
-      journey.answeredBy(to);
+      routed.answeredBy(to);
     }
-    if (!journey.isOver()) {
-      forwarder.begin(journey, to);
+    if (!routed.isOver()) {
+      forwarder.begin(routed, to);
     }
   }
 }

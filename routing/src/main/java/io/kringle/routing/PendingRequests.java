@@ -30,7 +30,7 @@ final class PendingRequests {
   private final Codec codec;
   private final Deadlines deadlines;
   private final int max;
-  private final Map<Long, Ask> requests = new LinkedHashMap<>();
+  private final Map<Long, PendingRequest> requests = new LinkedHashMap<>();
 
   PendingRequests(World world, Codec codec, Deadlines deadlines, int max) {
     this.world = world;
@@ -49,18 +49,18 @@ final class PendingRequests {
 
   /** Starts a request. {@code send} is called now and for each retry. */
   void begin(
-      RoutedMessage journey,
+      RoutedMessage routed,
       AskOptions options,
       Consumer<RoutedMessage> send,
       Consumer<Result<Message>> done) {
-    Ask ask = new Ask(journey, options, send, done);
-    requests.put(journey.request(), ask);
+    PendingRequest ask = new PendingRequest(routed, options, send, done);
+    requests.put(routed.request(), ask);
     ask.tryNow();
   }
 
   /** Completes a request with its reply or remote failure. */
   void answered(long request, Result<Bytes> answer) {
-    Ask ask = requests.remove(request);
+    PendingRequest ask = requests.remove(request);
     if (ask != null) {
       ask.end(answer.then(this::decode));
     }
@@ -68,15 +68,15 @@ final class PendingRequests {
 
   /** Whether this peer may answer the request. Other nodes can guess the sequential request ids. */
   boolean isAnsweredBy(Peer peer, long request) {
-    Ask ask = requests.get(request);
-    return ask != null && ask.journey.mayBeAnsweredBy(peer);
+    PendingRequest ask = requests.get(request);
+    return ask != null && ask.routed.mayBeAnsweredBy(peer);
   }
 
   /** Directs further attempts to the node whose handler has the request. */
-  void underway(long request, Peer holder) {
-    Ask ask = requests.get(request);
-    if (ask != null && ask.journey.kind() == Kind.ASK) {
-      ask.journey.hold(holder);
+  void inProgress(long request, Peer holder) {
+    PendingRequest ask = requests.get(request);
+    if (ask != null && ask.routed.kind() == Kind.ASK) {
+      ask.routed.hold(holder);
     }
   }
 
@@ -95,10 +95,11 @@ final class PendingRequests {
 
   /** Fails the requests to one peer. Requests to the owner of a key are rerouted instead. */
   void unreachable(Peer peer, String reason) {
-    List<Ask> failed = requests.values().stream().filter(ask -> ask.isOnlyFor(peer.id())).toList();
+    List<PendingRequest> failed =
+        requests.values().stream().filter(ask -> ask.isOnlyFor(peer.id())).toList();
     Result<Message> failure = Result.failed(Failure.Kind.UNAVAILABLE, peer + ": " + reason);
-    for (Ask ask : failed) {
-      if (requests.remove(ask.journey.request(), ask)) {
+    for (PendingRequest ask : failed) {
+      if (requests.remove(ask.routed.request(), ask)) {
         ask.end(failure);
       }
     }
@@ -106,24 +107,24 @@ final class PendingRequests {
 
   void checkInvariants() {
     Invariant.holds(requests.size() <= max, "requests in flight are bounded");
-    for (Ask ask : requests.values()) {
+    for (PendingRequest ask : requests.values()) {
       Invariant.holds(ask.isSet(), "a request waits for its next try or its end");
     }
   }
 
-  private final class Ask extends Deadline {
+  private final class PendingRequest extends Deadline {
     private final Consumer<RoutedMessage> send;
     private final Consumer<Result<Message>> done;
     private final AskOptions options;
     private final long end;
-    private RoutedMessage journey;
+    private RoutedMessage routed;
 
-    Ask(
-        RoutedMessage journey,
+    PendingRequest(
+        RoutedMessage routed,
         AskOptions options,
         Consumer<RoutedMessage> send,
         Consumer<Result<Message>> done) {
-      this.journey = journey;
+      this.routed = routed;
       this.options = options;
       this.send = send;
       this.done = done;
@@ -132,16 +133,16 @@ final class PendingRequests {
 
     void tryNow() {
       deadlines.set(this, Math.min(options.tryTimeout().toNanos(), end - world.now()));
-      send.accept(journey);
+      send.accept(routed);
     }
 
     @Override
     protected void expire() {
       if (world.now() - end < 0) {
-        journey = journey.again();
+        routed = routed.again();
         tryNow();
       } else {
-        requests.remove(journey.request());
+        requests.remove(routed.request());
         end(
             Result.failed(
                 Failure.Kind.TIMEOUT,
@@ -151,12 +152,12 @@ final class PendingRequests {
 
     void end(Result<Message> result) {
       deadlines.cancel(this);
-      journey.end();
+      routed.end();
       done.accept(result);
     }
 
     boolean isOnlyFor(Id peer) {
-      return journey.kind() == Kind.DIRECT && journey.key().equals(peer);
+      return routed.kind() == Kind.DIRECT && routed.key().equals(peer);
     }
   }
 }

@@ -30,10 +30,10 @@ final class ReplyCache {
   private final RouterConfig.Replies limits;
 
   /** The requests whose handlers are running, oldest first. */
-  private final Map<Name, Busy> busy = new LinkedHashMap<>();
+  private final Map<MessageKey, Running> busy = new LinkedHashMap<>();
 
   /** The completed messages, in order of completion. */
-  private final Map<Name, Entry> entries = new LinkedHashMap<>();
+  private final Map<MessageKey, Entry> entries = new LinkedHashMap<>();
 
   /**
    * The answered entries, in order. An evicted entry stays here until it reaches the head; all such
@@ -53,10 +53,10 @@ final class ReplyCache {
   }
 
   /** Identifies a message by its origin and request id, which starts at random in each run. */
-  record Name(Id origin, long request) {}
+  record MessageKey(Id origin, long request) {}
 
   /** A request whose handler is running. */
-  record Busy(Id key, Peer origin, long request) {}
+  record Running(Id key, Peer origin, long request) {}
 
   enum State {
     /** Never seen, or evicted. */
@@ -69,7 +69,7 @@ final class ReplyCache {
     FORGOTTEN
   }
 
-  State state(Name name) {
+  State state(MessageKey name) {
     dropExpired();
     if (busy.containsKey(name)) {
       return State.UNANSWERED;
@@ -85,9 +85,9 @@ final class ReplyCache {
    * Records a request whose handler starts. At the limit, the oldest running request counts as
    * {@code FORGOTTEN} until its reply arrives, so that none is handled twice.
    */
-  void begin(Name name, Busy request) {
+  void begin(MessageKey name, Running request) {
     if (busy.size() == limits.ids()) {
-      Iterator<Name> eldest = busy.keySet().iterator();
+      Iterator<MessageKey> eldest = busy.keySet().iterator();
       remember(eldest.next());
       eldest.remove();
     }
@@ -95,11 +95,11 @@ final class ReplyCache {
   }
 
   /** Records a delivered one-way message. */
-  void passed(Name name) {
+  void passed(MessageKey name) {
     remember(name);
   }
 
-  private Entry remember(Name name) {
+  private Entry remember(MessageKey name) {
     if (entries.size() == limits.ids()) {
       dropEldest();
     }
@@ -108,12 +108,12 @@ final class ReplyCache {
     return entry;
   }
 
-  List<Busy> inFlight() {
+  List<Running> inFlight() {
     return List.copyOf(busy.values());
   }
 
   /** Caches a reply, if it is small enough and its request is still remembered. */
-  void answered(Name name, Result<Bytes> answer) {
+  void answered(MessageKey name, Result<Bytes> answer) {
     Entry entry = busy.remove(name) == null ? entries.get(name) : remember(name);
     if (entry == null) {
       return;
@@ -134,7 +134,7 @@ final class ReplyCache {
     }
   }
 
-  Result<Bytes> answer(Name name) {
+  Result<Bytes> answer(MessageKey name) {
     Entry entry = entries.get(name);
     if (entry == null || entry.answer == null) {
       throw new IllegalStateException("no reply is cached for " + name);

@@ -28,7 +28,7 @@ final class RoutedMessage {
   private List<Id> avoided = List.of();
   private @Nullable Peer awaited;
   private @Nullable Peer holder;
-  private int rests;
+  private int retries;
   private boolean troubled;
   private long troubledSince;
   private boolean over;
@@ -58,9 +58,9 @@ final class RoutedMessage {
   /** Creates a message that originates here. */
   static RoutedMessage begin(
       Kind kind, Id key, Peer self, long request, Bytes body, Message message) {
-    RoutedMessage journey = new RoutedMessage(kind, key, self, request, body, 0, self, NO_HOP);
-    journey.message = message;
-    return journey;
+    RoutedMessage routed = new RoutedMessage(kind, key, self, request, body, 0, self, NO_HOP);
+    routed.message = message;
+    return routed;
   }
 
   /** Recreates a local message that another node has returned. */
@@ -210,12 +210,12 @@ final class RoutedMessage {
   }
 
   /** Returns how often the message was parked, or resent to its owner. */
-  int rests() {
-    return rests;
+  int retries() {
+    return retries;
   }
 
-  void rested() {
-    rests++;
+  void retried() {
+    retries++;
   }
 
   void end() {

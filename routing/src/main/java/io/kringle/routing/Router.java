@@ -16,13 +16,13 @@ import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.routing.messages.RoutingMessage.Acks;
 import io.kringle.routing.messages.RoutingMessage.Hop;
+import io.kringle.routing.messages.RoutingMessage.InProgress;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Nack;
 import io.kringle.routing.messages.RoutingMessage.Ping;
 import io.kringle.routing.messages.RoutingMessage.Refusal;
 import io.kringle.routing.messages.RoutingMessage.Reply;
 import io.kringle.routing.messages.RoutingMessage.Stuck;
-import io.kringle.routing.messages.RoutingMessage.Underway;
 import io.kringle.routing.messages.SequenceGenerator;
 import io.kringle.routing.secure.OwnerSearches;
 import io.kringle.routing.secure.SecureRoutingConfig;
@@ -66,11 +66,11 @@ public final class Router implements Routing {
   private final Upcalls upcalls;
   private final PendingRequests pending;
   private final LocalDelivery localDelivery;
-  private final OriginRetransmitter custody;
+  private final OriginRetransmitter retransmitter;
   private final Forwarder forwarder;
   private final Trust trust;
   private final OwnerSearches searches;
-  private final OutboundRouting departures;
+  private final OutboundRouting outbound;
 
   /**
    * Creates a router that trusts all nodes. It sends nothing until it is used or the ring is
@@ -84,12 +84,12 @@ public final class Router implements Routing {
 
   /** Creates a router with the given defences against hostile nodes. */
   public Router(
-      World world, Codec codec, RingView ring, RouterConfig config, SecureRoutingConfig defence) {
+      World world, Codec codec, RingView ring, RouterConfig config, SecureRoutingConfig security) {
     this.self = ring.self();
     this.codec = codec;
     this.ring = ring;
     this.config = config;
-    this.trust = defence.trust();
+    this.trust = security.trust();
     trips = new RoundTrips(config.ackDelay());
     sequences = new SequenceGenerator(world.random());
     deferred = new DeferredCalls(world);
@@ -108,7 +108,7 @@ public final class Router implements Routing {
     localDelivery =
         new LocalDelivery(
             world, self.id(), codec, config, upcalls, acknowledgements, counters, new Own());
-    custody = new OriginRetransmitter(world, self, this::again);
+    retransmitter = new OriginRetransmitter(world, self, this::again);
     forwarder =
         new Forwarder(
             world,
@@ -120,11 +120,11 @@ public final class Router implements Routing {
             unacknowledged,
             deadlines,
             deferred,
-            custody,
+            retransmitter,
             counters,
             config);
-    searches = new OwnerSearches(world, ring, defence, table, trips, deadlines, sequences);
-    departures = new OutboundRouting(trust, ring, upcalls, searches, forwarder);
+    searches = new OwnerSearches(world, ring, security, table, trips, deadlines, sequences);
+    outbound = new OutboundRouting(trust, ring, upcalls, searches, forwarder);
     ring.listen(maintenance);
     ring.listen(
         new RingListener() {
@@ -143,17 +143,17 @@ public final class Router implements Routing {
       counters.lost++;
       return;
     }
-    departures.begin(RoutedMessage.begin(Kind.ROUTE, key, self, sequences.next(), body, message));
+    outbound.begin(RoutedMessage.begin(Kind.ROUTE, key, self, sequences.next(), body, message));
   }
 
   @Override
   public void ask(Id key, Message request, AskOptions options, Consumer<Result<Message>> done) {
-    begin(Kind.ASK, key, request, options, departures::begin, done);
+    begin(Kind.ASK, key, request, options, outbound::begin, done);
   }
 
   @Override
   public void ask(Peer peer, Message request, AskOptions options, Consumer<Result<Message>> done) {
-    Consumer<RoutedMessage> send = journey -> departures.begin(journey, peer);
+    Consumer<RoutedMessage> send = routed -> outbound.begin(routed, peer);
     begin(Kind.DIRECT, peer.id(), request, options, send, done);
   }
 
@@ -173,8 +173,8 @@ public final class Router implements Routing {
       String text = config.maxInFlight() + " requests are in flight";
       fail(Failure.of(Failure.Kind.OVERLOADED, text), done);
     } else {
-      RoutedMessage journey = RoutedMessage.begin(kind, key, self, sequences.next(), body, request);
-      pending.begin(journey, options, send, done);
+      RoutedMessage routed = RoutedMessage.begin(kind, key, self, sequences.next(), body, request);
+      pending.begin(routed, options, send, done);
     }
   }
 
@@ -232,12 +232,12 @@ public final class Router implements Routing {
     } else if (message instanceof Nack nack) {
       unacknowledged
           .refused(from, nack.sequence())
-          .ifPresent(journey -> forwarder.refused(journey, from));
+          .ifPresent(routed -> forwarder.refused(routed, from));
     } else if (message instanceof Stuck stuck) {
-      custody.givenBack(stuck);
-    } else if (message instanceof Underway underway) {
-      if (isBelieved(from, underway.request())) {
-        pending.underway(underway.request(), from);
+      retransmitter.returned(stuck);
+    } else if (message instanceof InProgress inProgress) {
+      if (isBelieved(from, inProgress.request())) {
+        pending.inProgress(inProgress.request(), from);
       }
     } else if (message instanceof Refusal refusal) {
       acknowledged(from, refusal.acked());
@@ -266,7 +266,7 @@ public final class Router implements Routing {
     if (!back.isEmpty()) {
       ring.suspect(peer);
     }
-    back.forEach(journey -> forwarder.silent(journey, peer));
+    back.forEach(routed -> forwarder.silent(routed, peer));
     pending.unreachable(peer, reason);
   }
 
@@ -276,25 +276,25 @@ public final class Router implements Routing {
     }
   }
 
-  private void silent(Peer peer, RoutedMessage journey) {
+  private void silent(Peer peer, RoutedMessage routed) {
     ring.suspect(peer);
     maintenance.doubt(peer);
-    forwarder.silent(journey, peer);
+    forwarder.silent(routed, peer);
   }
 
-  private void again(RoutedMessage journey) {
-    departures.begin(journey);
+  private void again(RoutedMessage routed) {
+    outbound.begin(routed);
   }
 
-  private final class Own implements LocalDelivery.OwnAnswers {
+  private final class Own implements LocalDelivery.LocalReplies {
     @Override
     public void answered(long request, Result<Bytes> answer) {
       deferred.add(() -> pending.answered(request, answer));
     }
 
     @Override
-    public void underway(long request) {
-      pending.underway(request, self);
+    public void inProgress(long request) {
+      pending.inProgress(request, self);
     }
   }
 

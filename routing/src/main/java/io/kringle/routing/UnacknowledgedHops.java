@@ -25,7 +25,7 @@ final class UnacknowledgedHops {
   private final RoundTrips trips;
   private final Deadlines deadlines;
   private final SequenceGenerator sequences;
-  private final Silence silence;
+  private final TimeoutListener silence;
   private final int max;
   private final Map<Long, Sent> hops = new LinkedHashMap<>();
 
@@ -35,7 +35,7 @@ final class UnacknowledgedHops {
       Deadlines deadlines,
       SequenceGenerator sequences,
       int max,
-      Silence silence) {
+      TimeoutListener silence) {
     this.world = world;
     this.trips = trips;
     this.deadlines = deadlines;
@@ -45,8 +45,8 @@ final class UnacknowledgedHops {
   }
 
   /** Receives the hops that have timed out. */
-  interface Silence {
-    void silent(Peer peer, RoutedMessage journey);
+  interface TimeoutListener {
+    void silent(Peer peer, RoutedMessage routed);
   }
 
   boolean isFull() {
@@ -54,24 +54,24 @@ final class UnacknowledgedHops {
   }
 
   /** Sends a message to the next node; returns false if it could not be sent. */
-  boolean send(RoutedMessage journey, Peer to) {
+  boolean send(RoutedMessage routed, Peer to) {
     long sequence = sequences.next();
     Hop hop =
         new Hop(
             sequence,
-            journey.kind(),
-            journey.key(),
-            journey.origin(),
-            journey.request(),
-            journey.hops() + 1,
-            journey.body());
+            routed.kind(),
+            routed.key(),
+            routed.origin(),
+            routed.request(),
+            routed.hops() + 1,
+            routed.body());
     if (!world.send(to, hop)) {
       return false;
     }
-    Sent sent = new Sent(sequence, to, journey, world.now());
+    Sent sent = new Sent(sequence, to, routed, world.now());
     hops.put(sequence, sent);
     deadlines.set(sent, trips.timeout(to.id()));
-    journey.await(to);
+    routed.await(to);
     return true;
   }
 
@@ -82,20 +82,20 @@ final class UnacknowledgedHops {
       return false;
     }
     trips.sample(from.id(), world.now() - sent.at);
-    sent.journey.await(null);
+    sent.routed.await(null);
     return true;
   }
 
   /** Ends a refused hop, and returns its message. */
   Optional<RoutedMessage> refused(Peer from, long sequence) {
-    return Optional.ofNullable(end(from, sequence)).map(sent -> sent.journey);
+    return Optional.ofNullable(end(from, sequence)).map(sent -> sent.routed);
   }
 
   /** Ends all hops to a peer, and returns their messages. */
   List<RoutedMessage> lost(Id peer) {
     List<Sent> lost = hops.values().stream().filter(sent -> sent.to.id().equals(peer)).toList();
     lost.forEach(sent -> end(sent.to, sent.sequence));
-    return lost.stream().map(sent -> sent.journey).toList();
+    return lost.stream().map(sent -> sent.routed).toList();
   }
 
   private @Nullable Sent end(Peer from, long sequence) {
@@ -118,20 +118,20 @@ final class UnacknowledgedHops {
   private final class Sent extends Deadline {
     private final long sequence;
     private final Peer to;
-    private final RoutedMessage journey;
+    private final RoutedMessage routed;
     private final long at;
 
-    Sent(long sequence, Peer to, RoutedMessage journey, long at) {
+    Sent(long sequence, Peer to, RoutedMessage routed, long at) {
       this.sequence = sequence;
       this.to = to;
-      this.journey = journey;
+      this.routed = routed;
       this.at = at;
     }
 
     @Override
     protected void expire() {
       hops.remove(sequence);
-      silence.silent(to, journey);
+      silence.silent(to, routed);
     }
   }
 }

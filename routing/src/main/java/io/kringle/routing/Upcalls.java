@@ -48,29 +48,29 @@ final class Upcalls {
   }
 
   /** Returns the hook for a message. A malformed message is left for its destination to reject. */
-  Optional<ForwardHook<Message>> hookOf(RoutedMessage journey) {
+  Optional<ForwardHook<Message>> hookOf(RoutedMessage routed) {
     if (hooks.isEmpty()) {
       return Optional.empty();
     }
-    return Optional.ofNullable(typeOf(journey)).map(hooks::get);
+    return Optional.ofNullable(typeOf(routed)).map(hooks::get);
   }
 
-  boolean isSentOnce(RoutedMessage journey) {
-    Class<?> type = typeOf(journey);
+  boolean isSentOnce(RoutedMessage routed) {
+    Class<?> type = typeOf(routed);
     return type != null && SentOnce.class.isAssignableFrom(type);
   }
 
-  private @Nullable Class<?> typeOf(RoutedMessage journey) {
-    Message decoded = journey.message();
+  private @Nullable Class<?> typeOf(RoutedMessage routed) {
+    Message decoded = routed.message();
     if (decoded != null) {
       return decoded.getClass();
     }
-    Class<?> known = types.get(number(journey.body()));
+    Class<?> known = types.get(number(routed.body()));
     if (known != null) {
       return known;
     }
     try {
-      return message(journey).getClass();
+      return message(routed).getClass();
     } catch (MalformedMessageException leftToTheDestination) {
       return null;
     }
@@ -80,13 +80,13 @@ final class Upcalls {
    * Returns the application message, decoded at most once, or throws a {@link
    * MalformedMessageException}.
    */
-  Message message(RoutedMessage journey) {
-    Message message = journey.message();
+  Message message(RoutedMessage routed) {
+    Message message = routed.message();
     if (message == null) {
-      message = codec.decode(journey.body().array());
-      journey.decoded(message);
+      message = codec.decode(routed.body().array());
+      routed.decoded(message);
       if (!(message instanceof UnknownMessage)) {
-        types.putIfAbsent(number(journey.body()), message.getClass());
+        types.putIfAbsent(number(routed.body()), message.getClass());
       }
     }
     return message;

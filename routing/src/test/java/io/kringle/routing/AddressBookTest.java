@@ -66,12 +66,12 @@ class AddressBookTest {
 
   @Test
   void anAddressIsCheckedOnceAndTheBookIsBounded() {
-    for (int i = 0; i < AddressBook.MAX_SIZE + 10; i++) {
+    for (int i = 0; i < AddressBook.MAX_ADDRESSES + 10; i++) {
       SignedPeer each = signed(peer(i, "host"), 1);
       book.check(each);
       book.check(each);
     }
-    assertThat(checks).isEqualTo(AddressBook.MAX_SIZE + 10);
+    assertThat(checks).isEqualTo(AddressBook.MAX_ADDRESSES + 10);
     book.checkInvariants();
   }
 
@@ -82,10 +82,10 @@ class AddressBookTest {
     for (int i = 0; i < 50; i++) {
       claims.add(LIAR, forged(peer(10 + i, "first")));
     }
-    assertThat(claims.hold(first)).isFalse();
-    assertThat(claims.hold(peer(11, "first"))).isFalse();
+    assertThat(claims.isVerified(first)).isFalse();
+    assertThat(claims.isVerified(peer(11, "first"))).isFalse();
     assertThat(checks).isEqualTo(1);
     claims.add(HONEST, signed(first, 1));
-    assertThat(claims.hold(first)).isTrue();
+    assertThat(claims.isVerified(first)).isTrue();
   }
 }

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.TestRing.Node;
+import io.kringle.routing.messages.RoutingMessage.EntryAdded;
 import io.kringle.routing.messages.RoutingMessage.Gone;
 import io.kringle.routing.messages.RoutingMessage.Holders;
-import io.kringle.routing.messages.RoutingMessage.Taken;
 import io.kringle.routing.table.Backpointers;
 import java.time.Duration;
 import java.util.List;
@@ -69,8 +69,8 @@ class BackpointersTest {
   void holdersAreBoundedAndTheLatestAreKept() {
     TestRing ring = TestRing.of(3);
     Node node = ring.nodes.get(1);
-    List<Peer> many = TestRing.peers(TestRing.ids(5, Backpointers.MAX_SIZE + 10));
-    many.forEach(holder -> node.router.received(holder, new Taken(0)));
+    List<Peer> many = TestRing.peers(TestRing.ids(5, Backpointers.MAX_HOLDERS + 10));
+    many.forEach(holder -> node.router.received(holder, new EntryAdded(0)));
     node.router.checkInvariants();
     Node predecessor = ring.nodes.get(0);
     predecessor.router.received(node.peer, new Holders(many));

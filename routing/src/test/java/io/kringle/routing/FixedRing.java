@@ -74,7 +74,7 @@ final class FixedRing implements RingView {
   }
 
   @Override
-  public List<Endpoint> doors() {
+  public List<Endpoint> contactPoints() {
     return doors;
   }
 

@@ -48,7 +48,7 @@ class OriginRetransmitterTest {
     ring.simulation.vanish(waiting.peer.id());
     ring.bury(List.of(owner, waiting));
     Node heir = ring.heir(key);
-    ring.run(OriginRetransmitter.UNTIL_AGAIN);
+    ring.run(OriginRetransmitter.RESEND_DELAY);
     assertThat(heir.words).containsExactly("not lost");
   }
 
@@ -61,7 +61,7 @@ class OriginRetransmitterTest {
     assertThat(ring.sent(Stuck.class)).isPositive();
     assertThat(owner.words).isEmpty();
     ring.simulation.network().heal();
-    ring.run(OriginRetransmitter.UNTIL_AGAIN.plusSeconds(5));
+    ring.run(OriginRetransmitter.RESEND_DELAY.plusSeconds(5));
     assertThat(owner.words).containsExactly("once");
   }
 
@@ -74,7 +74,7 @@ class OriginRetransmitterTest {
       ring.run(SECOND);
     }
     int before = ring.sent(RoutingMessage.Hop.class);
-    ring.run(OriginRetransmitter.UNTIL_AGAIN.plusSeconds(5));
+    ring.run(OriginRetransmitter.RESEND_DELAY.plusSeconds(5));
     assertThat(owner.words).containsExactly("copy");
     assertThat(ring.sent(RoutingMessage.Hop.class) - before).isEqualTo(2);
   }

@@ -95,7 +95,7 @@ class OwnerSearchTest {
   void aFalseAddressDoesNotHideTheTrueOne() {
     Peer owner = TestRing.peers(TestRing.ids(1, 1)).get(0);
     Peer invented = new Peer(owner.id(), new Endpoint("nowhere", 1), owner.incarnation());
-    Candidates candidates = new Candidates(owner.id(), SubnetCounter.ANY_NUMBER);
+    Candidates candidates = new Candidates(owner.id(), SubnetCounter.UNLIMITED);
     candidates.name(invented);
     candidates.ask(invented);
     candidates.silent(invented);
@@ -111,7 +111,7 @@ class OwnerSearchTest {
   @Test
   void aPeerThatIsLateMayStillBeTheNearest() {
     List<Peer> peers = TestRing.peers(TestRing.ids(1, 2));
-    Candidates candidates = new Candidates(peers.get(0).id(), SubnetCounter.ANY_NUMBER);
+    Candidates candidates = new Candidates(peers.get(0).id(), SubnetCounter.UNLIMITED);
     peers.forEach(candidates::ask);
     candidates.late(peers.get(0));
     candidates.confirm(peers.get(1));
@@ -133,7 +133,7 @@ class OwnerSearchTest {
   @Test
   void aConstrainedCellKeepsThePeerNearestToItsPoint() {
     Id self = Id.ofHex("8000000000000000000000000000000000000000");
-    ConstrainedCells cells = new ConstrainedCells(self, SubnetCounter.ANY_NUMBER);
+    ConstrainedCells cells = new ConstrainedCells(self, SubnetCounter.UNLIMITED);
     Id point = cells.point(0, 1);
     assertThat(point).isEqualTo(Id.ofHex("0400000000000000000000000000000000000000"));
     assertThat(cells.point(1, 1)).isEqualTo(Id.ofHex("8010000000000000000000000000000000000000"));

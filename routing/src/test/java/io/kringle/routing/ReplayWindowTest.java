@@ -15,12 +15,12 @@ final class ReplayWindowTest {
   @Test
   void itIsASetOfRequests() {
     Random random = new Random(1);
-    Set<ReplyCache.Name> model = new HashSet<>();
+    Set<ReplyCache.MessageKey> model = new HashSet<>();
     for (int i = 0; i < 20_000; i++) {
       Id origin = random.nextBoolean() ? Id.ZERO : Id.MAX;
       long request = random.nextInt(-3_000, 3_000);
       assertThat(window.add(origin, request))
-          .isEqualTo(model.add(new ReplyCache.Name(origin, request)));
+          .isEqualTo(model.add(new ReplyCache.MessageKey(origin, request)));
     }
   }
 

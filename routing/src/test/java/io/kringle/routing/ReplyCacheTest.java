@@ -6,7 +6,7 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Result;
-import io.kringle.routing.ReplyCache.Name;
+import io.kringle.routing.ReplyCache.MessageKey;
 import io.kringle.routing.ReplyCache.State;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,12 +25,12 @@ class ReplyCacheTest {
         new RouterConfig.Replies(ids, count, bytes, maxReplyBytes, MINUTE));
   }
 
-  private static Name name(long request) {
-    return new Name(Id.ZERO, request);
+  private static MessageKey name(long request) {
+    return new MessageKey(Id.ZERO, request);
   }
 
   private void begin(ReplyCache cache, long request) {
-    cache.begin(name(request), new ReplyCache.Busy(Id.ZERO, ring.peers.get(0), request));
+    cache.begin(name(request), new ReplyCache.Running(Id.ZERO, ring.peers.get(0), request));
   }
 
   private static Result<Bytes> reply(int size) {
@@ -166,7 +166,7 @@ class ReplyCacheTest {
       cache.checkInvariants();
     }
     assertThat(cache.state(name(1))).isEqualTo(State.FORGOTTEN);
-    assertThat(cache.inFlight()).extracting(ReplyCache.Busy::request).containsExactly(2L, 3L);
+    assertThat(cache.inFlight()).extracting(ReplyCache.Running::request).containsExactly(2L, 3L);
     cache.answered(name(1), reply(10));
     assertThat(cache.answer(name(1))).isEqualTo(reply(10));
     cache.checkInvariants();
@@ -237,7 +237,7 @@ class ReplyCacheTest {
 
   @Test
   void theSameNumbersOfOtherOriginsAreOthers() {
-    List<Name> names = new ArrayList<>(List.of(name(1), new Name(Id.MAX, 1)));
+    List<MessageKey> names = new ArrayList<>(List.of(name(1), new MessageKey(Id.MAX, 1)));
     ReplyCache cache = cache(10, 10, 1_000, 100);
     begin(cache, 1);
     assertThat(cache.state(names.get(1))).isEqualTo(State.NEW);

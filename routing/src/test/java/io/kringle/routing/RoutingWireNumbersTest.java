@@ -15,9 +15,11 @@ import io.kringle.ring.membership.RingWireNumbers;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.routing.messages.RoutingMessage;
 import io.kringle.routing.messages.RoutingMessage.Acks;
+import io.kringle.routing.messages.RoutingMessage.EntryAdded;
 import io.kringle.routing.messages.RoutingMessage.Gone;
 import io.kringle.routing.messages.RoutingMessage.Holders;
 import io.kringle.routing.messages.RoutingMessage.Hop;
+import io.kringle.routing.messages.RoutingMessage.InProgress;
 import io.kringle.routing.messages.RoutingMessage.Kind;
 import io.kringle.routing.messages.RoutingMessage.Nack;
 import io.kringle.routing.messages.RoutingMessage.NearestReply;
@@ -31,8 +33,6 @@ import io.kringle.routing.messages.RoutingMessage.Sighting;
 import io.kringle.routing.messages.RoutingMessage.SignedNearestReply;
 import io.kringle.routing.messages.RoutingMessage.SignedNearestRequest;
 import io.kringle.routing.messages.RoutingMessage.Stuck;
-import io.kringle.routing.messages.RoutingMessage.Taken;
-import io.kringle.routing.messages.RoutingMessage.Underway;
 import io.kringle.routing.messages.RoutingWireNumbers;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -57,11 +57,11 @@ class RoutingWireNumbersTest {
           new Ping(1),
           new RowRequest(1, 3),
           new RowReply(1, List.of(new Sighting(PEER, 5, 6))),
-          new Taken(7),
+          new EntryAdded(7),
           new Holders(List.of(PEER)),
           new Gone(PEER),
           new Stuck(4, Id.ZERO, Bytes.utf8("body")),
-          new Underway(300),
+          new InProgress(300),
           new NearestRequest(1, Id.ZERO),
           new NearestReply(1, List.of(PEER)),
           new SignedNearestRequest(1, Id.ZERO, SIGNED),

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 import io.kringle.routing.TestRing.Node;
+import io.kringle.routing.messages.RoutingMessage.EntryAdded;
 import io.kringle.routing.messages.RoutingMessage.RowReply;
 import io.kringle.routing.messages.RoutingMessage.Sighting;
-import io.kringle.routing.messages.RoutingMessage.Taken;
 import io.kringle.routing.table.FailureRate;
 import io.kringle.routing.table.Pings;
 import io.kringle.routing.table.RoundTrips;
@@ -72,13 +72,13 @@ class TableMaintenanceTest {
     RoutingTable table = new RoutingTable(Id.ZERO, trips);
     Peer far = TestRing.peers(List.of(Id.ofHex("8" + "1".repeat(39)))).get(0);
     Peer near = TestRing.peers(List.of(Id.ofHex("8" + "2".repeat(39)))).get(0);
-    trips.suppose(far.id(), 9_000_000);
-    trips.suppose(near.id(), 3_000_000);
+    trips.estimate(far.id(), 9_000_000);
+    trips.estimate(near.id(), 3_000_000);
     assertThat(table.offer(far, 0, 0)).isTrue();
     assertThat(table.offer(near, 0, 0)).isTrue();
     assertThat(table.offer(far, 0, 0)).isFalse();
     trips.sample(far.id(), 2_000_000);
-    trips.suppose(far.id(), 9_000_000);
+    trips.estimate(far.id(), 9_000_000);
     assertThat(table.offer(far, 0, 0)).as("a measurement stands against hearsay").isTrue();
   }
 
@@ -94,7 +94,7 @@ class TableMaintenanceTest {
       node.router.received(ring.nodes.get(1).peer, new RowReply(1, many));
     }
     node.router.checkInvariants();
-    assertThat(node.process.sent()).isBetween(1L, (long) Pings.MAX);
+    assertThat(node.process.sent()).isBetween(1L, (long) Pings.MAX_PINGS);
   }
 
   @Test
@@ -117,26 +117,26 @@ class TableMaintenanceTest {
     ring.nodes.stream().skip(1).forEach(node -> ring.peers.forEach(node::hear));
     newcomer.ring.join();
     ring.run(Duration.ofMinutes(1));
-    assertThat(ring.sent(Taken.class)).isGreaterThan(10);
+    assertThat(ring.sent(EntryAdded.class)).isGreaterThan(10);
   }
 
   @Test
   void theMoreDieTheSoonerSilenceIsNoticed() {
     TestRing ring = TestRing.of(1);
     FailureRate failureRate = new FailureRate(ring.nodes.get(0).world);
-    double atFirst = failureRate.meanLifeNanos(60);
+    double atFirst = failureRate.meanLifetimeNanos(60);
     ring.run(Duration.ofMinutes(30));
-    double quiet = failureRate.meanLifeNanos(60);
+    double quiet = failureRate.meanLifetimeNanos(60);
     for (int i = 0; i < 30; i++) {
       failureRate.died();
       ring.run(Duration.ofMinutes(1));
     }
-    double dying = failureRate.meanLifeNanos(60);
+    double dying = failureRate.meanLifetimeNanos(60);
     assertThat(quiet).isGreaterThan(10 * atFirst);
     // Thirty of sixty in an hour, of which the one that is about to be noticed makes little.
     assertThat(dying / Duration.ofHours(2).toNanos()).isBetween(0.9, 1.1);
     ring.run(Duration.ofHours(3));
-    assertThat(failureRate.meanLifeNanos(60)).isGreaterThan(10 * dying);
+    assertThat(failureRate.meanLifetimeNanos(60)).isGreaterThan(10 * dying);
   }
 
   @Test

@@ -125,7 +125,7 @@ final class IdleRingTest {
   private Entering overlayNode(World world, Peer self) {
     Ring ring = new Ring(world, RingConfig.DEFAULT, self, new RememberedPeers());
     Router router = new Router(world, codec, ring, RouterConfig.DEFAULT);
-    ring.pathfinder(router::towards);
+    ring.nextHopFinder(router::towards);
     return new Entering(
         new Overlay(ring, router),
         (seeds, done) -> {

@@ -81,7 +81,7 @@ class PublicRingTest {
   private static Path idle() {
     for (int i = 0; ; i++) {
       Path data = temporary.resolve("idle-" + i);
-      if (!ASKED.isDone(NodeKeyFile.readOrCreate(data), 1)) {
+      if (!ASKED.isValid(NodeKeyFile.readOrCreate(data), 1)) {
         return data;
       }
     }
@@ -116,7 +116,7 @@ class PublicRingTest {
   @Test
   void aNodeThatShowsTheIdOfAnotherIsRefused() throws IOException, InterruptedException {
     SigningKey key = SigningKey.create();
-    Credentials own = Credentials.worked(key, ASKED.search(key, tried -> {}), ASKED);
+    Credentials own = Credentials.withProofOfWork(key, ASKED.search(key, tried -> {}), ASKED);
     PeerAuthenticator thief = new PeerAuthenticator(Mode.PUBLIC, () -> own, InstantSource.system());
     Endpoint target = Endpoint.parse(NODES.get(0).endpoint());
 

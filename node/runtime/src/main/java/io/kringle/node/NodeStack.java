@@ -91,9 +91,9 @@ public final class NodeStack implements ProtocolStack {
       RememberedPeers remembered,
       UnaryOperator<ItemCollections> between) {
     this.world = world;
-    ring = new Ring(world, config.ring(), self, remembered, config.defence().leavesOfANetwork());
+    ring = new Ring(world, config.ring(), self, remembered, config.defence().maxLeavesPerSubnet());
     router = new Router(world, codec, ring, config.routing(), config.defence());
-    ring.pathfinder(router::towards);
+    ring.nextHopFinder(router::towards);
     replication = new Replication(world, codec, ring, router, config.replication(), storage);
     LayerContext context =
         new LayerContext(
@@ -219,7 +219,7 @@ public final class NodeStack implements ProtocolStack {
         within,
         result -> {
           if (result.isOk()) {
-            ring.leaveForGood(() -> done.accept(result));
+            ring.leavePermanently(() -> done.accept(result));
           } else {
             done.accept(result);
           }
@@ -278,18 +278,18 @@ public final class NodeStack implements ProtocolStack {
   }
 
   @Override
-  public void cannotBeReached(Endpoint endpoint, boolean certain, String reason) {
-    ring.cannotBeReached(endpoint, certain, reason);
+  public void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
+    ring.dialBackFailed(endpoint, certain, reason);
   }
 
   @Override
-  public void turnedAway(String remote, String reason) {
+  public void connectionRejected(String remote, String reason) {
     world.report(Event.of("connection-refused").with("remote", remote).with("reason", reason));
   }
 
   @Override
-  public void isDouble(String reason) {
-    ring.isDouble(reason);
+  public void duplicateDetected(String reason) {
+    ring.duplicateDetected(reason);
   }
 
   @Override

@@ -194,7 +194,7 @@ public final class Cluster {
       this.ring = makeRing.apply(checked);
       this.router = new Router(checked, codec, ring, RouterConfig.DEFAULT);
       if (ring instanceof Ring real) {
-        real.pathfinder((target, usable) -> router.nextHop(target).filter(usable));
+        real.nextHopFinder((target, usable) -> router.nextHop(target).filter(usable));
       }
       this.topics =
           new Topics(checked, ring, router, new FakeLedgers(checked, peer, ledgers), config);

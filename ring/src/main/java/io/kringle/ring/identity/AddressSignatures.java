@@ -30,7 +30,7 @@ public final class AddressSignatures implements PeerSignatures {
   private static final int PROOF_BYTES = SIGNATURE_AT + 64;
 
   private final SecureRandom secrets = new SecureRandom();
-  private final ProofOfWork asked;
+  private final ProofOfWork requiredWork;
   private final SignedPeer own;
 
   /**
@@ -40,8 +40,9 @@ public final class AddressSignatures implements PeerSignatures {
    * @param requiredWork the proof of work that the ids of other nodes need
    * @param since when the node took this address, in milliseconds since 1970
    */
-  public AddressSignatures(SigningKey key, long nonce, ProofOfWork asked, Peer self, long since) {
-    this.asked = asked;
+  public AddressSignatures(
+      SigningKey key, long nonce, ProofOfWork requiredWork, Peer self, long since) {
+    this.requiredWork = requiredWork;
     byte[] proof =
         ByteBuffer.allocate(PROOF_BYTES)
             .put(SigningKey.bytes(key.publicHalf()))
@@ -85,7 +86,7 @@ public final class AddressSignatures implements PeerSignatures {
     try {
       PublicKey key = SigningKey.publicKey(Arrays.copyOf(proof, SigningKey.PUBLIC_BYTES));
       long nonce = ByteBuffer.wrap(proof).getLong(NONCE_AT);
-      return asked.check(key, nonce) instanceof Proven proven
+      return requiredWork.check(key, nonce) instanceof Proven proven
           && proven.id().equals(signed.peer().id())
           && SigningKey.isSigned(
               key,

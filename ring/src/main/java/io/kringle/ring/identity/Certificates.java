@@ -76,7 +76,7 @@ final class Certificates {
   }
 
   /** Creates a self-signed certificate. */
-  static X509Certificate ofItself(SigningKey key, Id id, BigInteger serial) {
+  static X509Certificate selfSigned(SigningKey key, Id id, BigInteger serial) {
     String name = id.toString();
     Content content =
         new Content(

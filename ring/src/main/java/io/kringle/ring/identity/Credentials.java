@@ -34,26 +34,26 @@ public final class Credentials {
   private final List<X509Certificate> chain;
   private final Id id;
   private final Issuers issuers;
-  private final Optional<ProofOfWork> asked;
+  private final Optional<ProofOfWork> requiredWork;
 
   private Credentials(
       PrivateKey key,
       List<X509Certificate> chain,
       Id id,
       Issuers issuers,
-      Optional<ProofOfWork> asked) {
+      Optional<ProofOfWork> requiredWork) {
     this.key = key;
     this.chain = chain;
     this.id = id;
     this.issuers = issuers;
-    this.asked = asked;
+    this.requiredWork = requiredWork;
   }
 
   /** Creates self-signed credentials; the id is derived from the key. */
   public static Credentials of(SigningKey key) {
-    X509Certificate own = Certificates.ofItself(key, key.id(), Certificates.randomSerial());
+    X509Certificate own = Certificates.selfSigned(key, key.id(), Certificates.randomSerial());
     return new Credentials(
-        key.secretHalf(), List.of(own), key.id(), Issuers.NONE, Optional.empty());
+        key.privateKey(), List.of(own), key.id(), Issuers.NONE, Optional.empty());
   }
 
   /**
@@ -62,10 +62,11 @@ public final class Credentials {
    * @param nonce the result of {@link ProofOfWork#search}; becomes the certificate's serial number
    * @param requiredWork the proof of work that peers need
    */
-  public static Credentials worked(SigningKey key, long nonce, ProofOfWork asked) {
+  public static Credentials withProofOfWork(SigningKey key, long nonce, ProofOfWork requiredWork) {
     Id id = ProofOfWork.id(key, nonce);
-    X509Certificate own = Certificates.ofItself(key, id, BigInteger.valueOf(nonce));
-    return new Credentials(key.secretHalf(), List.of(own), id, Issuers.NONE, Optional.of(asked));
+    X509Certificate own = Certificates.selfSigned(key, id, BigInteger.valueOf(nonce));
+    return new Credentials(
+        key.privateKey(), List.of(own), id, Issuers.NONE, Optional.of(requiredWork));
   }
 
   /**
@@ -81,7 +82,7 @@ public final class Credentials {
       throw new IllegalArgumentException("it lacks the certificate of the ring");
     }
     List<X509Certificate> issuer = chain.subList(chain.size() - 1, chain.size());
-    return checked(key.secretHalf(), chain, new Issuers(issuer));
+    return checked(key.privateKey(), chain, new Issuers(issuer));
   }
 
   /**
@@ -96,7 +97,7 @@ public final class Credentials {
     if (ringKeys.isEmpty()) {
       throw new IllegalArgumentException("it contains no certificate of a ring key");
     }
-    return new Credentials(key, chain, id, issuers.with(ringKeys), asked);
+    return new Credentials(key, chain, id, issuers.with(ringKeys), requiredWork);
   }
 
   public List<String> issuerNames() {
@@ -106,7 +107,7 @@ public final class Credentials {
   /** Creates the credentials of a ring key's holder, which accept any peer. */
   static Credentials ofRing(SigningKey key, X509Certificate ring) {
     return new Credentials(
-        key.secretHalf(), List.of(ring), key.id(), Issuers.NONE, Optional.empty());
+        key.privateKey(), List.of(ring), key.id(), Issuers.NONE, Optional.empty());
   }
 
   /**
@@ -179,7 +180,7 @@ public final class Credentials {
 
   /** Verifies the chain of a peer that has proven to hold the first certificate's key. */
   CertificateVerdict check(List<X509Certificate> shown, Revocations revocations, Instant now) {
-    return asked
+    return requiredWork
         .map(work -> work.check(shown.get(0)))
         .orElseGet(() -> issuers.check(shown, revocations, now));
   }

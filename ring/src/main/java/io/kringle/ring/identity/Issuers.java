@@ -81,7 +81,7 @@ final class Issuers {
           .<CertificateVerdict>map(id -> proven(id, node, Optional.of(issuer)))
           .orElseGet(() -> unproven(node, "contains no node id"));
     } catch (CertPathValidatorException refused) {
-      return unproven(node, why(refused, node));
+      return unproven(node, describe(refused, node));
     } catch (GeneralSecurityException malformed) {
       return unproven(node, "cannot be checked: " + malformed.getMessage());
     }
@@ -112,7 +112,7 @@ final class Issuers {
     return result.getTrustAnchor().getTrustedCert();
   }
 
-  private static String why(CertPathValidatorException refused, X509Certificate node) {
+  private static String describe(CertPathValidatorException refused, X509Certificate node) {
     CertPathValidatorException.Reason reason = refused.getReason();
     if (reason == BasicReason.EXPIRED) {
       return "expired at " + node.getNotAfter().toInstant();

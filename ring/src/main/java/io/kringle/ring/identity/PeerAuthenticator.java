@@ -46,7 +46,7 @@ public final class PeerAuthenticator {
     PUBLIC;
 
     /** Whether peers have to prove their id. */
-    public boolean asksForProof() {
+    public boolean requiresProof() {
       return this == REQUIRE || this == PUBLIC;
     }
   }
@@ -62,11 +62,11 @@ public final class PeerAuthenticator {
   private final InstantSource clock;
   private final Revocations revocations = new Revocations();
   private final Supplier<Credentials> source;
-  private final AtomicReference<@Nullable Shown> shown = new AtomicReference<>();
+  private final AtomicReference<@Nullable TlsState> shown = new AtomicReference<>();
   private final AtomicInteger generation = new AtomicInteger();
 
   /** Credentials and their TLS context, which caches the resumable sessions. */
-  private record Shown(Credentials credentials, SSLContext context) {}
+  private record TlsState(Credentials credentials, SSLContext context) {}
 
   /**
    * Creates the authenticator of one node.
@@ -86,7 +86,7 @@ public final class PeerAuthenticator {
 
   /** Replaces the credentials. A transport then reopens its connections. */
   public void renew(Credentials renewed) {
-    shown.set(new Shown(renewed, context(renewed)));
+    shown.set(new TlsState(renewed, context(renewed)));
     revocations.retain(renewed.issuers());
     generation.incrementAndGet();
   }
@@ -101,13 +101,13 @@ public final class PeerAuthenticator {
   }
 
   /** If two threads race on first use, both may read the credentials. */
-  private Shown shown() {
+  private TlsState shown() {
     return shown.updateAndGet(present -> present == null ? firstShown() : present);
   }
 
-  private Shown firstShown() {
+  private TlsState firstShown() {
     Credentials credentials = source.get();
-    return new Shown(credentials, context(credentials));
+    return new TlsState(credentials, context(credentials));
   }
 
   private static SSLContext context(Credentials credentials) {
@@ -165,7 +165,7 @@ public final class PeerAuthenticator {
   }
 
   /** Whether a verified certificate has since expired, been revoked, or lost its issuer. */
-  public boolean isOver(CertificateVerdict.Proven proof) {
+  public boolean isInvalid(CertificateVerdict.Proven proof) {
     return clock.instant().isAfter(proof.until())
         || proof
             .issuer()

@@ -51,7 +51,7 @@ public record ProofOfWork(int bits) {
   }
 
   /** Whether the nonce is valid for the key. */
-  public boolean isDone(SigningKey key, long nonce) {
+  public boolean isValid(SigningKey key, long nonce) {
     return check(key.publicHalf(), nonce) instanceof Proven;
   }
 
@@ -71,7 +71,7 @@ public record ProofOfWork(int bits) {
   }
 
   CertificateVerdict check(PublicKey key, long nonce) {
-    if (!SigningKey.hasOneOwner(key)) {
+    if (!SigningKey.isStrong(key)) {
       return new Unproven("the peer's key is weak: anyone can forge its signatures");
     }
     Hashes hashes = new Hashes(key);

@@ -116,7 +116,7 @@ public final class RingKey {
 
     public Admission {
       // Nodes are listed and revoked by the text of their key, which is unique for Ed25519 only.
-      if (!SigningKey.hasOneOwner(node)) {
+      if (!SigningKey.isStrong(node)) {
         throw new IllegalArgumentException("the key of a node must be a valid Ed25519 key");
       }
       word("name", name);

@@ -30,7 +30,7 @@ public final class SigningKey {
   static final int PUBLIC_BYTES = 32;
 
   /** The y coordinates of the points of small order. Anyone can forge signatures for such keys. */
-  private static final List<String> WITHOUT_OWNER =
+  private static final List<String> SMALL_ORDER_POINTS =
       List.of(
           "0000000000000000000000000000000000000000000000000000000000000000",
           "0100000000000000000000000000000000000000000000000000000000000000",
@@ -41,11 +41,11 @@ public final class SigningKey {
   private static final byte WITHOUT_SIGN = 0x7f;
   private static final Pattern FORM = Pattern.compile("[0-9a-f]{64}");
 
-  private final PrivateKey secretHalf;
+  private final PrivateKey privateKey;
   private final PublicKey publicHalf;
 
   private SigningKey(PrivateKey secretHalf, PublicKey publicHalf) {
-    this.secretHalf = secretHalf;
+    this.privateKey = secretHalf;
     this.publicHalf = publicHalf;
   }
 
@@ -82,7 +82,7 @@ public final class SigningKey {
 
   /** Returns both keys, as PKCS #8 and SubjectPublicKeyInfo. The result must be kept secret. */
   public String toPem() {
-    return Pem.write(Pem.PRIVATE_KEY, secretHalf.getEncoded())
+    return Pem.write(Pem.PRIVATE_KEY, privateKey.getEncoded())
         + Pem.write(Pem.PUBLIC_KEY, publicHalf.getEncoded());
   }
 
@@ -127,7 +127,7 @@ public final class SigningKey {
   }
 
   /** Whether a key is an Ed25519 key whose signatures require the private key. */
-  static boolean hasOneOwner(PublicKey key) {
+  static boolean isStrong(PublicKey key) {
     byte[] encoded = key.getEncoded();
     if (encoded.length != PREFIX.length + PUBLIC_BYTES
         || !Arrays.equals(PREFIX, 0, PREFIX.length, encoded, 0, PREFIX.length)) {
@@ -135,7 +135,7 @@ public final class SigningKey {
     }
     byte[] y = bytes(key);
     y[PUBLIC_BYTES - 1] &= WITHOUT_SIGN;
-    return !WITHOUT_OWNER.contains(HexFormat.of().formatHex(y));
+    return !SMALL_ORDER_POINTS.contains(HexFormat.of().formatHex(y));
   }
 
   /** Returns the id derived from this key, which applies unless a certificate assigns another. */
@@ -147,14 +147,14 @@ public final class SigningKey {
     return publicHalf;
   }
 
-  PrivateKey secretHalf() {
-    return secretHalf;
+  PrivateKey privateKey() {
+    return privateKey;
   }
 
   byte[] sign(byte[] message) {
     try {
       Signature signature = Signature.getInstance(ALGORITHM);
-      signature.initSign(secretHalf);
+      signature.initSign(privateKey);
       signature.update(message);
       return signature.sign();
     } catch (GeneralSecurityException missing) {

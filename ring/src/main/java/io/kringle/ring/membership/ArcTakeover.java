@@ -28,7 +28,7 @@ final class ArcTakeover {
   }
 
   /** Whether this node inherits the id of {@code departed}. */
-  boolean falls(Peer departed, LeafSet remaining, long now) {
+  boolean inherits(Peer departed, LeafSet remaining, long now) {
     boolean mine = remaining.closest(departed.id()).equals(self);
     if (!mine) {
       left.put(departed, now);

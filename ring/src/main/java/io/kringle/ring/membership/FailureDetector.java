@@ -60,7 +60,7 @@ final class FailureDetector {
 
   private void beat() {
     LeafSet leaves = leafSet.leaves();
-    traffic.forgetStrangers(leaves);
+    traffic.forgetNonLeaves(leaves);
     failedPeers.expire(world.now());
     long almostABeat = config.heartbeat().minus(tick.dividedBy(2)).toNanos();
     if (!leaves.peers().isEmpty() && traffic.quietTowards(leaves.predecessor()) >= almostABeat) {

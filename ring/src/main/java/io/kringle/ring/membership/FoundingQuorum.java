@@ -24,9 +24,9 @@ import java.util.Set;
  */
 final class FoundingQuorum {
   /** The maximum age of a response that counts; longer than any pause between two requests. */
-  static final Duration FRESH = Duration.ofSeconds(5);
+  static final Duration MAX_AGE = Duration.ofSeconds(5);
 
-  private static final int MAX_STRANGERS = 8;
+  private static final int MAX_NON_SEEDS = 8;
 
   private final Peer self;
   private final Set<Endpoint> seeds;
@@ -35,7 +35,7 @@ final class FoundingQuorum {
   private final Map<Endpoint, Waiting> waiting = new LinkedHashMap<>();
 
   /** The addresses of waiting nodes that are not seeds, for diagnostics. */
-  private final Set<Endpoint> strangers = new LinkedHashSet<>();
+  private final Set<Endpoint> nonSeeds = new LinkedHashSet<>();
 
   private record Waiting(Peer peer, long heardAt) {}
 
@@ -56,20 +56,20 @@ final class FoundingQuorum {
 
   void heard(Peer peer, long now) {
     if (!seeds.contains(peer.endpoint())) {
-      addStranger(peer.endpoint());
+      addNonSeed(peer.endpoint());
     } else if (!peer.id().equals(self.id())) {
       waiting.put(peer.endpoint(), new Waiting(peer, now));
     }
   }
 
-  private void addStranger(Endpoint endpoint) {
-    if (strangers.size() < MAX_STRANGERS) {
-      strangers.add(endpoint);
+  private void addNonSeed(Endpoint endpoint) {
+    if (nonSeeds.size() < MAX_NON_SEEDS) {
+      nonSeeds.add(endpoint);
     }
   }
 
   boolean isDue(long now) {
-    waiting.values().removeIf(other -> now - other.heardAt() > FRESH.toNanos());
+    waiting.values().removeIf(other -> now - other.heardAt() > MAX_AGE.toNanos());
     return seeds.contains(self.endpoint())
         && waiting.size() + 1 >= expected
         && waiting.values().stream().allMatch(other -> self.id().compareTo(other.peer().id()) < 0);
@@ -82,15 +82,15 @@ final class FoundingQuorum {
    */
   String progress() {
     Set<Endpoint> present = new LinkedHashSet<>(waiting.keySet());
-    Set<Endpoint> others = new LinkedHashSet<>(strangers);
+    Set<Endpoint> others = new LinkedHashSet<>(nonSeeds);
     (seeds.contains(self.endpoint()) ? present : others).add(self.endpoint());
     Set<Endpoint> missing = new LinkedHashSet<>(seeds);
     missing.removeAll(present);
-    String told =
+    String summary =
         "%d of %d expected nodes are waiting, at %s; no response from %s"
             .formatted(present.size(), expected, present, missing);
     return others.isEmpty()
-        ? told
-        : told + "; also waiting, but not listed as seeds under these addresses: " + others;
+        ? summary
+        : summary + "; also waiting, but not listed as seeds under these addresses: " + others;
   }
 }

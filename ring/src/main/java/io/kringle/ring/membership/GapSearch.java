@@ -39,16 +39,16 @@ final class GapSearch {
   /** The number of remembered peers in a gap that are probed concurrently, nearest first. */
   private static final int CONCURRENCY = 4;
 
-  private static final Duration FIRST = Duration.ofSeconds(1);
-  private static final Duration RAREST = Duration.ofSeconds(60);
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration MAX_INTERVAL = Duration.ofSeconds(60);
 
   private final World world;
   private final LiveLeafSet leafSet;
   private final Probes probes;
   private final RememberedPeers remembered;
-  private final Supplier<NextHopFinder> pathfinder;
+  private final Supplier<NextHopFinder> nextHopFinder;
   private Optional<Timer> timer = Optional.empty();
-  private Duration interval = FIRST;
+  private Duration interval = MIN_INTERVAL;
   private boolean running;
 
   GapSearch(
@@ -56,12 +56,12 @@ final class GapSearch {
       LiveLeafSet leafSet,
       Probes probes,
       RememberedPeers remembered,
-      Supplier<NextHopFinder> pathfinder) {
+      Supplier<NextHopFinder> nextHopFinder) {
     this.world = world;
     this.leafSet = leafSet;
     this.probes = probes;
     this.remembered = remembered;
-    this.pathfinder = pathfinder;
+    this.nextHopFinder = nextHopFinder;
     leafSet.listen(
         new RingListener() {
           @Override
@@ -70,7 +70,7 @@ final class GapSearch {
                 !before.successor().equals(after.successor())
                     || !before.predecessor().equals(after.predecessor());
             if (running && (others || timer.isEmpty())) {
-              interval = FIRST;
+              interval = MIN_INTERVAL;
               schedule();
             }
           }
@@ -92,10 +92,10 @@ final class GapSearch {
   private void schedule() {
     timer.ifPresent(Timer::cancel);
     timer =
-        wideGaps().isEmpty() ? Optional.empty() : Optional.of(world.after(interval, this::look));
+        wideGaps().isEmpty() ? Optional.empty() : Optional.of(world.after(interval, this::search));
   }
 
-  private void look() {
+  private void search() {
     for (Gap gap : wideGaps()) {
       remembered.snapshot().stream()
           .map(RememberedPeers.Remembered::peer)
@@ -103,9 +103,9 @@ final class GapSearch {
           .sorted(Comparator.comparing(gap::distance))
           .limit(CONCURRENCY)
           .forEach(probes::begin);
-      pathfinder.get().towards(gap.somewhere(world), gap::holds).ifPresent(probes::begin);
+      nextHopFinder.get().towards(gap.somewhere(world), gap::holds).ifPresent(probes::begin);
     }
-    interval = BackOff.grow(interval, 2, RAREST);
+    interval = BackOff.grow(interval, 2, MAX_INTERVAL);
     schedule();
   }
 

@@ -17,10 +17,10 @@ import java.util.Set;
  */
 final class Gossip {
   /** Changes within this time are batched. */
-  private static final Duration GATHER = Duration.ofMillis(50);
+  private static final Duration BATCH_DELAY = Duration.ofMillis(50);
 
   /** The maximum size of a leaf set, plus the sender. */
-  private static final int LONGEST = 65;
+  private static final int MAX_PEERS = 65;
 
   private final World world;
   private final RingConfig config;
@@ -99,17 +99,17 @@ final class Gossip {
   }
 
   private static List<Peer> shortened(List<Peer> peers) {
-    return peers.subList(0, Math.min(LONGEST, peers.size()));
+    return peers.subList(0, Math.min(MAX_PEERS, peers.size()));
   }
 
   /** Schedules sending the leaf set to the neighbours, which may have missed a change. */
   void spread() {
     if (gathering.isEmpty()) {
-      gathering = Optional.of(world.after(GATHER, this::tell));
+      gathering = Optional.of(world.after(BATCH_DELAY, this::sendLeaves));
     }
   }
 
-  private void tell() {
+  private void sendLeaves() {
     gathering = Optional.empty();
     LeafSet leaves = leafSet.leaves();
     Set<Peer> ends = new LinkedHashSet<>();
@@ -119,7 +119,7 @@ final class Gossip {
         ends.add(side.get(side.size() - 1));
       }
     }
-    ends.forEach(probes::tell);
+    ends.forEach(probes::sendLeaves);
   }
 
   /** Replaces a dropped leaf, by asking the farthest remaining leaf on its side for more peers. */

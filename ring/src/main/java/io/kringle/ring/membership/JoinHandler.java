@@ -26,22 +26,22 @@ final class JoinHandler {
   private final Probes probes;
   private final LiveLeafSet leafSet;
   private final Map<Peer, RingMessage.JoinRequest> contested = new LinkedHashMap<>();
-  private NextHopFinder pathfinder;
+  private NextHopFinder nextHopFinder;
 
   JoinHandler(Peer self, LeafTraffic traffic, Probes probes, LiveLeafSet leafSet) {
     this.self = self;
     this.traffic = traffic;
     this.probes = probes;
     this.leafSet = leafSet;
-    this.pathfinder = (target, usable) -> leafSet.leaves().closerLeaf(target, usable);
+    this.nextHopFinder = (target, usable) -> leafSet.leaves().closerLeaf(target, usable);
   }
 
-  void pathfinder(NextHopFinder better) {
-    pathfinder = better;
+  void nextHopFinder(NextHopFinder better) {
+    nextHopFinder = better;
   }
 
-  NextHopFinder pathfinder() {
-    return pathfinder;
+  NextHopFinder nextHopFinder() {
+    return nextHopFinder;
   }
 
   /** Forwards the request, answers it, or holds it until it is known whether the id is free. */
@@ -62,7 +62,7 @@ final class JoinHandler {
     if (holder.isPresent()) {
       duplicateCheck(holder.get(), request);
     } else {
-      passOn(request, ringId);
+      forward(request, ringId);
     }
   }
 
@@ -91,10 +91,10 @@ final class JoinHandler {
     }
   }
 
-  private void passOn(RingMessage.JoinRequest request, Id ringId) {
+  private void forward(RingMessage.JoinRequest request, Id ringId) {
     Id target = request.joiner().id();
     Optional<Peer> next =
-        pathfinder.towards(
+        nextHopFinder.towards(
             target,
             peer ->
                 !peer.id().equals(target)
@@ -111,7 +111,7 @@ final class JoinHandler {
 
   private void answer(RingMessage.JoinRequest request, Id ringId) {
     Peer joiner = request.joiner();
-    Optional<Subnet> full = leafSet.leaves().withoutRoomFor(joiner);
+    Optional<Subnet> full = leafSet.leaves().fullSubnetOf(joiner);
     if (full.isPresent()) {
       refuse(
           joiner,

@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 
 /** Logs every few seconds what a joining node is waiting for, until cancelled. */
 final class JoinProgressLog implements Timer {
-  static final Duration EVERY = Duration.ofSeconds(5);
+  static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final World world;
   private final Supplier<String> waitsFor;
@@ -19,11 +19,11 @@ final class JoinProgressLog implements Timer {
     this.world = world;
     this.waitsFor = waitsFor;
     this.since = world.now();
-    this.next = world.after(EVERY, this::tell);
+    this.next = world.after(INTERVAL, this::log);
   }
 
-  private void tell() {
-    next = world.after(EVERY, this::tell);
+  private void log() {
+    next = world.after(INTERVAL, this::log);
     long seconds = Duration.ofNanos(world.now() - since).toSeconds();
     world.report(
         Event.of("join-pending").with("elapsed", seconds + "s").with("missing", waitsFor.get()));

@@ -25,15 +25,15 @@ import java.util.stream.Collectors;
 final class JoinSearch {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(200);
   private static final int DOUBLINGS = 4;
-  private static final Duration LASTING = Duration.ofSeconds(6);
+  private static final Duration MIN_CUT_OFF_TIME = Duration.ofSeconds(6);
 
   /** The maximum number of reasons kept from nodes that only received a forwarded request. */
   private static final int MAX_OTHERS = 16;
 
   private final World world;
   private final RingMessage.JoinRequest request;
-  private final Manner manner;
-  private final List<Endpoint> doors;
+  private final Strategy strategy;
+  private final List<Endpoint> contactPoints;
 
   /** The latest failure reason of each contact point. */
   private final Map<Endpoint, String> reasons = new LinkedHashMap<>();
@@ -56,19 +56,23 @@ final class JoinSearch {
    * @param concurrency the number of concurrent requests
    * @param timeout the time until the next contact points are tried
    */
-  record Manner(boolean shuffled, int concurrency, Duration timeout) {}
+  record Strategy(boolean shuffled, int concurrency, Duration timeout) {}
 
-  JoinSearch(World world, RingMessage.JoinRequest request, Manner manner, List<Endpoint> doors) {
+  JoinSearch(
+      World world,
+      RingMessage.JoinRequest request,
+      Strategy strategy,
+      List<Endpoint> contactPoints) {
     this.world = world;
     this.request = request;
-    this.manner = manner;
-    this.doors = new ArrayList<>(doors);
+    this.strategy = strategy;
+    this.contactPoints = new ArrayList<>(contactPoints);
   }
 
   void start() {
     rounds++;
-    List<Endpoint> order = new ArrayList<>(doors);
-    if (manner.shuffled()) {
+    List<Endpoint> order = new ArrayList<>(contactPoints);
+    if (strategy.shuffled()) {
       shuffle(order);
     }
     waiting.addAll(order);
@@ -83,11 +87,11 @@ final class JoinSearch {
   }
 
   private void ask() {
-    outstanding = Math.min(manner.concurrency(), waiting.size());
+    outstanding = Math.min(strategy.concurrency(), waiting.size());
     for (int i = 0; i < outstanding; i++) {
       world.contact(waiting.remove(), request);
     }
-    setTimer(manner.timeout(), this::next);
+    setTimer(strategy.timeout(), this::next);
   }
 
   private void next() {
@@ -106,15 +110,15 @@ final class JoinSearch {
   }
 
   /** Records a refusal by a contact point that has accepted this node's connection. */
-  void answered(Endpoint door, String reason) {
+  void answered(Endpoint contactPoint, String reason) {
     isReached = true;
-    refused(door, reason);
+    refused(contactPoint, reason);
   }
 
-  void cannotReach(Endpoint door, boolean certain, String reason) {
-    CutOff before = cutOff.get(door);
-    cutOff.put(door, new CutOff(certain, before == null ? world.now() : before.since()));
-    refused(door, reason);
+  void cannotReach(Endpoint contactPoint, boolean certain, String reason) {
+    CutOff before = cutOff.get(contactPoint);
+    cutOff.put(contactPoint, new CutOff(certain, before == null ? world.now() : before.since()));
+    refused(contactPoint, reason);
   }
 
   /**
@@ -127,15 +131,16 @@ final class JoinSearch {
         && !cutOff.isEmpty()
         && (rounds > 1 || outstanding == 0 && waiting.isEmpty())
         && cutOff.values().stream()
-            .allMatch(each -> each.certain() || now - each.since() > LASTING.toNanos());
+            .allMatch(each -> each.certain() || now - each.since() > MIN_CUT_OFF_TIME.toNanos());
   }
 
   /**
    * Records a temporary failure. When all outstanding requests have failed, sends the next ones.
    */
-  void refused(Endpoint door, String reason) {
-    if (doors.contains(door) || reasons.size() < doors.size() + MAX_OTHERS) {
-      reasons.put(door, reason);
+  void refused(Endpoint contactPoint, String reason) {
+    if (contactPoints.contains(contactPoint)
+        || reasons.size() < contactPoints.size() + MAX_OTHERS) {
+      reasons.put(contactPoint, reason);
     }
     if (outstanding > 0) {
       outstanding--;
@@ -146,9 +151,9 @@ final class JoinSearch {
   }
 
   /** Drops a contact point that is an alias of this node. */
-  void isSelf(Endpoint door) {
-    doors.remove(door);
-    waiting.remove(door);
+  void isSelf(Endpoint contactPoint) {
+    contactPoints.remove(contactPoint);
+    waiting.remove(contactPoint);
   }
 
   /** Sends a request out of turn to a member that has probed this node. */
@@ -166,14 +171,14 @@ final class JoinSearch {
 
   String reasons() {
     Map<Endpoint, String> all = new LinkedHashMap<>();
-    doors.forEach(door -> all.put(door, "no response"));
+    contactPoints.forEach(contactPoint -> all.put(contactPoint, "no response"));
     all.putAll(reasons);
     return all.entrySet().stream()
         .map(each -> each.getKey() + ": " + each.getValue())
         .collect(Collectors.joining("; "));
   }
 
-  List<Endpoint> doors() {
-    return List.copyOf(doors);
+  List<Endpoint> contactPoints() {
+    return List.copyOf(contactPoints);
   }
 }

@@ -46,12 +46,12 @@ final class LeafTraffic {
     return at == null ? Long.MAX_VALUE : world.now() - at;
   }
 
-  void forgetStrangers(LeafSet leaves) {
-    forgetStrangers(sent, leaves.peers());
-    forgetStrangers(heard, leaves.peers());
+  void forgetNonLeaves(LeafSet leaves) {
+    forgetNonLeaves(sent, leaves.peers());
+    forgetNonLeaves(heard, leaves.peers());
   }
 
-  private static void forgetStrangers(Map<Peer, Long> times, List<Peer> leaves) {
+  private static void forgetNonLeaves(Map<Peer, Long> times, List<Peer> leaves) {
     if (times.size() > leaves.size()) {
       times.keySet().retainAll(new HashSet<>(leaves));
     }

@@ -13,7 +13,7 @@ final class LeafUpdater {
   private final LiveLeafSet leafSet;
   private final Probes probes;
   private final Gossip gossip;
-  private final JoinHandler admission;
+  private final JoinHandler joinHandler;
   private final PartitionSearch partitionSearch;
   private final ReturnAnnouncer returnAnnouncer;
   private final RememberedPeers remembered;
@@ -27,7 +27,7 @@ final class LeafUpdater {
       LiveLeafSet leafSet,
       Probes probes,
       Gossip gossip,
-      JoinHandler admission,
+      JoinHandler joinHandler,
       PartitionSearch partitionSearch,
       ReturnAnnouncer returnAnnouncer,
       RememberedPeers remembered,
@@ -39,7 +39,7 @@ final class LeafUpdater {
     this.leafSet = leafSet;
     this.probes = probes;
     this.gossip = gossip;
-    this.admission = admission;
+    this.joinHandler = joinHandler;
     this.partitionSearch = partitionSearch;
     this.returnAnnouncer = returnAnnouncer;
     this.remembered = remembered;
@@ -52,35 +52,35 @@ final class LeafUpdater {
    * does so only if the peer lists it as a leaf; otherwise it would become active before that peer
    * has announced it.
    */
-  void asked(Peer from, RingMessage.Probe probe) {
+  void onProbe(Peer from, RingMessage.Probe probe) {
     if (membership.isActive() || probe.leaves().contains(leafSet.leaves().self())) {
       probes.answered(from);
     }
-    spokeUp(from, probe.active(), probe.active(), probe.leaves());
+    markAlive(from, probe.active(), probe.active(), probe.leaves());
   }
 
   /** Handles a probe reply, which shows that the peer knows this node. */
-  void answered(Peer from, RingMessage.ProbeReply reply) {
+  void onProbeReply(Peer from, RingMessage.ProbeReply reply) {
     probes.answered(from);
-    spokeUp(from, reply.active(), true, reply.leaves());
+    markAlive(from, reply.active(), true, reply.leaves());
   }
 
   /**
    * Records that a peer is alive. If it is {@code unannounced} and lies between this node's leaves,
    * they are notified; a peer beyond them only replaces a dead leaf.
    */
-  private void spokeUp(Peer from, boolean active, boolean untold, List<Peer> leaves) {
+  private void markAlive(Peer from, boolean active, boolean unannounced, List<Peer> leaves) {
     traffic.heard(from);
     failedPeers.lives(from);
     remembered.reached(from);
     returnAnnouncer.heard(from);
-    admission.lives(from);
+    joinHandler.lives(from);
     leafSet.each(listener -> listener.met(from));
     boolean isActive = membership.isActive();
     boolean between = leafSet.leaves().covers(from.id());
     boolean isLeafAlready = leafSet.leaves().contains(from.id());
     boolean admitted = leafSet.admit(from);
-    if (admitted && between && untold && isActive) {
+    if (admitted && between && unannounced && isActive) {
       gossip.spread();
     }
     if (admitted && !isLeafAlready && isActive) {
@@ -93,7 +93,7 @@ final class LeafUpdater {
   }
 
   /** Handles a heartbeat from a node that considers this node its predecessor. */
-  void heartBeat(Peer from, RingMessage.Heartbeat beat) {
+  void onHeartbeat(Peer from, RingMessage.Heartbeat beat) {
     traffic.heard(from);
     failedPeers.lives(from);
     returnAnnouncer.heard(from);
@@ -105,8 +105,8 @@ final class LeafUpdater {
     if (leafSet.isLeaf(from)) {
       reporter.left(from);
     }
-    bury(from);
-    if (leaving.forGood()) {
+    markDead(from);
+    if (leaving.permanent()) {
       remembered.forget(from);
     }
     gossip.consider(leaving.leaves());
@@ -115,7 +115,7 @@ final class LeafUpdater {
   /** Handles a peer that answered no probe; {@code alive} if another message came from it. */
   void unanswered(Peer peer, boolean alive, String reason) {
     if (alive) {
-      admission.lives(peer);
+      joinHandler.lives(peer);
     } else {
       boolean neighbour =
           peer.equals(leafSet.leaves().successor()) || peer.equals(leafSet.leaves().predecessor());
@@ -124,7 +124,7 @@ final class LeafUpdater {
       if (leaf && membership.isActive()) {
         reporter.died(peer, reason);
       }
-      bury(peer);
+      markDead(peer);
       if (leaf) {
         returnAnnouncer.lost(peer);
       }
@@ -146,7 +146,7 @@ final class LeafUpdater {
   }
 
   /** Drops a peer until it shows again that it is alive. */
-  private void bury(Peer peer) {
+  private void markDead(Peer peer) {
     failedPeers.add(peer, world.now());
     if (leafSet.isLeaf(peer)) {
       LeafSet before = leafSet.leaves();
@@ -155,6 +155,6 @@ final class LeafUpdater {
       partitionSearch.lost();
     }
     leafSet.each(listener -> listener.lost(peer));
-    membership.ringId().ifPresent(id -> admission.died(peer, id));
+    membership.ringId().ifPresent(id -> joinHandler.died(peer, id));
   }
 }

@@ -17,14 +17,14 @@ import java.util.function.Consumer;
  */
 final class LiveLeafSet {
   private final World world;
-  private final ArcTakeover inheritance;
+  private final ArcTakeover takeover;
   private final List<RingListener> listeners = new ArrayList<>();
   private LeafSet leaves;
 
   LiveLeafSet(World world, RingConfig config, LeafSet alone) {
     this.world = world;
     this.leaves = alone;
-    this.inheritance = new ArcTakeover(alone.self(), config.detection());
+    this.takeover = new ArcTakeover(alone.self(), config.detection());
   }
 
   LeafSet leaves() {
@@ -46,8 +46,8 @@ final class LiveLeafSet {
   }
 
   /** Returns the leaves on either side of a leaf; empty for other peers. */
-  List<Peer> besides(Peer peer) {
-    return isLeaf(peer) ? leaves.besides(peer.id()) : List.of();
+  List<Peer> neighboursOf(Peer peer) {
+    return isLeaf(peer) ? leaves.neighboursOf(peer.id()) : List.of();
   }
 
   /** Whether exactly this peer is a leaf. The node itself is not. */
@@ -60,11 +60,11 @@ final class LiveLeafSet {
     if (peer.id().equals(leaves.self().id()) || !wants(peer)) {
       return false;
     }
-    Optional<Peer> stranger =
+    Optional<Peer> previous =
         leaves.find(peer.id()).filter(old -> old.incarnation() != peer.incarnation());
-    boolean moved = leaves.contains(peer.id()) && stranger.isEmpty();
+    boolean moved = leaves.contains(peer.id()) && previous.isEmpty();
     change(leaves.with(peer));
-    stranger.ifPresent(old -> each(listener -> listener.departed(old, false)));
+    previous.ifPresent(old -> each(listener -> listener.departed(old, false)));
     if (!moved) {
       each(listener -> listener.arrived(peer));
     }
@@ -73,9 +73,9 @@ final class LiveLeafSet {
 
   void drop(Peer peer, boolean active) {
     change(leaves.without(peer.id()));
-    boolean inherited = inheritance.falls(peer, leaves, world.now()) && active;
+    boolean inherited = takeover.inherits(peer, leaves, world.now()) && active;
     each(listener -> listener.departed(peer, inherited));
-    for (Peer other : inheritance.claim(leaves, world.now())) {
+    for (Peer other : takeover.claim(leaves, world.now())) {
       each(listener -> listener.departed(other, active));
     }
   }

@@ -27,15 +27,15 @@ import java.util.Set;
  */
 final class PartitionSearch {
   /** The maximum factor by which a large ring lengthens the interval. */
-  private static final int RAREST = 32;
+  private static final int MAX_SIZE_FACTOR = 32;
 
   /** The maximum factor by which the interval grows while the leaf set is not full. */
-  private static final int FEW = 2;
+  private static final int SMALL_RING_FACTOR = 2;
 
   /** Losing one leaf in this many within {@link #LOSS_WINDOW} is more than normal churn. */
   private static final int ONE_IN = 4;
 
-  private static final Duration CONCURRENCY = Duration.ofSeconds(30);
+  private static final Duration LOSS_WINDOW = Duration.ofSeconds(30);
 
   private final World world;
   private final RingConfig config;
@@ -75,7 +75,8 @@ final class PartitionSearch {
   void start(List<Endpoint> seedsToTry) {
     seeds = List.copyOf(seedsToTry);
     running = true;
-    interval = leafSet.leaves().peers().isEmpty() ? config.partitionHealing().shortest() : rarest();
+    interval =
+        leafSet.leaves().peers().isEmpty() ? config.partitionHealing().shortest() : maxInterval();
     schedule();
   }
 
@@ -87,17 +88,17 @@ final class PartitionSearch {
   /** Records the loss of a leaf. Many recent losses suggest a partition. */
   void lost() {
     losses.addLast(world.now());
-    while (world.now() - losses.getFirst() > CONCURRENCY.toNanos()
+    while (world.now() - losses.getFirst() > LOSS_WINDOW.toNanos()
         || losses.size() > config.leafSetSize()) {
       losses.removeFirst();
     }
     int left = leafSet.leaves().peers().size();
     if (losses.size() * ONE_IN >= left + losses.size()) {
-      lookSoon();
+      searchSoon();
     }
   }
 
-  private void lookSoon() {
+  private void searchSoon() {
     boolean wasSlow = interval.compareTo(config.partitionHealing().shortest()) > 0;
     interval = config.partitionHealing().shortest();
     if (running && wasSlow) {
@@ -110,16 +111,16 @@ final class PartitionSearch {
     latest.ifPresent(remembered::reachedAt);
     latest = Optional.empty();
     if (news) {
-      lookSoon();
+      searchSoon();
     } else {
-      slowDown(rarest());
+      slowDown(maxInterval());
     }
   }
 
   void failed(Endpoint endpoint) {
     remembered.failed(endpoint);
-    latest = latest.filter(door -> !door.equals(endpoint));
-    slowDown(rarest().dividedBy(2));
+    latest = latest.filter(contactPoint -> !contactPoint.equals(endpoint));
+    slowDown(maxInterval().dividedBy(2));
   }
 
   private void slowDown(Duration max) {
@@ -131,49 +132,49 @@ final class PartitionSearch {
     long half = interval.toNanos() / 2;
     timer =
         Optional.of(
-            world.after(Duration.ofNanos(half + world.random().nextLong(half)), this::look));
+            world.after(Duration.ofNanos(half + world.random().nextLong(half)), this::search));
   }
 
-  private void look() {
+  private void search() {
     schedule();
     elsewhereIsNext = !elsewhereIsNext;
     next(elsewhereIsNext).or(() -> next(!elsewhereIsNext)).ifPresent(this::ask);
   }
 
-  private void ask(Endpoint door) {
-    asked.add(door);
-    latest = Optional.of(door);
-    world.contact(door, request);
+  private void ask(Endpoint contactPoint) {
+    asked.add(contactPoint);
+    latest = Optional.of(contactPoint);
+    world.contact(contactPoint, request);
   }
 
   /** Returns the next endpoint that recently failed ({@code elsewhere}), or that did not. */
   private Optional<Endpoint> next(boolean elsewhere) {
-    Set<Endpoint> doors = elsewhere ? new LinkedHashSet<>(seeds) : new LinkedHashSet<>();
+    Set<Endpoint> contactPoints = elsewhere ? new LinkedHashSet<>(seeds) : new LinkedHashSet<>();
     for (RememberedPeers.Remembered known : remembered.snapshot()) {
       if (elsewhere == known.failures() > 0) {
-        doors.add(known.peer().endpoint());
+        contactPoints.add(known.peer().endpoint());
       } else {
-        doors.remove(known.peer().endpoint());
+        contactPoints.remove(known.peer().endpoint());
       }
     }
-    doors.remove(request.joiner().endpoint());
-    leafSet.leaves().peers().forEach(leaf -> doors.remove(leaf.endpoint()));
-    if (asked.containsAll(doors)) {
-      asked.removeAll(doors);
+    contactPoints.remove(request.joiner().endpoint());
+    leafSet.leaves().peers().forEach(leaf -> contactPoints.remove(leaf.endpoint()));
+    if (asked.containsAll(contactPoints)) {
+      asked.removeAll(contactPoints);
     }
-    return doors.stream().filter(door -> !asked.contains(door)).findFirst();
+    return contactPoints.stream().filter(contactPoint -> !asked.contains(contactPoint)).findFirst();
   }
 
   /** A node whose leaf set is not full may be in a partition, and searches often. */
-  private Duration rarest() {
+  private Duration maxInterval() {
     return leafSet.leaves().isWholeRing()
-        ? config.partitionHealing().shortest().multipliedBy(FEW)
+        ? config.partitionHealing().shortest().multipliedBy(SMALL_RING_FACTOR)
         : config.partitionHealing().longest().multipliedBy(factor());
   }
 
   /** Estimates the size of the ring in leaf sets, from the density of the leaves. */
   private int factor() {
     double span = leafSet.leaves().span();
-    return span == 0 ? 1 : (int) Math.max(1, Math.min(RAREST, 1 / span));
+    return span == 0 ? 1 : (int) Math.max(1, Math.min(MAX_SIZE_FACTOR, 1 / span));
   }
 }

@@ -62,14 +62,14 @@ final class Probes {
    * Probes a peer that another node has found dead: with fewer tries, and one refused connection is
    * conclusive.
    */
-  void beginDoubting(Peer peer) {
+  void beginConfirming(Peer peer) {
     if (!inFlight.containsKey(peer) && inFlight.size() < CAPACITY) {
       ask(peer, world.now(), config.probe().triesInDoubt() - 1, 1);
     }
   }
 
   /** Sends the current leaf set to a peer, as a probe. */
-  void tell(Peer peer) {
+  void sendLeaves(Peer peer) {
     if (inFlight.containsKey(peer)) {
       traffic.send(peer, request.get());
     } else {

@@ -23,24 +23,24 @@ import java.util.function.Supplier;
  * unannounced} two; a timer runs while {@code unannounced} is not empty.
  */
 final class ReturnAnnouncer {
-  private static final Duration AGAIN = Duration.ofSeconds(1);
-  private static final Duration GLANCE = Duration.ofSeconds(1);
-  private static final long CONCURRENCY = Duration.ofSeconds(30).toNanos();
+  private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);
+  private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
+  private static final long LOSS_WINDOW = Duration.ofSeconds(30).toNanos();
 
   private final World world;
   private final RingConfig config;
   private final LeafTraffic traffic;
   private final LiveLeafSet leafSet;
-  private final Supplier<RingMessage.Probe> sign;
+  private final Supplier<RingMessage.Probe> probe;
 
   /** Latest last. */
-  private final Deque<Loss> lately = new ArrayDeque<>();
+  private final Deque<Loss> recentLosses = new ArrayDeque<>();
 
   /** The peers that must hear from this node, with the time of the first attempt. */
-  private final Map<Peer, Long> untold = new LinkedHashMap<>();
+  private final Map<Peer, Long> unannounced = new LinkedHashMap<>();
 
   private Optional<Timer> watch = Optional.empty();
-  private Optional<Timer> telling = Optional.empty();
+  private Optional<Timer> retry = Optional.empty();
   private long due;
 
   private record Loss(Peer peer, long at) {}
@@ -50,71 +50,74 @@ final class ReturnAnnouncer {
       RingConfig config,
       LeafTraffic traffic,
       LiveLeafSet leafSet,
-      Supplier<RingMessage.Probe> sign) {
+      Supplier<RingMessage.Probe> probe) {
     this.world = world;
     this.config = config;
     this.traffic = traffic;
     this.leafSet = leafSet;
-    this.sign = sign;
+    this.probe = probe;
   }
 
   /** Starts watching the event loop for stalls. */
   void start() {
-    due = world.now() + GLANCE.toNanos();
-    watch = Optional.of(world.after(GLANCE, this::look));
+    due = world.now() + CHECK_INTERVAL.toNanos();
+    watch = Optional.of(world.after(CHECK_INTERVAL, this::checkForStall));
   }
 
   void stop() {
     watch.ifPresent(Timer::cancel);
-    telling.ifPresent(Timer::cancel);
+    retry.ifPresent(Timer::cancel);
     watch = Optional.empty();
-    telling = Optional.empty();
-    untold.clear();
-    lately.clear();
+    retry = Optional.empty();
+    unannounced.clear();
+    recentLosses.clear();
   }
 
-  private void look() {
+  private void checkForStall() {
     long late = world.now() - due;
     if (late >= config.standstill().toNanos()) {
-      tell(leafSet.leaves().peers());
+      announceTo(leafSet.leaves().peers());
     }
     start();
   }
 
   /** Records a dead leaf. If it was the last of several, this node was probably disconnected. */
   void lost(Peer leaf) {
-    lately.addLast(new Loss(leaf, world.now()));
-    while (lately.size() > config.leafSetSize()
-        || world.now() - lately.getFirst().at() > CONCURRENCY) {
-      lately.removeFirst();
+    recentLosses.addLast(new Loss(leaf, world.now()));
+    while (recentLosses.size() > config.leafSetSize()
+        || world.now() - recentLosses.getFirst().at() > LOSS_WINDOW) {
+      recentLosses.removeFirst();
     }
     if (leafSet.leaves().peers().isEmpty() && watch.isPresent()) {
-      tell(lately.stream().map(Loss::peer).toList());
+      announceTo(recentLosses.stream().map(Loss::peer).toList());
     }
   }
 
   /** Stops announcing to a peer that has responded. */
   void heard(Peer peer) {
-    untold.remove(peer);
-    if (!lately.isEmpty()) {
-      lately.removeIf(loss -> loss.peer().equals(peer));
+    unannounced.remove(peer);
+    if (!recentLosses.isEmpty()) {
+      recentLosses.removeIf(loss -> loss.peer().equals(peer));
     }
   }
 
-  private void tell(List<Peer> peers) {
+  private void announceTo(List<Peer> peers) {
     for (Peer peer : peers) {
-      if (untold.size() < 2 * config.leafSetSize()) {
-        untold.putIfAbsent(peer, world.now());
+      if (unannounced.size() < 2 * config.leafSetSize()) {
+        unannounced.putIfAbsent(peer, world.now());
       }
     }
-    telling.ifPresent(Timer::cancel);
-    tellAll();
+    retry.ifPresent(Timer::cancel);
+    announce();
   }
 
-  private void tellAll() {
+  private void announce() {
     long longest = config.probe().rememberDead().toNanos();
-    untold.values().removeIf(since -> world.now() - since > longest);
-    new ArrayList<>(untold.keySet()).forEach(peer -> traffic.send(peer, sign.get()));
-    telling = untold.isEmpty() ? Optional.empty() : Optional.of(world.after(AGAIN, this::tellAll));
+    unannounced.values().removeIf(since -> world.now() - since > longest);
+    new ArrayList<>(unannounced.keySet()).forEach(peer -> traffic.send(peer, probe.get()));
+    retry =
+        unannounced.isEmpty()
+            ? Optional.empty()
+            : Optional.of(world.after(RETRY_INTERVAL, this::announce));
   }
 }

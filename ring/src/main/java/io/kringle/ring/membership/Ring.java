@@ -30,7 +30,7 @@ public final class Ring implements RingView {
   private final LiveLeafSet leafSet;
   private final Probes probes;
   private final Gossip gossip;
-  private final JoinHandler admission;
+  private final JoinHandler joinHandler;
   private final GapSearch gapSearch;
   private final PartitionSearch partitionSearch;
   private final RingMembership membership;
@@ -40,7 +40,7 @@ public final class Ring implements RingView {
 
   /** Creates a node outside any ring. Updates {@code remembered}, the peers of earlier runs. */
   public Ring(World world, RingConfig config, Peer self, RememberedPeers remembered) {
-    this(world, config, self, remembered, SubnetCounter.ANY_NUMBER);
+    this(world, config, self, remembered, SubnetCounter.UNLIMITED);
   }
 
   /**
@@ -49,19 +49,24 @@ public final class Ring implements RingView {
    * @param maxLeavesPerSubnet at least 2, and equal on all nodes of the ring
    */
   public Ring(
-      World world, RingConfig config, Peer self, RememberedPeers remembered, int leavesOfANetwork) {
+      World world,
+      RingConfig config,
+      Peer self,
+      RememberedPeers remembered,
+      int maxLeavesPerSubnet) {
     this.self = self;
     this.remembered = remembered;
     traffic = new LeafTraffic(world);
     failedPeers = new FailedPeers(config.probe().rememberDead());
     leafSet =
-        new LiveLeafSet(world, config, LeafSet.alone(self, config.leafSetSize(), leavesOfANetwork));
+        new LiveLeafSet(
+            world, config, LeafSet.alone(self, config.leafSetSize(), maxLeavesPerSubnet));
     probes = new Probes(world, config, traffic, this::probe, this::unanswered);
     gossip = new Gossip(world, config, traffic, probes, leafSet, failedPeers);
     FailureDetector detector =
         new FailureDetector(world, config, traffic, probes, leafSet, failedPeers);
-    admission = new JoinHandler(self, traffic, probes, leafSet);
-    gapSearch = new GapSearch(world, leafSet, probes, remembered, admission::pathfinder);
+    joinHandler = new JoinHandler(self, traffic, probes, leafSet);
+    gapSearch = new GapSearch(world, leafSet, probes, remembered, joinHandler::nextHopFinder);
     reporter = new LeafReporter(world);
     RingMessage.JoinRequest request = RingMessage.JoinRequest.of(self);
     partitionSearch = new PartitionSearch(world, config, request, leafSet, remembered);
@@ -77,7 +82,7 @@ public final class Ring implements RingView {
             leafSet,
             probes,
             gossip,
-            admission,
+            joinHandler,
             new RingMaintenance(
                 world, detector, gossip, gapSearch, partitionSearch, remembered, returnAnnouncer),
             reporter);
@@ -91,7 +96,7 @@ public final class Ring implements RingView {
             leafSet,
             probes,
             gossip,
-            admission,
+            joinHandler,
             partitionSearch,
             returnAnnouncer,
             remembered,
@@ -163,13 +168,13 @@ public final class Ring implements RingView {
   }
 
   /** Like {@link #leave}, and the other nodes forget this node. */
-  public void leaveForGood(Runnable whenDone) {
+  public void leavePermanently(Runnable whenDone) {
     membership.leave(true, whenDone);
   }
 
   /** Handles a message from a member of this ring, or from a joining node. */
   public void received(Peer from, RingMessage message) {
-    if (membership.hasLeft() || isFromADouble(from, message)) {
+    if (membership.hasLeft() || isFromDuplicate(from, message)) {
       return;
     }
     if (membership.isMember()) {
@@ -181,7 +186,7 @@ public final class Ring implements RingView {
   }
 
   /** Whether to ignore a sender with this node's id. Only join requests and refusals are exempt. */
-  private boolean isFromADouble(Peer from, RingMessage message) {
+  private boolean isFromDuplicate(Peer from, RingMessage message) {
     boolean aboutJoining =
         message instanceof RingMessage.JoinRequest || message instanceof RingMessage.JoinRefused;
     return from.id().equals(self.id()) && !aboutJoining;
@@ -191,22 +196,22 @@ public final class Ring implements RingView {
     if (message instanceof RingMessage.JoinRequest request) {
       joinRequested(request);
     } else if (message instanceof RingMessage.JoinReply reply) {
-      reunited(from, reply);
+      onJoinReply(from, reply);
     } else if (message instanceof RingMessage.Probe probe) {
-      updater.asked(from, probe);
+      updater.onProbe(from, probe);
       traffic.send(from, new RingMessage.ProbeReply(isActive(), leafSet().peers()));
     } else if (message instanceof RingMessage.ProbeReply reply) {
-      updater.answered(from, reply);
+      updater.onProbeReply(from, reply);
     } else if (message instanceof RingMessage.Heartbeat beat) {
-      updater.heartBeat(from, beat);
+      updater.onHeartbeat(from, beat);
     } else if (message instanceof RingMessage.Failed failed) {
-      failed.peers().stream().filter(leafSet::isLeaf).forEach(probes::beginDoubting);
-    } else if (message instanceof RingMessage.Doubted doubted) {
+      failed.peers().stream().filter(leafSet::isLeaf).forEach(probes::beginConfirming);
+    } else if (message instanceof RingMessage.Suspected doubted) {
       doubted(doubted.peer());
     } else if (message instanceof RingMessage.Leaving leaving) {
       updater.left(from, leaving);
     } else if (!(message instanceof RingMessage.JoinRefused
-        || message instanceof RingMessage.Expecting)) {
+        || message instanceof RingMessage.AwaitingQuorum)) {
       // A late refusal, or one in response to a partition search, changes nothing.
       throw new IllegalStateException("no case for " + message);
     }
@@ -221,13 +226,13 @@ public final class Ring implements RingView {
   private void joinRequested(RingMessage.JoinRequest request) {
     Optional<Id> ringId = membership.ringId();
     if (isActive() && ringId.isPresent()) {
-      admission.handle(request, ringId.get());
+      joinHandler.handle(request, ringId.get());
     } else {
-      admission.refuse(request.joiner(), self + " is still joining the ring");
+      joinHandler.refuse(request.joiner(), self + " is still joining the ring");
     }
   }
 
-  private void reunited(Peer from, RingMessage.JoinReply reply) {
+  private void onJoinReply(Peer from, RingMessage.JoinReply reply) {
     if (!membership.isOurs(reply)) {
       return;
     }
@@ -247,7 +252,7 @@ public final class Ring implements RingView {
       if (probes.isInFlight(peer)) {
         probes.unreachable(peer, reason);
       } else if (leafSet.isLeaf(peer)) {
-        probes.beginDoubting(peer);
+        probes.beginConfirming(peer);
       }
     }
   }
@@ -262,8 +267,8 @@ public final class Ring implements RingView {
     searchFailed(endpoint);
   }
 
-  public void cannotBeReached(Endpoint endpoint, boolean certain, String reason) {
-    membership.cannotBeReached(endpoint, certain, reason);
+  public void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
+    membership.dialBackFailed(endpoint, certain, reason);
     searchFailed(endpoint);
   }
 
@@ -316,16 +321,16 @@ public final class Ring implements RingView {
    * leaves notifies its listeners, and must stop. A node with leaves continues: the ring knows this
    * process, and refuses the other.
    */
-  public void isDouble(String reason) {
-    membership.isDouble(reason);
+  public void duplicateDetected(String reason) {
+    membership.duplicateDetected(reason);
     if (isActive() && leafSet().peers().isEmpty()) {
-      leafSet.each(listener -> listener.isDouble(reason));
+      leafSet.each(listener -> listener.duplicateDetected(reason));
     }
   }
 
   /** Installs a faster route for join requests than along the leaves. */
-  public void pathfinder(NextHopFinder better) {
-    admission.pathfinder(better);
+  public void nextHopFinder(NextHopFinder better) {
+    joinHandler.nextHopFinder(better);
   }
 
   /** Returns the id of this node's ring; empty until it is known. */
@@ -363,13 +368,15 @@ public final class Ring implements RingView {
     boolean unseen = !failedPeers.contains(peer) && !probes.isInFlight(peer);
     if (membership.isMember() && unseen && !leafSet.isSelf(peer)) {
       probes.begin(peer);
-      leafSet.besides(peer).forEach(leaf -> traffic.send(leaf, new RingMessage.Doubted(peer)));
+      leafSet
+          .neighboursOf(peer)
+          .forEach(leaf -> traffic.send(leaf, new RingMessage.Suspected(peer)));
     }
   }
 
   @Override
-  public List<Endpoint> doors() {
-    return membership.knownDoors();
+  public List<Endpoint> contactPoints() {
+    return membership.knownContactPoints();
   }
 
   @Override

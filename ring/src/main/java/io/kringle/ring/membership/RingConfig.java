@@ -22,7 +22,7 @@ public record RingConfig(
     Probe probe,
     Duration joinTimeout,
     Duration resumeAlone,
-    Reunion partitionHealing) {
+    PartitionHealing partitionHealing) {
   private static final int MAX_LEAF_SET = 64;
 
   /** The allowed delay of a heartbeat, as a multiple of {@link Probe#timeout}. */
@@ -39,7 +39,7 @@ public record RingConfig(
           Probe.DEFAULT,
           Duration.ofSeconds(30),
           Duration.ofSeconds(3),
-          Reunion.DEFAULT);
+          PartitionHealing.DEFAULT);
 
   public RingConfig {
     require(
@@ -88,12 +88,12 @@ public record RingConfig(
    * @param longest applies in a healthy ring; grows with the ring, so that the total rate is
    *     constant
    */
-  public record Reunion(Duration shortest, Duration longest) {
+  public record PartitionHealing(Duration shortest, Duration longest) {
     /** As in {@code reference.conf}. */
-    public static final Reunion DEFAULT =
-        new Reunion(Duration.ofSeconds(5), Duration.ofSeconds(30));
+    public static final PartitionHealing DEFAULT =
+        new PartitionHealing(Duration.ofSeconds(5), Duration.ofSeconds(30));
 
-    public Reunion {
+    public PartitionHealing {
       requireTime("shortest", shortest);
       requireTime("longest", longest);
       requireNotShorter("longest", longest, "shortest", shortest);

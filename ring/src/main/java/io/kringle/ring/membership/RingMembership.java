@@ -34,18 +34,18 @@ import java.util.function.Consumer;
  * known from the start on a rejoin, and always while announcing or active.
  */
 final class RingMembership {
-  private static final JoinSearch.Manner NEWCOMER =
-      new JoinSearch.Manner(true, 1, Duration.ofSeconds(1));
+  private static final JoinSearch.Strategy NEWCOMER =
+      new JoinSearch.Strategy(true, 1, Duration.ofSeconds(1));
 
   /** Contacts many seeds concurrently, since each must be heard from in every round. */
-  private static final JoinSearch.Manner EXPECTING =
-      new JoinSearch.Manner(false, 16, Duration.ofMillis(300));
+  private static final JoinSearch.Strategy EXPECTING =
+      new JoinSearch.Strategy(false, 16, Duration.ofMillis(300));
 
-  private static final JoinSearch.Manner RETURNING =
-      new JoinSearch.Manner(false, 3, Duration.ofMillis(300));
+  private static final JoinSearch.Strategy RETURNING =
+      new JoinSearch.Strategy(false, 3, Duration.ofMillis(300));
 
   /** The time allowed for sending a node's last messages. */
-  private static final Duration FAREWELL = Duration.ofMillis(100);
+  private static final Duration LEAVE_DELAY = Duration.ofMillis(100);
 
   private enum State {
     /** Has not started to join, or has failed to. */
@@ -68,8 +68,8 @@ final class RingMembership {
   private final LiveLeafSet leafSet;
   private final Probes probes;
   private final Gossip gossip;
-  private final JoinHandler admission;
-  private final RingMaintenance upkeep;
+  private final JoinHandler joinHandler;
+  private final RingMaintenance maintenance;
   private final LeafReporter reporter;
   private final List<Timer> timers = new ArrayList<>();
 
@@ -100,8 +100,8 @@ final class RingMembership {
       LiveLeafSet leafSet,
       Probes probes,
       Gossip gossip,
-      JoinHandler admission,
-      RingMaintenance upkeep,
+      JoinHandler joinHandler,
+      RingMaintenance maintenance,
       LeafReporter reporter) {
     this.world = world;
     this.config = config;
@@ -111,8 +111,8 @@ final class RingMembership {
     this.leafSet = leafSet;
     this.probes = probes;
     this.gossip = gossip;
-    this.admission = admission;
-    this.upkeep = upkeep;
+    this.joinHandler = joinHandler;
+    this.maintenance = maintenance;
     this.reporter = reporter;
   }
 
@@ -120,25 +120,25 @@ final class RingMembership {
     expectOutside();
     this.seeds = List.copyOf(seeds);
     ringId = Optional.of(newRingId);
-    activate(doors(seeds));
+    activate(contactPoints(seeds));
   }
 
   void join(List<Endpoint> seeds, Consumer<Result<Id>> done) {
     this.seeds = List.copyOf(seeds);
-    List<Endpoint> doors = doors(seeds);
-    if (doors.isEmpty()) {
+    List<Endpoint> contactPoints = contactPoints(seeds);
+    if (contactPoints.isEmpty()) {
       expectOutside();
       done.accept(Result.failed(onlyItself()));
       return;
     }
-    seek(NEWCOMER, doors, done);
+    seek(NEWCOMER, contactPoints, done);
     timers.add(world.after(config.joinTimeout(), this::joinTimedOut));
   }
 
   void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done) {
     this.seeds = List.copyOf(seeds);
     founding = Optional.of(new FoundingQuorum(self, seeds, expected, newRingId));
-    seek(EXPECTING, doors(seeds), done);
+    seek(EXPECTING, contactPoints(seeds), done);
     timers.add(world.after(config.joinTimeout(), this::joinTimedOut));
     foundIfDue();
   }
@@ -148,7 +148,7 @@ final class RingMembership {
         founding.filter(count -> count.isDue(world.now())).map(FoundingQuorum::newRingId);
     if (state == State.SEEKING && own.isPresent()) {
       ringId = own;
-      activate(doors(seeds));
+      activate(contactPoints(seeds));
     }
   }
 
@@ -156,29 +156,31 @@ final class RingMembership {
     expectOutside();
     this.seeds = List.copyOf(seeds);
     ringId = Optional.of(knownRingId);
-    seek(RETURNING, knownDoors(), done);
+    seek(RETURNING, knownContactPoints(), done);
     timers.add(world.after(config.resumeAlone(), this::serveAlone));
   }
 
   /** Returns the seeds, then the remembered peers. */
-  List<Endpoint> knownDoors() {
+  List<Endpoint> knownContactPoints() {
     List<Endpoint> all = new ArrayList<>(seeds);
     remembered.snapshot().forEach(known -> all.add(known.peer().endpoint()));
-    return doors(all);
+    return contactPoints(all);
   }
 
-  private List<Endpoint> doors(List<Endpoint> endpoints) {
-    Set<Endpoint> doors = new LinkedHashSet<>(endpoints);
-    doors.remove(self.endpoint());
-    return List.copyOf(doors);
+  private List<Endpoint> contactPoints(List<Endpoint> endpoints) {
+    Set<Endpoint> contactPoints = new LinkedHashSet<>(endpoints);
+    contactPoints.remove(self.endpoint());
+    return List.copyOf(contactPoints);
   }
 
-  private void seek(JoinSearch.Manner manner, List<Endpoint> doors, Consumer<Result<Id>> whenDone) {
+  private void seek(
+      JoinSearch.Strategy strategy, List<Endpoint> contactPoints, Consumer<Result<Id>> whenDone) {
     expectOutside();
     state = State.SEEKING;
     refusing.clear();
     done = whenDone;
-    JoinSearch search = new JoinSearch(world, RingMessage.JoinRequest.of(self), manner, doors);
+    JoinSearch search =
+        new JoinSearch(world, RingMessage.JoinRequest.of(self), strategy, contactPoints);
     joining = Optional.of(search);
     timers.add(new JoinProgressLog(world, this::missing));
     search.start();
@@ -206,7 +208,7 @@ final class RingMembership {
   }
 
   private void giveUp(Failure failure) {
-    sayGoodbye(false);
+    announceLeaving(false);
     state = State.OUTSIDE;
     stopEverything();
     leafSet.forget();
@@ -216,7 +218,7 @@ final class RingMembership {
   private void serveAlone() {
     mayBeAlone = true;
     if (state == State.SEEKING) {
-      activate(joining.map(JoinSearch::doors).orElse(List.of()));
+      activate(joining.map(JoinSearch::contactPoints).orElse(List.of()));
     }
   }
 
@@ -227,7 +229,7 @@ final class RingMembership {
   void settle() {
     if (state == State.ANNOUNCING && probes.isEmpty()) {
       if (!leafSet.leaves().peers().isEmpty() || mayBeAlone) {
-        activate(joining.map(JoinSearch::doors).orElse(List.of()));
+        activate(joining.map(JoinSearch::contactPoints).orElse(List.of()));
       } else {
         state = State.SEEKING;
         joining.ifPresent(JoinSearch::start);
@@ -235,10 +237,10 @@ final class RingMembership {
     }
   }
 
-  private void activate(List<Endpoint> doors) {
+  private void activate(List<Endpoint> contactPoints) {
     stopTimers();
     state = State.ACTIVE;
-    upkeep.start(doors);
+    maintenance.start(contactPoints);
     leafSet.each(RingListener::joined);
     ringId.ifPresent(
         id -> {
@@ -257,10 +259,10 @@ final class RingMembership {
   void receivedOutside(Peer from, RingMessage message) {
     if (message instanceof RingMessage.JoinRequest request) {
       notYet(request.joiner());
-    } else if (message instanceof RingMessage.Expecting expecting) {
-      expects(from, expecting);
+    } else if (message instanceof RingMessage.AwaitingQuorum expecting) {
+      onAwaitingQuorum(from, expecting);
     } else if (message instanceof RingMessage.JoinReply reply) {
-      shownIn(from, reply);
+      onJoinReply(from, reply);
     } else if (message instanceof RingMessage.JoinRefused refused) {
       refused(from, refused);
     } else if (message instanceof RingMessage.Probe probe && probe.active()) {
@@ -270,13 +272,13 @@ final class RingMembership {
 
   private void notYet(Peer joiner) {
     if (state == State.SEEKING && founding.isPresent()) {
-      traffic.send(joiner, new RingMessage.Expecting(founding.get().expected()));
+      traffic.send(joiner, new RingMessage.AwaitingQuorum(founding.get().expected()));
     } else {
-      admission.refuse(joiner, self + " has not joined a ring yet");
+      joinHandler.refuse(joiner, self + " has not joined a ring yet");
     }
   }
 
-  private void expects(Peer from, RingMessage.Expecting expecting) {
+  private void onAwaitingQuorum(Peer from, RingMessage.AwaitingQuorum expecting) {
     founding.ifPresent(count -> count.heard(from, world.now()));
     joining.ifPresent(
         search ->
@@ -286,7 +288,7 @@ final class RingMembership {
     foundIfDue();
   }
 
-  private void shownIn(Peer from, RingMessage.JoinReply reply) {
+  private void onJoinReply(Peer from, RingMessage.JoinReply reply) {
     if (state != State.SEEKING || !isOurs(reply)) {
       return;
     }
@@ -304,7 +306,7 @@ final class RingMembership {
   }
 
   private void refused(Peer from, RingMessage.JoinRefused refused) {
-    if (state == State.SEEKING && refused.forGood() && isOneNodeEnough()) {
+    if (state == State.SEEKING && refused.permanent() && isOneNodeEnough()) {
       giveUp(Failure.of(Failure.Kind.REFUSED, refused.reason()));
     } else {
       joining.ifPresent(search -> search.answered(from.endpoint(), refused.reason()));
@@ -316,25 +318,25 @@ final class RingMembership {
     return !leafSet.leaves().isLimited();
   }
 
-  void leave(boolean forGood, Runnable whenDone) {
-    sayGoodbye(forGood);
+  void leave(boolean permanent, Runnable whenDone) {
+    announceLeaving(permanent);
     state = State.LEFT;
     stopEverything();
     finish(Result.failed(Failure.Kind.CLOSED, "the node has left"));
-    world.after(FAREWELL, whenDone);
+    world.after(LEAVE_DELAY, whenDone);
   }
 
-  private void sayGoodbye(boolean forGood) {
+  private void announceLeaving(boolean permanent) {
     if (isMember()) {
       List<Peer> leaves = leafSet.leaves().peers();
-      leaves.forEach(leaf -> traffic.send(leaf, new RingMessage.Leaving(leaves, forGood)));
+      leaves.forEach(leaf -> traffic.send(leaf, new RingMessage.Leaving(leaves, permanent)));
     }
   }
 
   private void stopEverything() {
     stopTimers();
     probes.clear();
-    upkeep.stop();
+    maintenance.stop();
   }
 
   private void stopTimers() {
@@ -374,7 +376,7 @@ final class RingMembership {
   void contactIsSelf(Endpoint endpoint) {
     if (state == State.SEEKING) {
       joining.ifPresent(search -> search.isSelf(endpoint));
-      boolean noneIsLeft = joining.filter(search -> search.doors().isEmpty()).isPresent();
+      boolean noneIsLeft = joining.filter(search -> search.contactPoints().isEmpty()).isPresent();
       if (noneIsLeft && ringId.isEmpty() && founding.isEmpty()) {
         giveUp(onlyItself());
       } else {
@@ -384,7 +386,7 @@ final class RingMembership {
   }
 
   /** Gives up joining if no responding contact point can reach this node. */
-  void cannotBeReached(Endpoint endpoint, boolean certain, String reason) {
+  void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
     if (state == State.SEEKING && joining.isPresent()) {
       JoinSearch search = joining.get();
       search.cannotReach(endpoint, certain, reason);
@@ -415,7 +417,7 @@ final class RingMembership {
     boolean ends = false;
     if (state == State.SEEKING && seeds.contains(endpoint)) {
       refusing.add(endpoint);
-      ends = ringId.isEmpty() && isOneNodeEnough() || refusing.containsAll(doors(seeds));
+      ends = ringId.isEmpty() && isOneNodeEnough() || refusing.containsAll(contactPoints(seeds));
     }
     if (ends) {
       giveUp(
@@ -429,7 +431,7 @@ final class RingMembership {
    * Aborts the join without a {@link RingMessage.Leaving}, which peers would attribute to the other
    * process with this node's identity.
    */
-  void isDouble(String reason) {
+  void duplicateDetected(String reason) {
     if (state == State.SEEKING || state == State.ANNOUNCING) {
       state = State.OUTSIDE;
       stopEverything();

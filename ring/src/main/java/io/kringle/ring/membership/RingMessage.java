@@ -49,7 +49,7 @@ public sealed interface RingMessage extends Message {
   }
 
   /** Refuses a join request. Unless the refusal is {@code permanent}, the joiner may retry. */
-  record JoinRefused(boolean forGood, String reason) implements RingMessage {
+  record JoinRefused(boolean permanent, String reason) implements RingMessage {
     private static final int MAX_CHARACTERS = 1_000;
 
     /** Truncates the reason, which is untrusted and gets logged. */
@@ -65,8 +65,8 @@ public sealed interface RingMessage extends Message {
    *
    * @param expected the number of nodes that it needs, including itself; at least 1
    */
-  record Expecting(int expected) implements RingMessage {
-    public Expecting {
+  record AwaitingQuorum(int expected) implements RingMessage {
+    public AwaitingQuorum {
       Ranges.within("expected", expected, 1, Integer.MAX_VALUE);
     }
   }
@@ -101,7 +101,7 @@ public sealed interface RingMessage extends Message {
    * Reports that a neighbour of the receiver is unresponsive. The receiver probes it too, so that
    * both nodes detect a failure at the same time.
    */
-  record Doubted(Peer peer) implements RingMessage {}
+  record Suspected(Peer peer) implements RingMessage {}
 
   /**
    * Reports the dead peers in the gap next to the sender. The receiver probes them before it drops
@@ -119,7 +119,7 @@ public sealed interface RingMessage extends Message {
    * @param leaves nodes that may replace the sender
    * @param permanent whether the receiver may forget the sender
    */
-  record Leaving(List<Peer> leaves, @Added boolean forGood) implements RingMessage {
+  record Leaving(List<Peer> leaves, @Added boolean permanent) implements RingMessage {
     public Leaving {
       leaves = Ranges.atMost("leaves", MAX_PEERS, leaves);
     }

@@ -22,7 +22,7 @@ public final class RingWireNumbers {
         .add(15, RingMessage.Heartbeat.class)
         .add(16, RingMessage.Failed.class)
         .add(17, RingMessage.Leaving.class)
-        .add(18, RingMessage.Doubted.class)
-        .add(19, RingMessage.Expecting.class);
+        .add(18, RingMessage.Suspected.class)
+        .add(19, RingMessage.AwaitingQuorum.class);
   }
 }

@@ -20,12 +20,12 @@ final class AddressCheck {
     Endpoint advertised = hello.advertised();
     @Nullable InetAddress named = NetUtil.createInetAddressFromIpAddressString(advertised.host());
     if (named == null) {
-      throw HandshakeException.forGood(
+      throw HandshakeException.permanent(
           "node %s advertises %s, but a public ring requires an IP address, not a host name"
               .formatted(hello.id().brief(), advertised));
     }
     if (!isSame(named, at)) {
-      throw HandshakeException.forGood(
+      throw HandshakeException.permanent(
           "node %s advertises %s, but its connection is with %s: a public ring requires the same address"
               .formatted(hello.id().brief(), advertised, at.getHostAddress()));
     }

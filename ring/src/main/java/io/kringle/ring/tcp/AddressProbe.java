@@ -61,7 +61,7 @@ final class AddressProbe extends ByteToMessageDecoder {
 
   private void answered(Channel channel, Greeting greeting) {
     if (Encryption.isOn(channel)) {
-      proof.shown(channel);
+      proof.verify(channel);
     }
     if (proof.objection().isPresent()) {
       failed(false, "the program at that address is not authenticated");

@@ -32,7 +32,7 @@ final class Connection extends ByteToMessageDecoder {
   private enum Phase {
     GREETING,
     /** The peer's hello has arrived; the dial-back or the duplicate check is running. */
-    ON_TRIAL,
+    VERIFYING,
     OPEN,
     RETIRING,
     FAILED
@@ -41,7 +41,7 @@ final class Connection extends ByteToMessageDecoder {
   private final TransportContext context;
   private final ConnectionListener listener;
   private final Optional<Endpoint> dialled;
-  private final HandshakeHandler introduction;
+  private final HandshakeHandler handshake;
   private final long begun = System.nanoTime();
   private final ConnectionActivity activity = new ConnectionActivity(begun);
 
@@ -53,7 +53,7 @@ final class Connection extends ByteToMessageDecoder {
   private int answererDials;
   private boolean reported;
   private ConnectionEnd end = new ConnectionEnd.Broken("connection closed by the other side");
-  private boolean partedInOrder;
+  private boolean closedGracefully;
   private long retiredAt;
 
   private Connection(
@@ -65,7 +65,7 @@ final class Connection extends ByteToMessageDecoder {
     this.context = context;
     this.listener = listener;
     this.dialled = dialled;
-    this.introduction = new HandshakeHandler(context, listener, this, wanted, dial);
+    this.handshake = new HandshakeHandler(context, listener, this, wanted, dial);
     this.dial = dial;
   }
 
@@ -83,7 +83,7 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   boolean isGreeting() {
-    return phase == Phase.GREETING || phase == Phase.ON_TRIAL;
+    return phase == Phase.GREETING || phase == Phase.VERIFYING;
   }
 
   /** Whether this connection is closing gracefully. */
@@ -114,8 +114,8 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   /** Whether both sides have sent a {@link GoAway}, so that no message was lost. */
-  boolean partedInOrder() {
-    return partedInOrder;
+  boolean closedGracefully() {
+    return closedGracefully;
   }
 
   /** Returns the remote node; only after the handshake. */
@@ -156,7 +156,7 @@ final class Connection extends ByteToMessageDecoder {
     return channel;
   }
 
-  boolean hasShakenHands() {
+  boolean isHandshakeComplete() {
     return remote != null;
   }
 
@@ -195,8 +195,8 @@ final class Connection extends ByteToMessageDecoder {
     return isDialled() == context.self().id().compareTo(hello().id()) < 0;
   }
 
-  HandshakeHandler introduction() {
-    return introduction;
+  HandshakeHandler handshake() {
+    return handshake;
   }
 
   @Override
@@ -209,26 +209,26 @@ final class Connection extends ByteToMessageDecoder {
     if (phase == Phase.FAILED) {
       ctx.close();
     } else {
-      introduction.begin();
+      handshake.begin();
     }
   }
 
   @Override
   public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
     if (event instanceof SslHandshakeCompletionEvent secured && phase == Phase.GREETING) {
-      introduction.secured(secured);
+      handshake.secured(secured);
     }
     super.userEventTriggered(ctx, event);
   }
 
   /** Suspends reading until the peer is verified. */
-  void beginTrial() {
-    phase = Phase.ON_TRIAL;
+  void beginVerification() {
+    phase = Phase.VERIFYING;
     channel().config().setAutoRead(false);
   }
 
-  boolean isOnTrial() {
-    return phase == Phase.ON_TRIAL && channel().isActive();
+  boolean isVerifying() {
+    return phase == Phase.VERIFYING && channel().isActive();
   }
 
   /**
@@ -238,36 +238,36 @@ final class Connection extends ByteToMessageDecoder {
    * @param answering the number of connections that the other node had dialled before it answered
    */
   void open(Hello hello, int dialling, int answering) {
-    boolean wasOnTrial = phase == Phase.ON_TRIAL;
+    boolean wasVerifying = phase == Phase.VERIFYING;
     remote = hello;
     dial = dialling;
     answererDials = answering;
     phase = Phase.OPEN;
     activity.opened();
     listener.opened(this);
-    if (wasOnTrial) {
+    if (wasVerifying) {
       channel().config().setAutoRead(true);
       Encryption.readAgain(channel());
     }
   }
 
   /** Records that either side has rejected the handshake. */
-  void turnedAway(ConnectionEnd why) {
+  void handshakeFailed(ConnectionEnd why) {
     String reason = why.reason();
     String line = "handshake with " + remoteAddress() + " failed: " + reason;
     // A permanent refusal is usually a configuration error.
-    if (why.isForGood() || why instanceof ConnectionEnd.Untrusted) {
+    if (why.isPermanent() || why instanceof ConnectionEnd.Untrusted) {
       context.warnings().log(System.nanoTime(), line);
     } else {
       log.debug(line);
     }
     context.counters().refused(reason);
-    context.inbound().turnedAway(remoteAddress(), reason);
-    over(why);
+    context.inbound().connectionRejected(remoteAddress(), reason);
+    markEnded(why);
   }
 
   /** Stops reading. The channel closes by itself, or at the handshake timeout. */
-  void over(ConnectionEnd why) {
+  void markEnded(ConnectionEnd why) {
     phase = Phase.FAILED;
     end = why;
   }
@@ -280,7 +280,7 @@ final class Connection extends ByteToMessageDecoder {
 
   @Override
   protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> none) {
-    if (phase == Phase.GREETING && !introduction.read(in)) {
+    if (phase == Phase.GREETING && !handshake.read(in)) {
       return;
     }
     while (in.readableBytes() >= FrameQueue.HEADER
@@ -322,7 +322,7 @@ final class Connection extends ByteToMessageDecoder {
 
   private void received(Message message) {
     if (message instanceof GoAway) {
-      farewell();
+      onGoAway();
     } else {
       listener.received(peer(), message);
     }
@@ -356,21 +356,21 @@ final class Connection extends ByteToMessageDecoder {
     if (phase == Phase.OPEN) {
       phase = Phase.RETIRING;
       retiredAt = System.nanoTime();
-      channel().writeAndFlush(farewellFrame(), channel().voidPromise());
+      channel().writeAndFlush(goAwayFrame(), channel().voidPromise());
     }
   }
 
   /** The side that sent its GoAway first closes, since it has now read everything. */
-  private void farewell() {
-    partedInOrder = true;
+  private void onGoAway() {
+    closedGracefully = true;
     if (phase == Phase.OPEN) {
-      listener.parting(this);
+      listener.goAwayReceived(this);
     } else {
       fail("closed gracefully");
     }
   }
 
-  private ByteBuf farewellFrame() {
+  private ByteBuf goAwayFrame() {
     byte[] farewell = context.codec().encode(new GoAway());
     return Unpooled.buffer().writeInt(farewell.length).writeBytes(farewell);
   }
@@ -422,7 +422,7 @@ final class Connection extends ByteToMessageDecoder {
     if (phase == Phase.FAILED && ConnectionActivity.isOver(begun, timeouts.handshake(), now)) {
       channel.close();
     } else if (isGreeting() && ConnectionActivity.isOver(begun, timeouts.handshake(), now)) {
-      introduction.refuse("no handshake within " + timeouts.handshake().toMillis() + " ms");
+      handshake.refuse("no handshake within " + timeouts.handshake().toMillis() + " ms");
       fail(end.reason());
     } else if (phase == Phase.RETIRING
         && ConnectionActivity.isOver(retiredAt, timeouts.handshake(), now)) {
@@ -434,7 +434,7 @@ final class Connection extends ByteToMessageDecoder {
 
   private void tickOpen(TcpConfig.Timeouts timeouts, long now) {
     Optional<String> failure = activity.failure(channel(), timeouts, now);
-    if (introduction.isProofOver()) {
+    if (handshake.isCertificateInvalid()) {
       fail("its certificate has expired, was revoked, or is no longer trusted");
     } else if (failure.isPresent()) {
       fail(failure.get());

@@ -9,14 +9,14 @@ sealed interface ConnectionEnd {
   String reason();
 
   /** Whether a retry would end in the same way. */
-  default boolean isForGood() {
+  default boolean isPermanent() {
     return true;
   }
 
   /** The connection was closed, lost, or refused temporarily. */
   record Broken(String reason) implements ConnectionEnd {
     @Override
-    public boolean isForGood() {
+    public boolean isPermanent() {
       return false;
     }
   }
@@ -30,7 +30,7 @@ sealed interface ConnectionEnd {
    */
   record Untrusted(String reason) implements ConnectionEnd {
     @Override
-    public boolean isForGood() {
+    public boolean isPermanent() {
       return false;
     }
   }
@@ -39,12 +39,12 @@ sealed interface ConnectionEnd {
   record OtherRing(io.kringle.ring.OtherRing ring, String reason) implements ConnectionEnd {}
 
   /** The dialled node refused, as another process with this node's id and incarnation is alive. */
-  record Copy(String reason) implements ConnectionEnd {}
+  record Duplicate(String reason) implements ConnectionEnd {}
 
   /** This node has dialled itself. */
   record Self(String reason) implements ConnectionEnd {
     @Override
-    public boolean isForGood() {
+    public boolean isPermanent() {
       return false;
     }
   }
@@ -52,7 +52,7 @@ sealed interface ConnectionEnd {
   /** The dialled node refused, as it cannot reach this node at its advertised address. */
   record Unreachable(Greeting.Unreachable verdict, String reason) implements ConnectionEnd {
     @Override
-    public boolean isForGood() {
+    public boolean isPermanent() {
       return false;
     }
   }
@@ -60,7 +60,7 @@ sealed interface ConnectionEnd {
   /** Converts the peer's refusal. */
   static ConnectionEnd refusedBy(Greeting greeting) {
     if (greeting instanceof InUse copy) {
-      return new Copy(copy.reason());
+      return new Duplicate(copy.reason());
     }
     if (greeting instanceof Greeting.Unreachable verdict) {
       return new Unreachable(verdict, refused(verdict.reason()));
@@ -73,7 +73,7 @@ sealed interface ConnectionEnd {
     if (refusal.reason().equals(TransportContext.ITSELF)) {
       return new Self(reason);
     }
-    return refusal.forGood() ? new Refused(reason) : new Broken(reason);
+    return refusal.permanent() ? new Refused(reason) : new Broken(reason);
   }
 
   private static String refused(String reason) {

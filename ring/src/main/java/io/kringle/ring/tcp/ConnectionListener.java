@@ -18,7 +18,7 @@ interface ConnectionListener {
    * Starts any verification that the peer needs; returns whether the handshake must wait for it.
    * The verification ends with {@link HandshakeHandler#admit} or a refusal.
    */
-  boolean isOnTrial(Connection connection, Hello hello);
+  boolean beginVerification(Connection connection, Hello hello);
 
   /** Returns why there is no capacity for an accepted connection, if there is none. */
   Optional<String> refusal(Connection connection, Id id);
@@ -28,7 +28,7 @@ interface ConnectionListener {
   void opened(Connection connection);
 
   /** The peer has sent its {@link io.kringle.ring.wire.GoAway}. */
-  void parting(Connection connection);
+  void goAwayReceived(Connection connection);
 
   /** A connection has ended, or a dial has failed. */
   void closed(Connection connection);

@@ -28,7 +28,7 @@ final class ConnectionQuota {
   private final Collection<Connection> connections;
   private final Closing closing;
   private final HandshakeRate rate = new HandshakeRate();
-  private Map<Id, Peer> kept = new LinkedHashMap<>();
+  private Map<Id, Peer> pinned = new LinkedHashMap<>();
 
   /** Closes connections on behalf of the quota. */
   interface Closing {
@@ -45,23 +45,23 @@ final class ConnectionQuota {
     this.closing = closing;
   }
 
-  void keep(Collection<Peer> peers) {
+  void pin(Collection<Peer> peers) {
     Map<Id, Peer> next = new LinkedHashMap<>();
     peers.forEach(peer -> next.put(peer.id(), peer));
-    kept = next;
+    pinned = next;
   }
 
-  boolean isStranger(Id id) {
-    return !kept.containsKey(id);
+  boolean isUnpinned(Id id) {
+    return !pinned.containsKey(id);
   }
 
-  Optional<Peer> kept(Id id) {
-    return Optional.ofNullable(kept.get(id));
+  Optional<Peer> pinned(Id id) {
+    return Optional.ofNullable(pinned.get(id));
   }
 
   /** Whether an address may begin one more handshake. */
   boolean mayBeginHandshake(InetAddress from) {
-    return isSpared(from) || rate.mayBegin(from, System.nanoTime());
+    return isExempt(from) || rate.mayBegin(from, System.nanoTime());
   }
 
   /**
@@ -80,7 +80,7 @@ final class ConnectionQuota {
           .ifPresent(
               max ->
                   max.get(0)
-                      .introduction()
+                      .handshake()
                       .refuse("too many pending handshakes, and this one was the" + " oldest"));
     }
   }
@@ -92,25 +92,25 @@ final class ConnectionQuota {
    * @param from the remote address of an accepted connection
    */
   Optional<String> refusal(Optional<Id> id, Optional<InetAddress> from) {
-    boolean isStranger = id.map(this::isStranger).orElse(true);
+    boolean isUnpinned = id.map(this::isUnpinned).orElse(true);
     TcpConfig.Limits limits = config.limits();
-    if (isStranger && from.filter(this::isCrowded).isPresent()) {
+    if (isUnpinned && from.filter(this::isCrowded).isPresent()) {
       return Optional.of("limit of " + limits.maxPerAddress() + " connections per address reached");
     }
     if (count(connection -> !isHalfOpen(connection)) >= limits.maxConnections()) {
-      hurryOldestParting();
+      abortOldestRetiring();
     }
     int max = limits.maxConnections();
-    max -= isStranger ? max / RESERVED_PART : 0;
+    max -= isUnpinned ? max / RESERVED_PART : 0;
     boolean isFull = count(connection -> !isHalfOpen(connection)) >= max;
-    if (isFull && !closeIdle(stranger()) && (isStranger || !closeAny())) {
+    if (isFull && !closeIdle(unpinned()) && (isUnpinned || !closeAny())) {
       return Optional.of("connection limit reached");
     }
     return Optional.empty();
   }
 
   /** Aborts the oldest gracefully closing connection, so that a slow peer cannot hold its slot. */
-  private void hurryOldestParting() {
+  private void abortOldestRetiring() {
     for (Connection connection : connections) {
       if (connection.isRetiring()) {
         connection.fail("graceful close aborted at the connection limit");
@@ -123,20 +123,20 @@ final class ConnectionQuota {
     return connection.isGreeting() && !connection.isDialled();
   }
 
-  private boolean isSpared(InetAddress from) {
-    return config.limits().sparesLoopback() && from.isLoopbackAddress();
+  private boolean isExempt(InetAddress from) {
+    return config.limits().exemptsLoopback() && from.isLoopbackAddress();
   }
 
   private boolean isCrowded(InetAddress from) {
     Predicate<Connection> fromThere =
-        stranger().and(other -> other.remote().equals(Optional.of(from)));
-    return !isSpared(from)
+        unpinned().and(other -> other.remote().equals(Optional.of(from)));
+    return !isExempt(from)
         && count(fromThere) >= config.limits().maxPerAddress()
         && !closeIdle(fromThere);
   }
 
-  private Predicate<Connection> stranger() {
-    return connection -> connection.isOpen() && isStranger(connection.peer().id());
+  private Predicate<Connection> unpinned() {
+    return connection -> connection.isOpen() && isUnpinned(connection.peer().id());
   }
 
   private int count(Predicate<Connection> which) {
@@ -169,7 +169,7 @@ final class ConnectionQuota {
   /** Frees a slot for a pinned peer: closes a busy unpinned peer, or else an idle pinned one. */
   private boolean closeAny() {
     for (Connection connection : connections) {
-      if (stranger().test(connection)) {
+      if (unpinned().test(connection)) {
         closing.part(connection);
         return true;
       }

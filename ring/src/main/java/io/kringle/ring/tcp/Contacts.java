@@ -33,7 +33,7 @@ final class Contacts {
     long bytes = FrameQueue.HEADER + (long) length;
     boolean fits =
         contact.queue().bytes() + bytes <= context.config().limits().maxQueuedBytes()
-            && context.budget().hasRoom(bytes, true);
+            && context.budget().hasCapacity(bytes, true);
     if (fits) {
       contact.queue().add(message, length);
     }
@@ -67,10 +67,10 @@ final class Contacts {
     if (end instanceof ConnectionEnd.OtherRing other) {
       inbound.otherRing(endpoint, other.ring(), end.reason());
     } else if (end instanceof ConnectionEnd.Unreachable told) {
-      inbound.cannotBeReached(endpoint, told.verdict().certain(), told.verdict().reason());
+      inbound.dialBackFailed(endpoint, told.verdict().certain(), told.verdict().reason());
     } else if (end instanceof ConnectionEnd.Self) {
       inbound.contactIsSelf(endpoint);
-    } else if (end.isForGood()) {
+    } else if (end.isPermanent()) {
       inbound.contactRefused(endpoint, end.reason());
     } else {
       inbound.contactFailed(endpoint, end.reason());

@@ -24,35 +24,35 @@ import java.util.function.BiConsumer;
 // Justification: the timeout of a finished dial-back has no effect.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class DialBacks {
-  private static final int MAX_SIZE = 64;
-  private static final long FRESH = TimeUnit.SECONDS.toNanos(5);
+  private static final int MAX_ADDRESSES = 64;
+  private static final long TTL = TimeUnit.SECONDS.toNanos(5);
 
   private final TransportContext context;
   private final Sockets sockets;
   private final BiConsumer<Connection, Hello> reached;
 
   /** The oldest first. */
-  private final Map<Endpoint, Trial> trials = new LinkedHashMap<>();
+  private final Map<Endpoint, DialBack> dialBacks = new LinkedHashMap<>();
 
-  private final class Trial {
+  private final class DialBack {
     private final Hello hello;
     private final long begun = System.nanoTime();
     private final List<Connection> newcomers = new ArrayList<>();
     private boolean over;
     private Optional<Unreachable> verdict = Optional.empty();
 
-    Trial(Hello hello) {
+    DialBack(Hello hello) {
       this.hello = hello;
     }
 
     void start() {
       Endpoint to = hello.advertised();
-      AddressProbe echo =
-          new AddressProbe(hello, new PeerProof(context.identification()), this::end);
+      AddressProbe probe =
+          new AddressProbe(hello, new PeerProof(context.authenticator()), this::end);
       long timeout = context.config().timeouts().duplicateCheck().toMillis();
-      Runnable giveUp = () -> echo.end(Optional.of(new Unreachable(false, "timed out")));
+      Runnable giveUp = () -> probe.end(Optional.of(new Unreachable(false, "timed out")));
       context.loop().schedule(giveUp, timeout, TimeUnit.MILLISECONDS);
-      sockets.connect(to, echo, reason -> echo.end(Optional.of(reason.asVerdict())));
+      sockets.connect(to, probe, reason -> probe.end(Optional.of(reason.asVerdict())));
     }
 
     private void end(Optional<Unreachable> outcome) {
@@ -70,7 +70,7 @@ final class DialBacks {
 
     private void tell(Connection newcomer) {
       if (verdict.isPresent()) {
-        newcomer.introduction().refuseUnreachable(verdict.get());
+        newcomer.handshake().refuseUnreachable(verdict.get());
       } else {
         reached.accept(newcomer, hello);
       }
@@ -93,18 +93,18 @@ final class DialBacks {
       return false;
     }
     long now = System.nanoTime();
-    trials.values().removeIf(trial -> trial.over && now - trial.begun > FRESH);
-    Trial known = trials.get(hello.advertised());
+    dialBacks.values().removeIf(dialBack -> dialBack.over && now - dialBack.begun > TTL);
+    DialBack known = dialBacks.get(hello.advertised());
     if (known != null) {
       return join(known, newcomer, hello);
-    } else if (trials.size() >= MAX_SIZE) {
+    } else if (dialBacks.size() >= MAX_ADDRESSES) {
       return false;
     }
-    Trial trial = new Trial(hello);
-    trials.put(hello.advertised(), trial);
-    trial.newcomers.add(newcomer);
+    DialBack dialBack = new DialBack(hello);
+    dialBacks.put(hello.advertised(), dialBack);
+    dialBack.newcomers.add(newcomer);
     context.counters().dialBacks++;
-    trial.start();
+    dialBack.start();
     return true;
   }
 
@@ -112,7 +112,7 @@ final class DialBacks {
    * Reuses the dial-back of another connection. A failure counts for every node that claims the
    * address, a success only for the same node.
    */
-  private boolean join(Trial known, Connection newcomer, Hello hello) {
+  private boolean join(DialBack known, Connection newcomer, Hello hello) {
     if (!known.over) {
       return known.isOf(hello) && known.newcomers.add(newcomer);
     }
@@ -121,6 +121,6 @@ final class DialBacks {
   }
 
   void closed(Connection newcomer) {
-    trials.values().forEach(trial -> trial.newcomers.remove(newcomer));
+    dialBacks.values().forEach(dialBack -> dialBack.newcomers.remove(newcomer));
   }
 }

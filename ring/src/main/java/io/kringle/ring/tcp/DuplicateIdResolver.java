@@ -25,67 +25,67 @@ final class DuplicateIdResolver {
   private static final int MAX_MOVED = 1_024;
 
   private final TransportContext context;
-  private final Asking asking;
-  private final List<Contest> open = new ArrayList<>();
+  private final Prober prober;
+  private final List<Check> open = new ArrayList<>();
 
   /** The new addresses of moved nodes. Other nodes may still report the old ones. */
   private final BoundedMap<Id, Endpoint> moved = new BoundedMap<>(MAX_MOVED);
 
   /** Finds and probes the process that was known first. */
-  interface Asking {
+  interface Prober {
     Optional<Peer> known(Id id);
 
     /** Probes an endpoint; the outcome goes to {@link #onAlive} or {@link #onUnreachable}. */
     void ask(Endpoint at);
   }
 
-  private record Contest(Connection newcomer, Hello hello, Peer first, Future<?> timeout) {}
+  private record Check(Connection newcomer, Hello hello, Peer first, Future<?> timeout) {}
 
-  DuplicateIdResolver(TransportContext context, Asking asking) {
+  DuplicateIdResolver(TransportContext context, Prober prober) {
     this.context = context;
-    this.asking = asking;
+    this.prober = prober;
   }
 
   /** Starts a check if one is needed; returns whether the newcomer must wait for it. */
   boolean begin(Connection newcomer, Hello hello) {
-    Optional<Peer> known = asking.known(hello.id()).filter(peer -> isContested(peer, hello));
+    Optional<Peer> known = prober.known(hello.id()).filter(peer -> conflicts(peer, hello));
     if (known.isEmpty()) {
       return false;
     }
     Peer first = known.get();
-    long patience = context.config().timeouts().duplicateCheck().toMillis();
-    Runnable giveUp = () -> isGone(first.endpoint());
-    Future<?> timeout = context.loop().schedule(giveUp, patience, TimeUnit.MILLISECONDS);
-    open.add(new Contest(newcomer, hello, first, timeout));
-    asking.ask(first.endpoint());
+    long timeoutMillis = context.config().timeouts().duplicateCheck().toMillis();
+    Runnable giveUp = () -> onUnreachable(first.endpoint());
+    Future<?> timeout = context.loop().schedule(giveUp, timeoutMillis, TimeUnit.MILLISECONDS);
+    open.add(new Check(newcomer, hello, first, timeout));
+    prober.ask(first.endpoint());
     return true;
   }
 
-  private boolean isContested(Peer known, Hello hello) {
+  private boolean conflicts(Peer known, Hello hello) {
     return known.incarnation() == hello.incarnation()
         && !known.endpoint().equals(hello.advertised())
         && !hello.advertised().equals(moved.get(hello.id()));
   }
 
-  void lives(Peer peer) {
-    for (Contest duplicateCheck : take(each -> each.first().equals(peer))) {
+  void onAlive(Peer peer) {
+    for (Check duplicateCheck : take(each -> each.first().equals(peer))) {
       duplicateCheck
           .newcomer()
-          .introduction()
-          .refuseDouble(duplicateCheck.hello(), peer.endpoint());
+          .handshake()
+          .refuseDuplicate(duplicateCheck.hello(), peer.endpoint());
     }
   }
 
-  void isGone(Endpoint endpoint) {
-    for (Contest duplicateCheck : take(each -> each.first().endpoint().equals(endpoint))) {
+  void onUnreachable(Endpoint endpoint) {
+    for (Check duplicateCheck : take(each -> each.first().endpoint().equals(endpoint))) {
       Hello hello = duplicateCheck.hello();
       moved.putNewest(hello.id(), hello.advertised());
-      duplicateCheck.newcomer().introduction().letIn(hello);
+      duplicateCheck.newcomer().handshake().admit(hello);
     }
   }
 
-  private List<Contest> take(Predicate<Contest> which) {
-    List<Contest> taken = open.stream().filter(which).toList();
+  private List<Check> take(Predicate<Check> which) {
+    List<Check> taken = open.stream().filter(which).toList();
     open.removeAll(taken);
     taken.forEach(duplicateCheck -> duplicateCheck.timeout().cancel(false));
     return taken;

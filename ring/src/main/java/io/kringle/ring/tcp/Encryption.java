@@ -31,14 +31,14 @@ final class Encryption {
   private static final Duration IDLE = Duration.ofSeconds(10);
 
   /** The timeout for sending close_notify. The peer also notices the TCP close. */
-  private static final long FAREWELL_MILLIS = 200;
+  private static final long CLOSE_NOTIFY_MILLIS = 200;
 
-  private final PeerAuthenticator identification;
+  private final PeerAuthenticator authenticator;
   private final long handshakeMillis;
   private final ThreadPoolExecutor signatures;
 
-  Encryption(PeerAuthenticator identification, TcpConfig config) {
-    this.identification = identification;
+  Encryption(PeerAuthenticator authenticator, TcpConfig config) {
+    this.authenticator = authenticator;
     this.handshakeMillis = config.timeouts().handshake().toMillis();
     TcpConfig.Limits limits = config.limits();
     this.signatures =
@@ -57,8 +57,8 @@ final class Encryption {
   }
 
   void dial(Channel channel, Endpoint to, ChannelHandler connection) {
-    if (identification.mode() != Mode.OPEN) {
-      channel.pipeline().addLast(tls(identification.dialling(to.host(), to.port())));
+    if (authenticator.mode() != Mode.OPEN) {
+      channel.pipeline().addLast(tls(authenticator.dialling(to.host(), to.port())));
     }
     channel.pipeline().addLast(connection);
   }
@@ -81,7 +81,7 @@ final class Encryption {
           }
         };
     tls.setHandshakeTimeoutMillis(handshakeMillis);
-    tls.setCloseNotifyFlushTimeoutMillis(FAREWELL_MILLIS);
+    tls.setCloseNotifyFlushTimeoutMillis(CLOSE_NOTIFY_MILLIS);
     return tls;
   }
 
@@ -107,7 +107,7 @@ final class Encryption {
     @Override
     protected void decode(ChannelHandlerContext ctx, ByteBuf in, List<Object> none) {
       if (in.getByte(in.readerIndex()) == HANDSHAKE_RECORD) {
-        ctx.pipeline().addAfter(ctx.name(), null, tls(identification.accepting()));
+        ctx.pipeline().addAfter(ctx.name(), null, tls(authenticator.accepting()));
       }
       ctx.pipeline().remove(this);
     }

@@ -40,14 +40,14 @@ final class FrameQueue {
   }
 
   void add(byte[] message, int length) {
-    ByteBuf chunk = room(HEADER + length);
+    ByteBuf chunk = writableChunk(HEADER + length);
     chunk.writeInt(length);
     chunk.writeBytes(message, 0, length);
     bytes += HEADER + length;
     budget.take(HEADER + length);
   }
 
-  private ByteBuf room(int needed) {
+  private ByteBuf writableChunk(int needed) {
     ByteBuf last = chunks.peekLast();
     if (last == null || last.writableBytes() < needed) {
       last = ALLOCATOR.directBuffer(Math.max(needed, CHUNK));

@@ -64,9 +64,9 @@ sealed interface Greeting {
    * @param permanent whether a retry is useless
    * @param ring the sender's ring, if the reason is that the rings differ
    */
-  record Refusal(boolean forGood, Optional<OtherRing> ring, String reason) implements Greeting {
-    Refusal(boolean forGood, String reason) {
-      this(forGood, Optional.empty(), reason);
+  record Refusal(boolean permanent, Optional<OtherRing> ring, String reason) implements Greeting {
+    Refusal(boolean permanent, String reason) {
+      this(permanent, Optional.empty(), reason);
     }
   }
 

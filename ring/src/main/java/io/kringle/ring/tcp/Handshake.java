@@ -42,9 +42,9 @@ final class Handshake {
   private static final int HELLO = 1;
   private static final int ANSWER = 2;
   private static final int REFUSAL = 3;
-  private static final int REFUSAL_FOR_GOOD = 4;
+  private static final int PERMANENT_REFUSAL = 4;
   private static final int OTHER_RING = 5;
-  private static final int DOUBLE = 6;
+  private static final int DUPLICATE = 6;
   private static final int UNREACHABLE = 7;
   private static final int MAX_REASON = 256;
 
@@ -60,7 +60,7 @@ final class Handshake {
       writeKind(out, refusal);
       out.writeBytes(printable(refusal.reason()).getBytes(UTF_8));
     } else if (greeting instanceof Greeting.InUse told) {
-      out.writeByte(DOUBLE).writeShort(0);
+      out.writeByte(DUPLICATE).writeShort(0);
       out.writeBytes(printable(told.reason()).getBytes(UTF_8));
     } else if (greeting instanceof Greeting.Unreachable told) {
       out.writeByte(UNREACHABLE).writeShort(0).writeBoolean(told.certain());
@@ -75,7 +75,7 @@ final class Handshake {
       out.writeByte(OTHER_RING).writeShort(0);
       out.writeBytes(ring.id().toBytes()).writeBoolean(ring.provisional());
     } else {
-      out.writeByte(refusal.forGood() ? REFUSAL_FOR_GOOD : REFUSAL).writeShort(0);
+      out.writeByte(refusal.permanent() ? PERMANENT_REFUSAL : REFUSAL).writeShort(0);
     }
   }
 
@@ -117,8 +117,8 @@ final class Handshake {
     try {
       return switch (kind) {
         case HELLO, ANSWER -> readHello(kind == ANSWER, in);
-        case REFUSAL, REFUSAL_FOR_GOOD -> new Refusal(kind == REFUSAL_FOR_GOOD, readReason(in));
-        case DOUBLE -> new Greeting.InUse(readReason(in));
+        case REFUSAL, PERMANENT_REFUSAL -> new Refusal(kind == PERMANENT_REFUSAL, readReason(in));
+        case DUPLICATE -> new Greeting.InUse(readReason(in));
         case UNREACHABLE -> new Greeting.Unreachable(in.readBoolean(), readReason(in));
         case OTHER_RING ->
             new Refusal(

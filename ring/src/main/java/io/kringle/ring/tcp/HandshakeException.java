@@ -7,7 +7,7 @@ import java.util.Optional;
 final class HandshakeException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  private final boolean forGood;
+  private final boolean permanent;
 
   /** This node's ring, if the reason is that the rings differ. */
   private final transient Optional<OtherRing> ring;
@@ -16,14 +16,14 @@ final class HandshakeException extends Exception {
     this(false, Optional.empty(), reason);
   }
 
-  private HandshakeException(boolean forGood, Optional<OtherRing> ring, String reason) {
+  private HandshakeException(boolean permanent, Optional<OtherRing> ring, String reason) {
     super(reason);
-    this.forGood = forGood;
+    this.permanent = permanent;
     this.ring = ring;
   }
 
   /** Creates a permanent refusal. */
-  static HandshakeException forGood(String reason) {
+  static HandshakeException permanent(String reason) {
     return new HandshakeException(true, Optional.empty(), reason);
   }
 
@@ -36,7 +36,7 @@ final class HandshakeException extends Exception {
     return ring;
   }
 
-  boolean isForGood() {
-    return forGood;
+  boolean isPermanent() {
+    return permanent;
   }
 }

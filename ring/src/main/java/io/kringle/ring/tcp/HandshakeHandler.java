@@ -42,7 +42,7 @@ final class HandshakeHandler {
     this.connection = connection;
     this.wanted = wanted;
     this.dial = dial;
-    this.proof = new PeerProof(context.identification());
+    this.proof = new PeerProof(context.authenticator());
   }
 
   private Channel channel() {
@@ -64,7 +64,7 @@ final class HandshakeHandler {
       channel().close();
       return;
     }
-    proof.shown(channel());
+    proof.verify(channel());
     Optional<String> objection = proof.objection();
     if (objection.isPresent()) {
       refuse(new Refusal(true, objection.get()));
@@ -87,7 +87,7 @@ final class HandshakeHandler {
       greeting.ifPresent(this::greeted);
       return greeting.isPresent();
     } catch (HandshakeException refused) {
-      refuse(new Refusal(refused.isForGood(), reason(refused)));
+      refuse(new Refusal(refused.isPermanent(), reason(refused)));
       return false;
     }
   }
@@ -110,10 +110,10 @@ final class HandshakeHandler {
     if (objection.isPresent()) {
       refuse(new Refusal(true, objection.get()));
     } else if (!connection.isDialled() && context.isOwn(hello)) {
-      say(new Refusal(false, TransportContext.ITSELF));
-      connection.over(new ConnectionEnd.Broken("this node has dialled itself"));
-    } else if (!connection.isDialled() && context.isCopy(hello)) {
-      refuseDouble(hello, context.self().endpoint());
+      sendRefusal(new Refusal(false, TransportContext.ITSELF));
+      connection.markEnded(new ConnectionEnd.Broken("this node has dialled itself"));
+    } else if (!connection.isDialled() && context.isDuplicate(hello)) {
+      refuseDuplicate(hello, context.self().endpoint());
     } else {
       consider(hello);
     }
@@ -130,19 +130,19 @@ final class HandshakeHandler {
         throw new HandshakeException("another node answers: " + hello.id());
       }
     } catch (HandshakeException refused) {
-      refuse(new Refusal(refused.isForGood(), refused.ring(), reason(refused)));
+      refuse(new Refusal(refused.isPermanent(), refused.ring(), reason(refused)));
       return;
     }
-    if (listener.isOnTrial(connection, hello)) {
-      connection.beginTrial();
+    if (listener.beginVerification(connection, hello)) {
+      connection.beginVerification();
     } else {
       open(hello);
     }
   }
 
   /** Accepts the peer after its verification. */
-  void letIn(Hello hello) {
-    if (connection.isOnTrial()) {
+  void admit(Hello hello) {
+    if (connection.isVerifying()) {
       open(hello);
     }
   }
@@ -163,19 +163,19 @@ final class HandshakeHandler {
   }
 
   /** Refuses a duplicate of the live node at {@code original}. */
-  void refuseDouble(Hello hello, Endpoint original) {
+  void refuseDuplicate(Hello hello, Endpoint original) {
     if (connection.isGreeting()) {
       String why =
           "node %s is running at %s; the process at %s uses a copy of its data directory and must stop"
               .formatted(hello.id(), original, hello.advertised());
-      say(new Greeting.InUse(why));
+      sendRefusal(new Greeting.InUse(why));
       fail(new ConnectionEnd.Refused(why));
     }
   }
 
   void refuseUnreachable(Greeting.Unreachable verdict) {
-    if (connection.isOnTrial()) {
-      say(verdict);
+    if (connection.isVerifying()) {
+      sendRefusal(verdict);
       fail(new ConnectionEnd.Broken(verdict.reason()));
     }
   }
@@ -191,9 +191,9 @@ final class HandshakeHandler {
   }
 
   private void refuse(Refusal refusal) {
-    say(refusal);
+    sendRefusal(refusal);
     fail(
-        refusal.forGood()
+        refusal.permanent()
             ? new ConnectionEnd.Refused(refusal.reason())
             : new ConnectionEnd.Broken(refusal.reason()));
   }
@@ -201,15 +201,15 @@ final class HandshakeHandler {
   /** Every failed handshake ends here, whichever side has refused. */
   private void fail(ConnectionEnd end) {
     boolean counts = end instanceof ConnectionEnd.Broken || isTrusted(end);
-    connection.turnedAway(counts ? end : new ConnectionEnd.Untrusted(end.reason()));
+    connection.handshakeFailed(counts ? end : new ConnectionEnd.Untrusted(end.reason()));
   }
 
   private boolean isTrusted(ConnectionEnd end) {
     if (!connection.isDialled()) {
       return false;
     }
-    Mode mode = context.identification().mode();
-    if (mode == Mode.PUBLIC && end instanceof ConnectionEnd.Copy) {
+    Mode mode = context.authenticator().mode();
+    if (mode == Mode.PUBLIC && end instanceof ConnectionEnd.Duplicate) {
       // Any program can authenticate in a public ring, so only the original may stop its copy.
       return proof.provenId().equals(Optional.of(context.self().id()));
     }
@@ -220,7 +220,7 @@ final class HandshakeHandler {
    * Sends a refusal if the peer still waits for a greeting; otherwise just closes. The accepting
    * node always closes first, since it may still be verifying signatures when a refusal arrives.
    */
-  private void say(Greeting refusal) {
+  private void sendRefusal(Greeting refusal) {
     if (hasGreeted) {
       channel().close();
     } else if (connection.isGreeting()) {
@@ -234,8 +234,8 @@ final class HandshakeHandler {
   }
 
   /** Whether the peer's certificate has expired or been revoked since the handshake. */
-  boolean isProofOver() {
-    return proof.isOver();
+  boolean isCertificateInvalid() {
+    return proof.isInvalid();
   }
 
   /** Whether the handshake has to be repeated, so that the peer sees a renewed certificate. */

@@ -16,21 +16,21 @@ import java.util.Map;
  * <p>Bound: the last {@value #MAX_ADDRESSES} addresses are remembered.
  */
 final class HandshakeRate {
-  static final int CONCURRENCY = 100;
-  private static final Duration EVERY = Duration.ofMillis(20);
-  private static final int MAX_SIZE = 4_096;
+  static final int BURST = 100;
+  private static final Duration INTERVAL = Duration.ofMillis(20);
+  private static final int MAX_ADDRESSES = 4_096;
   private static final int NETWORK_BYTES = 8;
 
   /** The time at which each address has its full burst again, in nanoseconds; latest last. */
-  private final Map<InetAddress, Long> paidAt = new BoundedMap<>(MAX_SIZE);
+  private final Map<InetAddress, Long> paidAt = new BoundedMap<>(MAX_ADDRESSES);
 
   /** Counts a handshake; returns false if the address is over its limit. */
   boolean mayBegin(InetAddress from, long now) {
     InetAddress network = network(from);
     Long before = paidAt.remove(network);
     long paid = before == null || before - now < 0 ? now : before;
-    boolean isAllowed = paid - now < EVERY.toNanos() * CONCURRENCY;
-    paidAt.put(network, isAllowed ? paid + EVERY.toNanos() : paid);
+    boolean isAllowed = paid - now < INTERVAL.toNanos() * BURST;
+    paidAt.put(network, isAllowed ? paid + INTERVAL.toNanos() : paid);
     return isAllowed;
   }
 

@@ -34,9 +34,9 @@ final class PeerLink {
   }
 
   /** Whether a frame with {@code length} bytes of payload fits. */
-  boolean hasRoom(int length, boolean isStranger) {
+  boolean hasCapacity(int length, boolean isUnpinned) {
     long bytes = FrameQueue.HEADER + (long) length;
-    return queuedBytes() + bytes <= maxQueuedBytes && budget.hasRoom(bytes, isStranger);
+    return queuedBytes() + bytes <= maxQueuedBytes && budget.hasCapacity(bytes, isUnpinned);
   }
 
   long queuedBytes() {

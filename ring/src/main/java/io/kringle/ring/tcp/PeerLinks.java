@@ -42,11 +42,11 @@ final class PeerLinks implements ConnectionListener {
   private final Contacts contacts;
   private final Set<Connection> connections = new LinkedHashSet<>();
   private final ConnectionQuota quota;
-  private final DuplicateIdResolver contests;
+  private final DuplicateIdResolver duplicates;
   private final DialBacks dialBacks;
   private final RevocationGossip revocations;
   private final RefusalCache refusals = new RefusalCache();
-  private Supplier<? extends Collection<Peer>> kept = List::of;
+  private Supplier<? extends Collection<Peer>> pinned = List::of;
   private final List<PeerLink> dirty = new ArrayList<>();
   private int dials;
   private boolean closed;
@@ -68,24 +68,24 @@ final class PeerLinks implements ConnectionListener {
 
               @Override
               public void part(Connection connection) {
-                partFrom(connection);
+                retire(connection);
               }
             });
     this.contacts = new Contacts(context, to -> newDial(to, Optional.empty()));
-    this.contests = new DuplicateIdResolver(context, new FirstKnown());
+    this.duplicates = new DuplicateIdResolver(context, new FirstKnown());
     this.dialBacks = new DialBacks(context, sockets, this::reached);
     this.revocations =
         new RevocationGossip(
-            context.identification(),
+            context.authenticator(),
             message -> List.copyOf(links.values()).forEach(link -> sendOwn(link.peer(), message)));
   }
 
-  private final class FirstKnown implements DuplicateIdResolver.Asking {
+  private final class FirstKnown implements DuplicateIdResolver.Prober {
     @Override
     public Optional<Peer> known(Id id) {
       PeerLink link = links.get(id);
       Connection current = link == null ? null : link.current();
-      return current != null && current.isOpen() ? Optional.of(current.peer()) : quota.kept(id);
+      return current != null && current.isOpen() ? Optional.of(current.peer()) : quota.pinned(id);
     }
 
     @Override
@@ -96,9 +96,9 @@ final class PeerLinks implements ConnectionListener {
   }
 
   /** Reserves connections for these peers. The supplier is polled at each tick. */
-  void keep(Supplier<? extends Collection<Peer>> peers) {
-    kept = peers;
-    quota.keep(peers.get());
+  void pin(Supplier<? extends Collection<Peer>> peers) {
+    pinned = peers;
+    quota.pin(peers.get());
   }
 
   /** Queues a frame; returns false if the queue is full. */
@@ -108,7 +108,7 @@ final class PeerLinks implements ConnectionListener {
       link = newLink(to);
       links.put(to.id(), link);
     }
-    if (!link.hasRoom(length, quota.isStranger(to.id()))) {
+    if (!link.hasCapacity(length, quota.isUnpinned(to.id()))) {
       if (link.isUnconnected() && link.hasNothingToSend()) {
         links.remove(to.id(), link);
       }
@@ -165,7 +165,7 @@ final class PeerLinks implements ConnectionListener {
     if (message instanceof LivenessProbe) {
       sendOwn(from, new LivenessReply());
     } else if (message instanceof LivenessReply) {
-      contests.lives(from);
+      duplicates.onAlive(from);
     } else if (message instanceof RevocationsKnown known) {
       revocations.compare(known, reply -> sendOwn(from, reply));
     } else if (message instanceof CertificatesRevoked revoked) {
@@ -180,7 +180,7 @@ final class PeerLinks implements ConnectionListener {
   /** Replies with {@link UnknownType}, except to an UnknownType or a GoAway. */
   private void sentUnknown(Peer peer, int number) {
     log.debug("{} sent the unknown message number {}", peer, number);
-    if (number != WireMessages.UNKNOWN_TYPE && number != WireMessages.FAREWELL) {
+    if (number != WireMessages.UNKNOWN_TYPE && number != WireMessages.GO_AWAY) {
       sendOwn(peer, new UnknownType(number));
     }
   }
@@ -197,13 +197,13 @@ final class PeerLinks implements ConnectionListener {
   }
 
   @Override
-  public boolean isOnTrial(Connection connection, Hello hello) {
-    return dialBacks.begin(connection, hello) || contests.begin(connection, hello);
+  public boolean beginVerification(Connection connection, Hello hello) {
+    return dialBacks.begin(connection, hello) || duplicates.begin(connection, hello);
   }
 
   private void reached(Connection newcomer, Hello hello) {
-    if (!contests.begin(newcomer, hello)) {
-      newcomer.introduction().letIn(hello);
+    if (!duplicates.begin(newcomer, hello)) {
+      newcomer.handshake().admit(hello);
     }
   }
 
@@ -222,7 +222,7 @@ final class PeerLinks implements ConnectionListener {
     Optional<ConnectionEnd> refused = refusals.recent(to, System.nanoTime());
     if (refused.isPresent() && !closed) {
       connections.add(connection);
-      connection.over(refused.get());
+      connection.markEnded(refused.get());
       closed(connection);
       return;
     }
@@ -261,7 +261,7 @@ final class PeerLinks implements ConnectionListener {
     quota.beginHandshake();
     connections.add(connection);
     if (closed) {
-      connection.introduction().refuse("shutting down");
+      connection.handshake().refuse("shutting down");
     }
   }
 
@@ -271,7 +271,7 @@ final class PeerLinks implements ConnectionListener {
   }
 
   /** Closes a connection gracefully. */
-  private void partFrom(Connection connection) {
+  private void retire(Connection connection) {
     PeerLink link = links.get(connection.peer().id());
     if (link != null && link.current() == connection) {
       part(link);
@@ -308,10 +308,10 @@ final class PeerLinks implements ConnectionListener {
     if (link.dialling() == connection) {
       link.setDialling(null);
     }
-    contests.lives(peer);
+    duplicates.onAlive(peer);
     settle(link, connection);
     contacts.answered(connection).ifPresent(link::takeAll);
-    if (context.identification().mode() == Mode.REQUIRE) {
+    if (context.authenticator().mode() == Mode.REQUIRE) {
       sendOwn(peer, revocations.known());
     }
     link.flush();
@@ -337,12 +337,12 @@ final class PeerLinks implements ConnectionListener {
 
   /** {@inheritDoc} Sends the queued frames while the peer still reads, then this side's GoAway. */
   @Override
-  public void parting(Connection connection) {
+  public void goAwayReceived(Connection connection) {
     PeerLink link = links.get(connection.peer().id());
     if (link != null && link.current() == connection) {
       link.writeTo(connection);
     }
-    partFrom(connection);
+    retire(connection);
   }
 
   @Override
@@ -350,15 +350,15 @@ final class PeerLinks implements ConnectionListener {
     if (!connections.remove(connection)) {
       return;
     }
-    contests.closed(connection);
+    duplicates.closed(connection);
     dialBacks.closed(connection);
     connection
         .dialledEndpoint()
         .ifPresent(to -> refusals.note(to, connection.end(), System.nanoTime()));
-    if (connection.end() instanceof ConnectionEnd.Copy copy && !closed) {
-      context.inbound().isDouble(copy.reason());
+    if (connection.end() instanceof ConnectionEnd.Duplicate copy && !closed) {
+      context.inbound().duplicateDetected(copy.reason());
     }
-    if (connection.hasShakenHands()) {
+    if (connection.isHandshakeComplete()) {
       lost(connection);
     } else {
       contacts.failed(connection).ifPresent(endpoint -> contactFailed(endpoint, connection.end()));
@@ -375,8 +375,8 @@ final class PeerLinks implements ConnectionListener {
       return;
     }
     boolean wasCurrent = link.remove(connection);
-    boolean inOrder = connection.partedInOrder();
-    if (wasCurrent && link.dialling() == null && !inOrder) {
+    boolean graceful = connection.closedGracefully();
+    if (wasCurrent && link.dialling() == null && !graceful) {
       link.dropQueue();
     }
     if (link.isUnconnected()) {
@@ -387,7 +387,7 @@ final class PeerLinks implements ConnectionListener {
       }
     }
     link.flush();
-    if (!inOrder) {
+    if (!graceful) {
       report(connection);
     }
   }
@@ -400,7 +400,7 @@ final class PeerLinks implements ConnectionListener {
 
   private void contactFailed(Endpoint endpoint, ConnectionEnd end) {
     if (!closed) {
-      contests.isGone(endpoint);
+      duplicates.onUnreachable(endpoint);
       contacts.report(endpoint, end);
     }
   }
@@ -423,18 +423,17 @@ final class PeerLinks implements ConnectionListener {
   /** Checks the timeouts of all connections, and gracefully closes idle and outdated ones. */
   void tick() {
     long now = System.nanoTime();
-    quota.keep(kept.get());
+    quota.pin(pinned.get());
     List.copyOf(connections).forEach(connection -> connection.tick(now));
-    links.values().stream().filter(link -> shouldPart(link, now)).forEach(PeerLinks::part);
+    links.values().stream().filter(link -> shouldRetire(link, now)).forEach(PeerLinks::part);
   }
 
-  private boolean shouldPart(PeerLink link, long now) {
+  private boolean shouldRetire(PeerLink link, long now) {
     Connection current = link.current();
     long idle = context.config().timeouts().idle().toNanos();
     return current != null
         && current.isOpen()
-        && (current.introduction().isOutdated()
-            || (link.isIdle() && now - current.lastUse() > idle));
+        && (current.handshake().isOutdated() || (link.isIdle() && now - current.lastUse() > idle));
   }
 
   @Override

@@ -23,19 +23,19 @@ final class PeerProof {
           "rejected an unencrypted connection: in a public ring each node must prove"
               + " its id (kringle.security.mode = public)");
 
-  private final PeerAuthenticator identification;
+  private final PeerAuthenticator authenticator;
   private final int generation;
   private CertificateVerdict verdict;
 
-  PeerProof(PeerAuthenticator identification) {
-    this.identification = identification;
-    this.generation = identification.generation();
-    this.verdict = identification.mode() == Mode.PUBLIC ? NOT_PUBLIC : NOT_ADMITTED;
+  PeerProof(PeerAuthenticator authenticator) {
+    this.authenticator = authenticator;
+    this.generation = authenticator.generation();
+    this.verdict = authenticator.mode() == Mode.PUBLIC ? NOT_PUBLIC : NOT_ADMITTED;
   }
 
   /** Verifies the certificate that the peer has presented over TLS. */
-  void shown(Channel channel) {
-    verdict = identification.check(channel.pipeline().get(SslHandler.class).engine().getSession());
+  void verify(Channel channel) {
+    verdict = authenticator.check(channel.pipeline().get(SslHandler.class).engine().getSession());
   }
 
   /** The id of the other side, if it is authenticated. */
@@ -57,26 +57,26 @@ final class PeerProof {
    */
   void check(Hello hello, Optional<InetAddress> at) throws HandshakeException {
     if (isRequired() && verdict instanceof Proven proven && !proven.id().equals(hello.id())) {
-      throw HandshakeException.forGood(
+      throw HandshakeException.permanent(
           "the peer claims to be node %s, but its certificate '%s' belongs to node %s"
               .formatted(hello.id(), proven.name(), proven.id()));
     }
-    if (identification.mode() == Mode.PUBLIC && at.isPresent()) {
+    if (authenticator.mode() == Mode.PUBLIC && at.isPresent()) {
       AddressCheck.check(hello, at.get());
     }
   }
 
   /** Whether the certificate has expired or been revoked since the handshake. */
-  boolean isOver() {
-    return isRequired() && verdict instanceof Proven proven && identification.isOver(proven);
+  boolean isInvalid() {
+    return isRequired() && verdict instanceof Proven proven && authenticator.isInvalid(proven);
   }
 
   /** Whether this node has renewed its own credentials since the connection began. */
   boolean isOutdated() {
-    return generation != identification.generation();
+    return generation != authenticator.generation();
   }
 
   private boolean isRequired() {
-    return identification.mode().asksForProof();
+    return authenticator.mode().requiresProof();
   }
 }

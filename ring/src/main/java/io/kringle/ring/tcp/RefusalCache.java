@@ -13,10 +13,10 @@ import java.util.Optional;
  * <p>Bounds: an entry lasts for {@link #TTL}, and the last {@value #MAX_ENTRIES} are kept.
  */
 final class RefusalCache {
-  private static final Duration FRESH = Duration.ofSeconds(2);
-  private static final int MAX_SIZE = 1_024;
+  private static final Duration TTL = Duration.ofSeconds(2);
+  private static final int MAX_ENTRIES = 1_024;
 
-  private final Map<Endpoint, Refused> refused = new BoundedMap<>(MAX_SIZE);
+  private final Map<Endpoint, Refused> refused = new BoundedMap<>(MAX_ENTRIES);
 
   private record Refused(ConnectionEnd end, long at) {}
 
@@ -30,7 +30,7 @@ final class RefusalCache {
 
   Optional<ConnectionEnd> recent(Endpoint to, long now) {
     Refused known = refused.get(to);
-    if (known != null && now - known.at() > FRESH.toNanos()) {
+    if (known != null && now - known.at() > TTL.toNanos()) {
       refused.remove(to);
       return Optional.empty();
     }

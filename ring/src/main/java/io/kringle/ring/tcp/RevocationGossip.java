@@ -20,13 +20,13 @@ final class RevocationGossip {
   private static final Logger log = LoggerFactory.getLogger(RevocationGossip.class);
 
   /** The maximum number of revocations per message: about 150 kB. */
-  private static final int IN_ONE_MESSAGE = 1_000;
+  private static final int MAX_PER_MESSAGE = 1_000;
 
-  private final PeerAuthenticator identification;
+  private final PeerAuthenticator authenticator;
   private final Consumer<Message> toAll;
 
-  RevocationGossip(PeerAuthenticator identification, Consumer<Message> toAll) {
-    this.identification = identification;
+  RevocationGossip(PeerAuthenticator authenticator, Consumer<Message> toAll) {
+    this.authenticator = authenticator;
     this.toAll = toAll;
   }
 
@@ -36,7 +36,7 @@ final class RevocationGossip {
   }
 
   private long digest() {
-    return identification.revocations().stream()
+    return authenticator.revocations().stream()
         .mapToLong(each -> HexFormat.fromHexDigitsToLong(each.key(), 0, 2 * Long.BYTES))
         .sum();
   }
@@ -44,7 +44,7 @@ final class RevocationGossip {
   /** Sends all revocations to a peer whose digest differs. That peer does the same. */
   void compare(RevocationsKnown told, Consumer<Message> answer) {
     if (told.digest() != digest()) {
-      send(identification.revocations(), answer);
+      send(authenticator.revocations(), answer);
     }
   }
 
@@ -52,12 +52,12 @@ final class RevocationGossip {
   void learn(CertificatesRevoked told) {
     List<Revocation> read = new ArrayList<>();
     try {
-      told.revocations().stream().limit(IN_ONE_MESSAGE).map(Revocation::parse).forEach(read::add);
+      told.revocations().stream().limit(MAX_PER_MESSAGE).map(Revocation::parse).forEach(read::add);
     } catch (IllegalArgumentException malformed) {
       log.debug("ignoring a list of revocations: {}", malformed.getMessage());
       return;
     }
-    pass(identification.revoke(read));
+    pass(authenticator.revoke(read));
   }
 
   /** Logs new revocations, and sends them to all peers. */
@@ -67,8 +67,8 @@ final class RevocationGossip {
   }
 
   private static void send(List<Revocation> revocations, Consumer<Message> target) {
-    for (int from = 0; from < revocations.size(); from += IN_ONE_MESSAGE) {
-      int to = Math.min(revocations.size(), from + IN_ONE_MESSAGE);
+    for (int from = 0; from < revocations.size(); from += MAX_PER_MESSAGE) {
+      int to = Math.min(revocations.size(), from + MAX_PER_MESSAGE);
       target.accept(
           new CertificatesRevoked(
               revocations.subList(from, to).stream().map(Revocation::toString).toList()));

@@ -11,7 +11,7 @@ public interface RingIdSource {
   Optional<Id> ringId();
 
   /** Whether the node is joining, and so requests a dial-back from the nodes that it contacts. */
-  default boolean isOnItsWay() {
+  default boolean isJoining() {
     return ringId().isEmpty();
   }
 

@@ -14,8 +14,8 @@ final class SendBudget {
     this.max = max;
   }
 
-  boolean hasRoom(long bytes, boolean forStranger) {
-    return queued + bytes <= (forStranger ? max / 2 : max);
+  boolean hasCapacity(long bytes, boolean isUnpinned) {
+    return queued + bytes <= (isUnpinned ? max / 2 : max);
   }
 
   void take(long bytes) {

@@ -80,11 +80,11 @@ final class Sockets {
   }
 
   /** A failure to connect; {@code isRefused} if the host is up and nothing listens on the port. */
-  record Unconnected(boolean isRefused, String reason) {
-    static Unconnected by(Throwable cause) {
+  record ConnectFailure(boolean isRefused, String reason) {
+    static ConnectFailure by(Throwable cause) {
       boolean isRefused =
           cause instanceof ConnectException && !(cause instanceof ConnectTimeoutException);
-      return new Unconnected(isRefused, "cannot connect: " + cause.getMessage());
+      return new ConnectFailure(isRefused, "cannot connect: " + cause.getMessage());
     }
 
     Unreachable asVerdict() {
@@ -93,7 +93,7 @@ final class Sockets {
   }
 
   /** Connects, and reports a failure to {@code failed}. */
-  void connect(Endpoint to, ChannelHandler handler, Consumer<Unconnected> failed) {
+  void connect(Endpoint to, ChannelHandler handler, Consumer<ConnectFailure> failed) {
     if (NetUtil.isValidIpV4Address(to.host()) || NetUtil.isValidIpV6Address(to.host())) {
       connect(new InetSocketAddress(to.host(), to.port()), to, handler, failed);
     } else {
@@ -111,9 +111,9 @@ final class Sockets {
       InetSocketAddress address,
       Endpoint to,
       ChannelHandler handler,
-      Consumer<Unconnected> failed) {
+      Consumer<ConnectFailure> failed) {
     if (address.isUnresolved()) {
-      failed.accept(new Unconnected(false, "unknown host: " + to.host()));
+      failed.accept(new ConnectFailure(false, "unknown host: " + to.host()));
       return;
     }
     new Bootstrap()
@@ -132,7 +132,7 @@ final class Sockets {
         .addListener(
             connected -> {
               if (!connected.isSuccess()) {
-                failed.accept(Unconnected.by(connected.cause()));
+                failed.accept(ConnectFailure.by(connected.cause()));
               }
             });
   }

@@ -37,7 +37,7 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
       int maxHandshakes,
       int maxConnections,
       int maxPerAddress,
-      boolean sparesLoopback) {
+      boolean exemptsLoopback) {
     private static final int QUEUES_IN_HEAP = 8;
 
     /** As in {@code reference.conf}; frames of 1 MiB. */

@@ -12,4 +12,4 @@ import java.util.Optional;
  * @param advertised the address for other nodes; by default the listen address
  */
 public record TcpIdentity(
-    Id id, long incarnation, Optional<Endpoint> advertised, PeerAuthenticator identification) {}
+    Id id, long incarnation, Optional<Endpoint> advertised, PeerAuthenticator authenticator) {}

@@ -104,7 +104,7 @@ public final class TcpTransport {
       KryoCodec codec,
       Inbound inbound,
       CompletableFuture<TcpTransport> bound) {
-    Encryption encryption = new Encryption(identity.identification(), config);
+    Encryption encryption = new Encryption(identity.authenticator(), config);
     Sockets sockets = new Sockets(loop, config.timeouts(), encryption);
     CompletableFuture<PeerLinks> ready = new CompletableFuture<>();
     sockets
@@ -124,7 +124,7 @@ public final class TcpTransport {
                       loop,
                       config,
                       self,
-                      identity.identification(),
+                      identity.authenticator(),
                       session,
                       ring,
                       codec,
@@ -151,8 +151,8 @@ public final class TcpTransport {
    * Pins the peers that the node depends on: leaves and members of common arcs. Connections and
    * queue capacity are reserved for them. The supplier is polled about once a second.
    */
-  public void keep(Supplier<? extends Collection<Peer>> peers) {
-    links.keep(peers);
+  public void pin(Supplier<? extends Collection<Peer>> peers) {
+    links.pin(peers);
   }
 
   /** Returns the bound address, with the port that the system has chosen. */
@@ -208,7 +208,7 @@ public final class TcpTransport {
    * this node runs on a copy of its data directory, and {@link Inbound#duplicateDetected} is
    * called. The copy of a single-node ring could not detect that otherwise.
    */
-  public void lookBack(Endpoint before) {
+  public void probePreviousAddress(Endpoint before) {
     contact(before, new LivenessProbe());
   }
 

@@ -21,7 +21,7 @@ record TransportContext(
     EventLoop loop,
     TcpConfig config,
     Peer self,
-    PeerAuthenticator identification,
+    PeerAuthenticator authenticator,
     long session,
     RingIdSource ring,
     KryoCodec codec,
@@ -41,7 +41,7 @@ record TransportContext(
   static final String NOT_MEANT = "this is node ";
 
   Hello hello(int dial, Optional<Id> wanted) {
-    boolean isNewcomer = wanted.isEmpty() && ring.isOnItsWay();
+    boolean isNewcomer = wanted.isEmpty() && ring.isJoining();
     return greeting(false, dial, wanted, isNewcomer ? Handshake.WANTS_DIAL_BACK : 0);
   }
 
@@ -70,7 +70,7 @@ record TransportContext(
   }
 
   /** Whether the hello is from another process with this node's id and incarnation. */
-  boolean isCopy(Hello hello) {
+  boolean isDuplicate(Hello hello) {
     return hello.id().equals(self.id())
         && hello.incarnation() == self.incarnation()
         && hello.session() != session;
@@ -81,14 +81,14 @@ record TransportContext(
     if (hello.id().equals(self.id())) {
       throw isOwn(hello)
           ? new HandshakeException(ITSELF)
-          : HandshakeException.forGood("same node id as the other side: " + self.id());
+          : HandshakeException.permanent("same node id as the other side: " + self.id());
     }
     if (hello.wanted().isPresent() && !hello.wanted().get().equals(self.id())) {
       throw new HandshakeException(NOT_MEANT + self.id() + ", not " + hello.wanted().get());
     }
-    Optional<String> unreachable = hello.advertised().whyUnreachable();
+    Optional<String> unreachable = hello.advertised().unreachableReason();
     if (unreachable.isPresent()) {
-      throw HandshakeException.forGood(
+      throw HandshakeException.permanent(
           "node %s advertises the unreachable address %s: %s"
               .formatted(hello.id().brief(), hello.advertised(), unreachable.get()));
     }

@@ -77,9 +77,9 @@ final class AddedComponents {
   }
 
   private static void put(Format.Writer<Object> writer, WireOutput out, Object value) {
-    int mark = out.begin();
+    int start = out.begin();
     writer.write(out, value);
-    out.end(mark);
+    out.end(start);
   }
 
   private static void putUnknown(WireOutput out, UnknownFields unknown) {

@@ -71,11 +71,11 @@ public final class KryoCodec implements Codec {
   }
 
   @Override
-  public byte[] encode(int room, Message message) {
+  public byte[] encode(int headroom, Message message) {
     // Encode first: that may replace the buffer with a larger one.
     int length = encodeToBuffer(message);
-    byte[] bytes = new byte[room + length];
-    System.arraycopy(buffer(), 0, bytes, room, length);
+    byte[] bytes = new byte[headroom + length];
+    System.arraycopy(buffer(), 0, bytes, headroom, length);
     return bytes;
   }
 

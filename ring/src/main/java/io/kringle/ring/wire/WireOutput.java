@@ -91,9 +91,9 @@ final class WireOutput extends Output {
   void putMessage(Message message) {
     Registration registration = kryo.getRegistration(message.getClass());
     putCount(RecordNumbers.of(registration));
-    int mark = begin();
+    int start = begin();
     putBody(registration, (Record) message);
-    end(mark);
+    end(start);
   }
 
   @SuppressWarnings(
@@ -122,14 +122,14 @@ final class WireOutput extends Output {
   /**
    * Inserts the length before the section at {@code start}, shifting a long section if necessary.
    */
-  void end(int mark) {
-    int length = position - mark;
+  void end(int start) {
+    int length = position - start;
     int extra = intLength(length, true) - 1;
     if (extra > 0) {
       require(extra);
-      System.arraycopy(buffer, mark, buffer, mark + extra, length);
+      System.arraycopy(buffer, start, buffer, start + extra, length);
     }
-    position = mark - 1;
+    position = start - 1;
     putCount(length);
     position += length;
   }

@@ -23,7 +23,7 @@ class AddressSignaturesTest {
   private static AddressSignatures node(Endpoint at, long incarnation, long since) {
     SigningKey key = SigningKey.create();
     long nonce = 1;
-    while (!ASKED.isDone(key, nonce)) {
+    while (!ASKED.isValid(key, nonce)) {
       nonce++;
     }
     Peer self = new Peer(ProofOfWork.id(key, nonce), at, incarnation);
@@ -102,6 +102,6 @@ class AddressSignaturesTest {
     Peer peer = new Peer(ProofOfWork.id(key, nonce), SIGNED.peer().endpoint(), 1);
     SignedPeer cheap = new AddressSignatures(key, nonce, ASKED, peer, 1).own();
 
-    assertThat(NODE.isSigned(cheap)).isEqualTo(ASKED.isDone(key, nonce));
+    assertThat(NODE.isSigned(cheap)).isEqualTo(ASKED.isValid(key, nonce));
   }
 }

@@ -29,7 +29,7 @@ class ProofOfWorkTest {
   }
 
   private static CertificateVerdict check(Credentials shown) {
-    Credentials own = Credentials.worked(SigningKey.create(), 1, ASKED);
+    Credentials own = Credentials.withProofOfWork(SigningKey.create(), 1, ASKED);
     return own.check(shown.chain(), new Revocations(), Instant.now());
   }
 
@@ -39,7 +39,7 @@ class ProofOfWorkTest {
 
   @Test
   void aCertificateProvesTheIdThatHasCostTheWork() throws InterruptedException {
-    Credentials worked = Credentials.worked(key, search(key, 10), ASKED);
+    Credentials worked = Credentials.withProofOfWork(key, search(key, 10), ASKED);
 
     assertThat(check(worked))
         .isInstanceOfSatisfying(
@@ -49,11 +49,11 @@ class ProofOfWorkTest {
   @Test
   void tooLittleWorkIsNamedBesideWhatIsAskedFor() throws InterruptedException {
     long nonce = search(key, 3);
-    while (ASKED.isDone(key, nonce)) {
+    while (ASKED.isValid(key, nonce)) {
       nonce++;
     }
 
-    assertThat(reason(check(Credentials.worked(key, nonce, new ProofOfWork(3)))))
+    assertThat(reason(check(Credentials.withProofOfWork(key, nonce, new ProofOfWork(3)))))
         .matches("node .{40} has an id with \\d bits of work, but this ring requires 10 .*");
   }
 
@@ -62,7 +62,7 @@ class ProofOfWorkTest {
   void eachBitDoublesTheWork() {
     long done =
         IntStream.rangeClosed(1, 1 << 14)
-            .filter(nonce -> new ProofOfWork(4).isDone(key, nonce))
+            .filter(nonce -> new ProofOfWork(4).isValid(key, nonce))
             .count();
 
     assertThat(done).isBetween(800L, 1250L);
@@ -78,7 +78,7 @@ class ProofOfWorkTest {
 
     assertThat(ids).hasSize(1000);
     assertThat(found).isEqualTo(search(key, 8));
-    assertThat(IntStream.range(1, (int) found)).noneMatch(n -> new ProofOfWork(8).isDone(key, n));
+    assertThat(IntStream.range(1, (int) found)).noneMatch(n -> new ProofOfWork(8).isValid(key, n));
   }
 
   @Test
@@ -126,6 +126,6 @@ class ProofOfWorkTest {
         .isTrue();
     assertThat(reason(new ProofOfWork(0).check(anybodys, 1)))
         .contains("anyone can forge its signatures");
-    assertThat(SigningKey.hasOneOwner(key.publicHalf())).isTrue();
+    assertThat(SigningKey.isStrong(key.publicHalf())).isTrue();
   }
 }

@@ -54,7 +54,7 @@ class GapSearchTest {
 
   @Test
   void theNextHopIntoTheGapIsProbed() {
-    ring.pathfinder((target, usable) -> Optional.of(ON_THE_WAY).filter(usable));
+    ring.nextHopFinder((target, usable) -> Optional.of(ON_THE_WAY).filter(usable));
     activeWithLeaves(1, 8);
     world.pass(SECOND);
     assertThat(world.take(ON_THE_WAY, Probe.class)).isNotEmpty();

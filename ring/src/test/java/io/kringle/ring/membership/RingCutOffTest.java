@@ -24,7 +24,7 @@ class RingCutOffTest extends OneNode {
   @Test
   void theOnlySeedSaysSo() {
     ring.join(List.of(FAR.endpoint()), outcomes::add);
-    ring.cannotBeReached(FAR.endpoint(), true, WHY);
+    ring.dialBackFailed(FAR.endpoint(), true, WHY);
     assertGivenUp(FAR);
   }
 
@@ -34,10 +34,10 @@ class RingCutOffTest extends OneNode {
     boolean farFirst = !world.take(FAR, JoinRequest.class).isEmpty();
     Peer first = farFirst ? FAR : NEAR;
     Peer second = farFirst ? NEAR : FAR;
-    ring.cannotBeReached(first.endpoint(), true, WHY);
+    ring.dialBackFailed(first.endpoint(), true, WHY);
     assertThat(outcomes).isEmpty();
     assertThat(world.take(second, JoinRequest.class)).hasSize(1);
-    ring.cannotBeReached(second.endpoint(), true, WHY);
+    ring.dialBackFailed(second.endpoint(), true, WHY);
     assertGivenUp(first);
   }
 
@@ -46,10 +46,10 @@ class RingCutOffTest extends OneNode {
     ring.join(List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
     boolean farFirst = !world.take(FAR, JoinRequest.class).isEmpty();
     Peer witness = farFirst ? FAR : NEAR;
-    ring.cannotBeReached(witness.endpoint(), true, WHY);
+    ring.dialBackFailed(witness.endpoint(), true, WHY);
     world.pass(Duration.ofSeconds(3));
     assertThat(outcomes).isEmpty();
-    ring.cannotBeReached(witness.endpoint(), true, WHY);
+    ring.dialBackFailed(witness.endpoint(), true, WHY);
     assertGivenUp(witness);
   }
 
@@ -57,27 +57,27 @@ class RingCutOffTest extends OneNode {
   void oneSeedThatReachesItIsEnough() {
     ring.join(List.of(FAR.endpoint(), NEAR.endpoint()), outcomes::add);
     ring.received(NEAR, new JoinRefused(false, "not yet"));
-    ring.cannotBeReached(FAR.endpoint(), true, WHY);
-    ring.cannotBeReached(FAR.endpoint(), true, WHY);
+    ring.dialBackFailed(FAR.endpoint(), true, WHY);
+    ring.dialBackFailed(FAR.endpoint(), true, WHY);
     assertThat(outcomes).isEmpty();
   }
 
   @Test
   void whatMayChangeHasToLast() {
     ring.join(List.of(FAR.endpoint()), outcomes::add);
-    ring.cannotBeReached(FAR.endpoint(), false, WHY);
+    ring.dialBackFailed(FAR.endpoint(), false, WHY);
     world.pass(Duration.ofSeconds(5));
-    ring.cannotBeReached(FAR.endpoint(), false, WHY);
+    ring.dialBackFailed(FAR.endpoint(), false, WHY);
     assertThat(outcomes).isEmpty();
     world.pass(Duration.ofSeconds(2));
-    ring.cannotBeReached(FAR.endpoint(), false, WHY);
+    ring.dialBackFailed(FAR.endpoint(), false, WHY);
     assertGivenUp(FAR);
   }
 
   @Test
   void aNodeThatReturnsDoesNotServeAloneThen() {
     ring.resume(RING_ID, List.of(FAR.endpoint()), outcomes::add);
-    ring.cannotBeReached(FAR.endpoint(), true, WHY);
+    ring.dialBackFailed(FAR.endpoint(), true, WHY);
     assertGivenUp(FAR);
     assertThat(ring.isActive()).isFalse();
   }
@@ -85,7 +85,7 @@ class RingCutOffTest extends OneNode {
   @Test
   void noneOfAFoundingRingCanReachIt() {
     ring.found(RING_ID, List.of(SELF.endpoint(), FAR.endpoint()), 2, outcomes::add);
-    ring.cannotBeReached(FAR.endpoint(), true, WHY);
+    ring.dialBackFailed(FAR.endpoint(), true, WHY);
     assertGivenUp(FAR);
   }
 }

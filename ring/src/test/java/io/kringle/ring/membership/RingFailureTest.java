@@ -6,11 +6,11 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Ids;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
-import io.kringle.ring.membership.RingMessage.Doubted;
 import io.kringle.ring.membership.RingMessage.Failed;
 import io.kringle.ring.membership.RingMessage.Heartbeat;
 import io.kringle.ring.membership.RingMessage.Probe;
 import io.kringle.ring.membership.RingMessage.ProbeReply;
+import io.kringle.ring.membership.RingMessage.Suspected;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,12 +51,12 @@ class RingFailureTest extends OneNode {
   void aNodeThatWaitsForALeafHasTheLeavesBesideItLookAtTheSameTime() {
     activeWith(NEAR, FAR);
     ring.suspect(NEAR);
-    assertThat(world.take(FAR, Doubted.class)).containsExactly(new Doubted(NEAR));
+    assertThat(world.take(FAR, Suspected.class)).containsExactly(new Suspected(NEAR));
     ring.suspect(NEAR);
-    assertThat(world.take(FAR, Doubted.class)).as("while it is being looked at").isEmpty();
-    ring.received(NEAR, new Doubted(FAR));
+    assertThat(world.take(FAR, Suspected.class)).as("while it is being looked at").isEmpty();
+    ring.received(NEAR, new Suspected(FAR));
     assertThat(world.take(FAR, Probe.class)).hasSize(1);
-    assertThat(world.take(NEAR, Doubted.class)).as("no peer is asked in turn").isEmpty();
+    assertThat(world.take(NEAR, Suspected.class)).as("no peer is asked in turn").isEmpty();
   }
 
   @Test
@@ -101,7 +101,7 @@ class RingFailureTest extends OneNode {
           }
         });
     ring.received(FAR, new Failed(List.of(SELF)));
-    ring.received(FAR, new Doubted(SELF));
+    ring.received(FAR, new Suspected(SELF));
     ring.checkInvariants();
     assertThat(world.take(SELF, Probe.class)).isEmpty();
     world.pass(RingConfig.DEFAULT.probe().timeout().multipliedBy(6));

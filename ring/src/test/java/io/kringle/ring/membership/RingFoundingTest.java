@@ -8,7 +8,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Ids;
 import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
-import io.kringle.ring.membership.RingMessage.Expecting;
+import io.kringle.ring.membership.RingMessage.AwaitingQuorum;
 import io.kringle.ring.membership.RingMessage.JoinRequest;
 import java.time.Duration;
 import java.util.List;
@@ -26,9 +26,9 @@ class RingFoundingTest extends OneNode {
   @Test
   void theNodeWithTheLowestIdStartsTheRingOnceEnoughWait() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint(), SILENT);
-    ring.received(NEAR, new Expecting(3));
+    ring.received(NEAR, new AwaitingQuorum(3));
     assertThat(ring.isActive()).isFalse();
-    ring.received(FAR, new Expecting(3));
+    ring.received(FAR, new AwaitingQuorum(3));
     assertThat(ring.isActive()).isTrue();
     assertThat(outcomes).containsExactly(Result.ok(RING_ID));
   }
@@ -36,32 +36,32 @@ class RingFoundingTest extends OneNode {
   @Test
   void anyOtherNodeWaitsForThatOne() {
     found(2, SELF.endpoint(), LOWER.endpoint(), FAR.endpoint());
-    ring.received(LOWER, new Expecting(2));
-    ring.received(FAR, new Expecting(2));
+    ring.received(LOWER, new AwaitingQuorum(2));
+    ring.received(FAR, new AwaitingQuorum(2));
     assertThat(ring.isActive()).isFalse();
   }
 
   @Test
   void aNodeThatIsNoSeedItselfStartsNoRing() {
     found(2, NEAR.endpoint(), FAR.endpoint());
-    ring.received(NEAR, new Expecting(2));
-    ring.received(FAR, new Expecting(2));
+    ring.received(NEAR, new AwaitingQuorum(2));
+    ring.received(FAR, new AwaitingQuorum(2));
     assertThat(ring.isActive()).isFalse();
   }
 
   @Test
   void aPeerThatIsNoSeedDoesNotCount() {
     found(2, SELF.endpoint(), SILENT);
-    ring.received(FAR, new Expecting(2));
+    ring.received(FAR, new AwaitingQuorum(2));
     assertThat(ring.isActive()).isFalse();
   }
 
   @Test
   void anAnswerOfLongAgoDoesNotCount() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
-    ring.received(NEAR, new Expecting(3));
-    world.pass(FoundingQuorum.FRESH.plusMillis(1));
-    ring.received(FAR, new Expecting(3));
+    ring.received(NEAR, new AwaitingQuorum(3));
+    world.pass(FoundingQuorum.MAX_AGE.plusMillis(1));
+    ring.received(FAR, new AwaitingQuorum(3));
     assertThat(ring.isActive()).isFalse();
   }
 
@@ -75,14 +75,14 @@ class RingFoundingTest extends OneNode {
   void whileItWaitsItSaysSoToOthersThatAsk() {
     found(2, SELF.endpoint(), FAR.endpoint());
     ring.received(FAR, request(FAR));
-    assertThat(world.take(FAR, Expecting.class)).containsExactly(new Expecting(2));
+    assertThat(world.take(FAR, AwaitingQuorum.class)).containsExactly(new AwaitingQuorum(2));
   }
 
   @Test
   void anOperatorReadsWhatItWaitsForUntilItHasIt() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
-    ring.received(NEAR, new Expecting(3));
-    world.pass(JoinProgressLog.EVERY);
+    ring.received(NEAR, new AwaitingQuorum(3));
+    world.pass(JoinProgressLog.INTERVAL);
     assertThat(world.reported("join-pending"))
         .singleElement()
         .satisfies(
@@ -92,18 +92,18 @@ class RingFoundingTest extends OneNode {
                     .anyMatch(
                         field -> field.value().contains("no response from [" + FAR.endpoint())));
 
-    ring.received(NEAR, new Expecting(3));
-    ring.received(FAR, new Expecting(3));
+    ring.received(NEAR, new AwaitingQuorum(3));
+    ring.received(FAR, new AwaitingQuorum(3));
     assertThat(ring.isActive()).isTrue();
-    world.pass(JoinProgressLog.EVERY.multipliedBy(3));
+    world.pass(JoinProgressLog.INTERVAL.multipliedBy(3));
     assertThat(world.reported("join-pending")).hasSize(1);
   }
 
   @Test
   void anOperatorReadsWhichNodesTheSeedsCallOtherwise() {
     found(3, SILENT, NEAR.endpoint(), new Endpoint("far-by-name", 7400));
-    ring.received(FAR, new Expecting(3));
-    world.pass(JoinProgressLog.EVERY);
+    ring.received(FAR, new AwaitingQuorum(3));
+    world.pass(JoinProgressLog.INTERVAL);
     assertThat(world.reported("join-pending"))
         .singleElement()
         .asString()
@@ -113,10 +113,10 @@ class RingFoundingTest extends OneNode {
   @Test
   void eachSeedIsAskedInEachRound() {
     found(3, SELF.endpoint(), NEAR.endpoint(), FAR.endpoint());
-    world.pass(FoundingQuorum.FRESH);
+    world.pass(FoundingQuorum.MAX_AGE);
     assertThat(world.take(NEAR, JoinRequest.class)).isNotEmpty();
     assertThat(world.take(FAR, JoinRequest.class)).isNotEmpty();
-    world.pass(FoundingQuorum.FRESH);
+    world.pass(FoundingQuorum.MAX_AGE);
     assertThat(world.take(NEAR, JoinRequest.class)).isNotEmpty();
     assertThat(world.take(FAR, JoinRequest.class)).isNotEmpty();
   }
@@ -125,7 +125,7 @@ class RingFoundingTest extends OneNode {
   void inTheEndItNamesTheSeedsThatAreMissing() {
     found(3, SELF.endpoint(), NEAR.endpoint(), SILENT);
     world.pass(RingConfig.DEFAULT.joinTimeout().minus(Duration.ofSeconds(1)));
-    ring.received(NEAR, new Expecting(3));
+    ring.received(NEAR, new AwaitingQuorum(3));
     world.pass(Duration.ofSeconds(2));
     assertThat(outcomes).hasSize(1);
     assertThat(((Result.Failed<Id>) outcomes.get(0)).failure().message())

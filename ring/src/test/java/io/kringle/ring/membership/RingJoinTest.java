@@ -44,7 +44,7 @@ class RingJoinTest extends OneNode {
   @Test
   void aBetterPathfinderIsAsked() {
     activeWith(NEAR, FAR);
-    ring.pathfinder((target, usable) -> Optional.of(NEAR).filter(usable));
+    ring.nextHopFinder((target, usable) -> Optional.of(NEAR).filter(usable));
     Peer joiner = Ids.peer(Ids.id(5001));
     ring.received(joiner, request(joiner));
     assertThat(world.take(NEAR, JoinRequest.class)).hasSize(1);
@@ -57,7 +57,7 @@ class RingJoinTest extends OneNode {
     ring.received(joiner, new JoinRequest(joiner, 0, List.of()));
     assertThat(world.take(joiner, JoinRefused.class))
         .singleElement()
-        .matches(refused -> !refused.forGood());
+        .matches(refused -> !refused.permanent());
   }
 
   @Test
@@ -67,7 +67,7 @@ class RingJoinTest extends OneNode {
     ring.received(double1, request(double1));
     assertThat(ring.leafSet().peers()).containsExactly(NEAR);
     JoinRefused refused = world.take(double1, JoinRefused.class).get(0);
-    assertThat(refused.forGood()).isTrue();
+    assertThat(refused.permanent()).isTrue();
     assertThat(refused.reason()).contains(SELF.id().toString(), SELF.endpoint().toString());
   }
 
@@ -80,7 +80,7 @@ class RingJoinTest extends OneNode {
     assertThat(world.take(NEAR, Probe.class)).hasSize(1);
     ring.received(NEAR, new ProbeReply(true, List.of()));
     JoinRefused refused = world.take(claimant, JoinRefused.class).get(0);
-    assertThat(refused.forGood()).isTrue();
+    assertThat(refused.permanent()).isTrue();
     assertThat(refused.reason()).contains(NEAR.id().toString(), NEAR.endpoint().toString());
   }
 
@@ -147,7 +147,7 @@ class RingJoinTest extends OneNode {
     ring.received(NEAR, request(NEAR));
     assertThat(world.take(NEAR, JoinRefused.class))
         .singleElement()
-        .matches(refused -> !refused.forGood());
+        .matches(refused -> !refused.permanent());
   }
 
   @Test
@@ -214,7 +214,7 @@ class RingJoinTest extends OneNode {
     limited.received(third, request(third));
     assertThat(world.take(third, JoinRefused.class))
         .singleElement()
-        .matches(refused -> !refused.forGood() && refused.reason().contains("203.0.113.0/24"));
+        .matches(refused -> !refused.permanent() && refused.reason().contains("203.0.113.0/24"));
     Peer back = inOneNetwork(1_050);
     limited.received(back, request(back));
     assertThat(world.take(back, JoinReply.class)).as("it has its place already").hasSize(1);

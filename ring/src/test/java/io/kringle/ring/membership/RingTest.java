@@ -7,7 +7,6 @@ import io.kringle.ring.Message;
 import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.Schema;
-import io.kringle.ring.membership.RingMessage.Doubted;
 import io.kringle.ring.membership.RingMessage.Failed;
 import io.kringle.ring.membership.RingMessage.Heartbeat;
 import io.kringle.ring.membership.RingMessage.JoinRefused;
@@ -15,6 +14,7 @@ import io.kringle.ring.membership.RingMessage.JoinReply;
 import io.kringle.ring.membership.RingMessage.Leaving;
 import io.kringle.ring.membership.RingMessage.Probe;
 import io.kringle.ring.membership.RingMessage.ProbeReply;
+import io.kringle.ring.membership.RingMessage.Suspected;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -182,12 +182,12 @@ class RingTest extends OneNode {
             request(FAR),
             new JoinReply(RING_ID, List.of(FAR), List.of()),
             new JoinRefused(false, "later"),
-            new RingMessage.Expecting(3),
+            new RingMessage.AwaitingQuorum(3),
             new Probe(true, List.of(FAR)),
             new ProbeReply(true, List.of(FAR)),
             new Heartbeat(0),
             new Failed(List.of(FAR)),
-            new Doubted(FAR),
+            new Suspected(FAR),
             new Leaving(List.of(FAR), false));
     assertThat(oneOfEach.stream().map(Object::getClass).toList())
         .containsExactlyInAnyOrder(RingMessage.class.getPermittedSubclasses());

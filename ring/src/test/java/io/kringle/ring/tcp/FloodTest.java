@@ -178,7 +178,7 @@ class FloodTest {
     slowest();
     Duration elsewhere = floodElsewhere(hello);
     CompletableFuture<Long> flood = flood(node.endpoint().port(), hello);
-    eventually(() -> node.stats().refusedHandshakes() > 2 * HandshakeRate.CONCURRENCY);
+    eventually(() -> node.stats().refusedHandshakes() > 2 * HandshakeRate.BURST);
     Duration here = slowest();
 
     long begun = System.nanoTime();

@@ -306,7 +306,7 @@ class HandshakeFuzzTest {
 
   private static PeerAuthenticator worked() {
     return identification(
-        Mode.PUBLIC, Credentials.worked(SigningKey.create(), 1, new ProofOfWork(0)));
+        Mode.PUBLIC, Credentials.withProofOfWork(SigningKey.create(), 1, new ProofOfWork(0)));
   }
 
   private static PeerAuthenticator identification(Mode mode, Credentials credentials) {

@@ -115,7 +115,7 @@ class HostilePeersTest {
       try (Socket socket = connect()) {
         send(socket, hello(STRANGER, nowhere));
         Refusal refusal = (Refusal) readGreeting(socket);
-        assertThat(refusal.forGood()).isTrue();
+        assertThat(refusal.permanent()).isTrue();
         assertThat(refusal.reason()).contains("advertises the unreachable address " + nowhere);
         assertClosed(socket);
       }

@@ -51,10 +51,10 @@ class PublicHandshakeTest {
   private static Credentials credentials(boolean hasWorked) {
     SigningKey key = SigningKey.create();
     long nonce = 1;
-    while (ASKED.isDone(key, nonce) != hasWorked) {
+    while (ASKED.isValid(key, nonce) != hasWorked) {
       nonce++;
     }
-    return Credentials.worked(key, nonce, ASKED);
+    return Credentials.withProofOfWork(key, nonce, ASKED);
   }
 
   private TestNode node(Id id, Credentials credentials, Optional<Endpoint> advertised) {

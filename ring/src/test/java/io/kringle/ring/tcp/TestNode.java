@@ -207,12 +207,12 @@ final class TestNode implements Inbound, AutoCloseable {
   }
 
   @Override
-  public void cannotBeReached(Endpoint endpoint, boolean certain, String reason) {
+  public void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
     cutOff.add(new CutOff(endpoint, certain, reason));
   }
 
   @Override
-  public void isDouble(String reason) {
+  public void duplicateDetected(String reason) {
     doubles.add(reason);
   }
 
@@ -231,7 +231,7 @@ final class TestNode implements Inbound, AutoCloseable {
   void keep(Peer... peers) {
     on(
         transport -> {
-          transport.keep(() -> List.of(peers));
+          transport.pin(() -> List.of(peers));
           return true;
         });
   }
@@ -282,7 +282,7 @@ final class TestNode implements Inbound, AutoCloseable {
   void lookBack(Endpoint before) {
     on(
         transport -> {
-          transport.lookBack(before);
+          transport.probePreviousAddress(before);
           return true;
         });
   }

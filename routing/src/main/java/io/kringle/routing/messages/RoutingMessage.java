@@ -76,7 +76,7 @@ public sealed interface RoutingMessage extends Message {
    * Reports that the sender's handler has a request. Sent to the origin after a retry, or when
    * ownership of the key moves. The origin then retries only at the sender, while the sender lives.
    */
-  record Underway(long request) implements RoutingMessage {}
+  record InProgress(long request) implements RoutingMessage {}
 
   /** Requests only an acknowledgement, to check that a peer is alive and measure its round trip. */
   record Ping(long sequence) implements RoutingMessage {}
@@ -88,8 +88,8 @@ public sealed interface RoutingMessage extends Message {
    *
    * @param roundTripMicros as measured or estimated by the sender; 0 if unknown
    */
-  record Taken(long roundTripMicros) implements RoutingMessage {
-    public Taken {
+  record EntryAdded(long roundTripMicros) implements RoutingMessage {
+    public EntryAdded {
       Ranges.millis("roundTripMicros", roundTripMicros);
     }
   }

@@ -25,10 +25,10 @@ import java.util.Optional;
  */
 public final class AddressBook {
   /** Several times the leaves and entries that a node has. */
-  public static final int MAX_SIZE = 2_048;
+  public static final int MAX_ADDRESSES = 2_048;
 
   private final Optional<PeerSignatures> signatures;
-  private final Map<Id, SignedPeer> checked = BoundedMap.lru(MAX_SIZE);
+  private final Map<Id, SignedPeer> checked = BoundedMap.lru(MAX_ADDRESSES);
 
   public AddressBook(Optional<PeerSignatures> signatures) {
     this.signatures = signatures;
@@ -92,6 +92,6 @@ public final class AddressBook {
   }
 
   public void checkInvariants() {
-    Invariant.holds(checked.size() <= MAX_SIZE, "the address book is bounded");
+    Invariant.holds(checked.size() <= MAX_ADDRESSES, "the address book is bounded");
   }
 }

@@ -19,22 +19,24 @@ import java.util.Set;
  */
 public final class AddressSources {
   private final AddressBook book;
-  private final Map<Peer, List<Claim>> claims = new LinkedHashMap<>();
+  private final Map<Peer, List<Report>> reports = new LinkedHashMap<>();
   private final Set<Peer> liars = new LinkedHashSet<>();
 
-  private record Claim(Peer by, SignedPeer address) {}
+  private record Report(Peer by, SignedPeer address) {}
 
   public AddressSources(AddressBook book) {
     this.book = book;
   }
 
   public void add(Peer by, SignedPeer address) {
-    claims.computeIfAbsent(address.peer(), unused -> new ArrayList<>()).add(new Claim(by, address));
+    reports
+        .computeIfAbsent(address.peer(), unused -> new ArrayList<>())
+        .add(new Report(by, address));
   }
 
   /** Whether some source has reported a validly signed address for the peer. */
-  public boolean hold(Peer peer) {
-    for (Claim claim : claims.getOrDefault(peer, List.of())) {
+  public boolean isVerified(Peer peer) {
+    for (Report claim : reports.getOrDefault(peer, List.of())) {
       if (!liars.contains(claim.by)) {
         Verdict verdict = book.check(claim.address);
         if (verdict == Verdict.GOOD) {

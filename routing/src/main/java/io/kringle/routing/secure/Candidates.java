@@ -20,7 +20,7 @@ public final class Candidates {
           .thenComparingLong(Peer::incarnation);
 
   private final Id key;
-  private final int ofANetwork;
+  private final int maxPerSubnet;
   private final TreeMap<Candidate, State> candidates = new TreeMap<>();
 
   /** The number of candidates in state {@code ASKED}. */
@@ -47,9 +47,9 @@ public final class Candidates {
   }
 
   /** {@code maxPerSubnet} keeps the nodes of one subnet from being the only ones queried. */
-  public Candidates(Id key, int ofANetwork) {
+  public Candidates(Id key, int maxPerSubnet) {
     this.key = key;
-    this.ofANetwork = ofANetwork;
+    this.maxPerSubnet = maxPerSubnet;
   }
 
   private Candidate candidate(Peer peer) {
@@ -109,7 +109,7 @@ public final class Candidates {
 
   /** Returns the nearest unqueried peer among the {@code nearest} responsive ones. */
   public Optional<Peer> next(int nearest) {
-    SubnetCounter networks = new SubnetCounter(ofANetwork);
+    SubnetCounter networks = new SubnetCounter(maxPerSubnet);
     int seen = 0;
     for (Map.Entry<Candidate, State> each : candidates.entrySet()) {
       if (seen == nearest) {
@@ -128,7 +128,7 @@ public final class Candidates {
 
   /** Returns up to {@code max} peers that have responded, nearest first. */
   public List<Peer> confirmed(int max) {
-    SubnetCounter networks = new SubnetCounter(ofANetwork);
+    SubnetCounter networks = new SubnetCounter(maxPerSubnet);
     return candidates.entrySet().stream()
         .filter(each -> each.getValue() == State.CONFIRMED)
         .map(each -> each.getKey().peer)

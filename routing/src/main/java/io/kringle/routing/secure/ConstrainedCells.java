@@ -14,15 +14,15 @@ import io.kringle.routing.table.RoutingTable;
  */
 public final class ConstrainedCells {
   private final Id self;
-  private final int ofANetwork;
+  private final int maxPerSubnet;
 
-  public ConstrainedCells(Id self, int ofANetwork) {
+  public ConstrainedCells(Id self, int maxPerSubnet) {
     this.self = self;
-    this.ofANetwork = ofANetwork;
+    this.maxPerSubnet = maxPerSubnet;
   }
 
   public RoutingTable table() {
-    return new RoutingTable(self, this::isNearerToThePoint, ofANetwork);
+    return new RoutingTable(self, this::isNearerToThePoint, maxPerSubnet);
   }
 
   public Id point(int row, int column) {

@@ -15,7 +15,7 @@ import java.util.List;
  */
 public final class DensityTest {
   /** The maximum ratio of the spacing around the key to the spacing of the leaves. */
-  private static final double MAX_SIZE = 1.5;
+  private static final double MAX_SPACING_RATIO = 1.5;
 
   private final RingView ring;
 
@@ -28,6 +28,6 @@ public final class DensityTest {
     Id farthest = nearest.get(nearest.size() - 1).id();
     double apart = 2 * key.distanceTo(farthest).fraction() / nearest.size();
     LeafSet leaves = ring.leafSet();
-    return apart <= MAX_SIZE * leaves.span() / leaves.peers().size();
+    return apart <= MAX_SPACING_RATIO * leaves.span() / leaves.peers().size();
   }
 }

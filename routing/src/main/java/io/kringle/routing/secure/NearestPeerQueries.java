@@ -29,7 +29,7 @@ final class NearestPeerQueries {
   private final RoundTrips trips;
   private final Deadlines deadlines;
   private final SequenceGenerator sequences;
-  private final Map<Long, Question> requests = new LinkedHashMap<>();
+  private final Map<Long, Query> requests = new LinkedHashMap<>();
 
   NearestPeerQueries(
       World world,
@@ -56,14 +56,14 @@ final class NearestPeerQueries {
   }
 
   void ask(Peer peer, Id key, Outcome outcome) {
-    Question request = new Question(sequences.next(), peer, key, outcome);
+    Query request = new Query(sequences.next(), peer, key, outcome);
     requests.put(request.sequence, request);
     request.send(trips.timeout(peer.id()));
   }
 
   /** Handles a reply, unless its query has ended or was sent to another peer. */
   void answered(Peer from, long sequence, List<SignedPeer> named) {
-    Question request = requests.get(sequence);
+    Query request = requests.get(sequence);
     if (request != null && request.peer.equals(from)) {
       requests.remove(sequence);
       deadlines.cancel(request);
@@ -72,19 +72,19 @@ final class NearestPeerQueries {
   }
 
   void checkInvariants() {
-    for (Question request : requests.values()) {
+    for (Query request : requests.values()) {
       Invariant.holds(request.isSet(), "a query has a deadline");
     }
   }
 
-  private final class Question extends Deadline {
+  private final class Query extends Deadline {
     private final long sequence;
     private final Peer peer;
     private final Id key;
     private final Outcome outcome;
     private boolean isLast;
 
-    Question(long sequence, Peer peer, Id key, Outcome outcome) {
+    Query(long sequence, Peer peer, Id key, Outcome outcome) {
       this.sequence = sequence;
       this.peer = peer;
       this.key = key;

@@ -32,10 +32,10 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
 
   private final Id key;
   private final Effort effort;
-  private final Means means;
+  private final Context context;
   private final Consumer<List<Peer>> done;
   private final Candidates candidates;
-  private final AddressSources claims;
+  private final AddressSources sources;
 
   /** The peers that this node knows first-hand. */
   private final Set<Peer> known = new LinkedHashSet<>();
@@ -52,7 +52,7 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
    *     key
    * @param rounds the maximum number of rounds
    */
-  record Effort(int witnesses, int ways, int rounds) {
+  record Effort(int witnesses, int paths, int rounds) {
     /** For a message. */
     static final Effort FULL = new Effort(16, 8, 4);
 
@@ -61,27 +61,27 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
   }
 
   /** The state that all searches of a node share. */
-  record Means(
-      KnownPeers acquaintances,
+  record Context(
+      KnownPeers knownPeers,
       DensityTest density,
       NearestPeerQueries requests,
       AddressBook book,
-      int witnessesOfANetwork,
+      int maxWitnessesPerSubnet,
       RandomGenerator random) {}
 
   /** {@code done} receives the witnesses, the owner first; none if no node responds. */
-  OwnerSearch(Id key, Effort effort, Means means, Consumer<List<Peer>> done) {
+  OwnerSearch(Id key, Effort effort, Context context, Consumer<List<Peer>> done) {
     this.key = key;
     this.effort = effort;
-    this.means = means;
+    this.context = context;
     this.done = done;
-    this.candidates = new Candidates(key, means.witnessesOfANetwork);
-    this.claims = new AddressSources(means.book);
+    this.candidates = new Candidates(key, context.maxWitnessesPerSubnet);
+    this.sources = new AddressSources(context.book);
   }
 
   /** Starts the search, with {@code others} as additional starting points. */
   void begin(List<Peer> others) {
-    known.addAll(means.acquaintances.near(key));
+    known.addAll(context.knownPeers.near(key));
     known.forEach(candidates::name);
     others.forEach(this::ask);
     anotherRound();
@@ -89,14 +89,14 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
 
   private void anotherRound() {
     rounds++;
-    means.acquaintances.some(effort.ways, means.random).forEach(this::ask);
+    context.knownPeers.some(effort.paths, context.random).forEach(this::ask);
     proceed();
   }
 
   private void ask(Peer peer) {
     if (candidates.ask(peer)) {
       asked++;
-      means.requests.ask(peer, key, this);
+      context.requests.ask(peer, key, this);
     }
   }
 
@@ -105,13 +105,13 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
     candidates.confirm(peer);
     named.stream()
         .limit(MAX_NAMED)
-        .filter(each -> !means.acquaintances.isSelf(each.peer()))
+        .filter(each -> !context.knownPeers.isSelf(each.peer()))
         .forEach(each -> name(peer, each));
     proceed();
   }
 
   private void name(Peer by, SignedPeer address) {
-    claims.add(by, address);
+    sources.add(by, address);
     candidates.name(address.peer());
   }
 
@@ -124,7 +124,7 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
   @Override
   public void silent(Peer peer) {
     candidates.silent(peer);
-    means.acquaintances.silent(peer);
+    context.knownPeers.silent(peer);
     proceed();
   }
 
@@ -132,7 +132,7 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
     Optional<Peer> next = next();
     while (next.isPresent() && candidates.waiting() < CONCURRENCY) {
       Peer peer = next.get();
-      if (known.contains(peer) || claims.hold(peer)) {
+      if (known.contains(peer) || sources.isVerified(peer)) {
         ask(peer);
       } else {
         candidates.drop(peer);
@@ -150,7 +150,8 @@ final class OwnerSearch implements NearestPeerQueries.Outcome {
 
   private void conclude() {
     List<Peer> nearest = candidates.confirmed(effort.witnesses);
-    boolean isCertain = nearest.size() == effort.witnesses && means.density.isPassed(key, nearest);
+    boolean isCertain =
+        nearest.size() == effort.witnesses && context.density.isPassed(key, nearest);
     if (isCertain || rounds >= effort.rounds || asked >= MAX_ASKED) {
       isOver = true;
       done.accept(nearest);

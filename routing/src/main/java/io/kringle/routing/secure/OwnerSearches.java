@@ -32,17 +32,17 @@ import java.util.function.LongSupplier;
  * many callers wait.
  */
 public final class OwnerSearches implements RingListener {
-  static final int MAX_SIZE = 1_024;
+  static final int MAX_SEARCHES = 1_024;
 
   private final RingView ring;
   private final Trust trust;
   private final RoutingTable table;
-  private final KnownPeers acquaintances;
+  private final KnownPeers knownPeers;
   private final AddressBook book;
   private final NearestPeerQueries requests;
-  private final OwnerSearch.Means means;
+  private final OwnerSearch.Context context;
   private final SequenceGenerator sequences;
-  private final SelfLookup ownPlace;
+  private final SelfLookup selfLookup;
   private final World world;
   private final Map<Id, List<Consumer<Peer>>> inFlight = new LinkedHashMap<>();
 
@@ -50,39 +50,39 @@ public final class OwnerSearches implements RingListener {
   public OwnerSearches(
       World world,
       RingView ring,
-      SecureRoutingConfig defence,
-      RoutingTable usual,
+      SecureRoutingConfig security,
+      RoutingTable defaultTable,
       RoundTrips trips,
       Deadlines deadlines,
       SequenceGenerator sequences) {
     this.world = world;
     this.ring = ring;
-    this.trust = defence.trust();
+    this.trust = security.trust();
     this.sequences = sequences;
-    ConstrainedCells cells = new ConstrainedCells(ring.self().id(), defence.entriesOfANetwork());
-    table = trust == Trust.NO_NODE ? cells.table() : usual;
-    acquaintances = new KnownPeers(ring, table);
-    book = new AddressBook(defence.signatures());
+    ConstrainedCells cells = new ConstrainedCells(ring.self().id(), security.maxEntriesPerSubnet());
+    table = trust == Trust.NO_NODE ? cells.table() : defaultTable;
+    knownPeers = new KnownPeers(ring, table);
+    book = new AddressBook(security.signatures());
     requests = new NearestPeerQueries(world, book, trips, deadlines, sequences);
-    means =
-        new OwnerSearch.Means(
-            acquaintances,
+    context =
+        new OwnerSearch.Context(
+            knownPeers,
             new DensityTest(ring),
             requests,
             book,
-            defence.leavesOfANetwork(),
+            security.maxLeavesPerSubnet(),
             world.random());
     // Only simulations use secure routing without signatures.
     LongSupplier numbers =
-        defence
+        security
             .signatures()
             .<LongSupplier>map(own -> () -> own.secret(world.random()))
             .orElse(sequences::next);
-    ownPlace = new SelfLookup(world, ring, book, numbers, this::lookAround);
+    selfLookup = new SelfLookup(world, ring, book, numbers, this::findNeighbours);
     if (trust == Trust.NO_NODE) {
       ring.listen(this);
       ring.listen(new TableSurvey(world, ring, cells, this::survey));
-      ring.listen(ownPlace);
+      ring.listen(selfLookup);
     }
   }
 
@@ -130,9 +130,9 @@ public final class OwnerSearches implements RingListener {
       done.accept(ring.leafSet().closest(key));
     } else if (others != null) {
       others.add(done);
-    } else if (inFlight.size() < MAX_SIZE) {
+    } else if (inFlight.size() < MAX_SEARCHES) {
       inFlight.put(key, new ArrayList<>(List.of(done)));
-      new OwnerSearch(key, Effort.FULL, means, nearest -> found(key, nearest)).begin(List.of());
+      new OwnerSearch(key, Effort.FULL, context, nearest -> found(key, nearest)).begin(List.of());
     }
   }
 
@@ -150,17 +150,17 @@ public final class OwnerSearches implements RingListener {
 
   /** Needs no callback: each peer that responds is offered to the table. */
   private void survey(Id point) {
-    new OwnerSearch(point, Effort.LIGHT, means, heardAlready -> {}).begin(List.of());
+    new OwnerSearch(point, Effort.LIGHT, context, heardAlready -> {}).begin(List.of());
   }
 
-  private void lookAround(List<Peer> others) {
-    new OwnerSearch(ring.self().id(), Effort.FULL, means, ring::discovered).begin(others);
+  private void findNeighbours(List<Peer> others) {
+    new OwnerSearch(ring.self().id(), Effort.FULL, context, ring::discovered).begin(others);
   }
 
   /** Answers another node's search. */
   private void requested(Peer from, long sequence, Id key) {
     if (ring.isActive()) {
-      world.send(from, book.answer(sequence, acquaintances.near(key)));
+      world.send(from, book.answer(sequence, knownPeers.near(key)));
     }
   }
 
@@ -183,12 +183,12 @@ public final class OwnerSearches implements RingListener {
   }
 
   private void answered(Peer from, long sequence, List<SignedPeer> named) {
-    ownPlace.answered(from, sequence);
+    selfLookup.answered(from, sequence);
     requests.answered(from, sequence, named);
   }
 
   public void checkInvariants() {
-    Invariant.holds(inFlight.size() <= MAX_SIZE, "searches are bounded");
+    Invariant.holds(inFlight.size() <= MAX_SEARCHES, "searches are bounded");
     book.checkInvariants();
     requests.checkInvariants();
     table.checkInvariants();

@@ -12,9 +12,12 @@ import java.util.Optional;
  * @param maxEntriesPerSubnet limits the table from which searches start
  */
 public record SecureRoutingConfig(
-    Trust trust, Optional<PeerSignatures> signatures, int leavesOfANetwork, int entriesOfANetwork) {
-  private static final int LEAVES_OF_A_PUBLIC_NETWORK = 2;
-  private static final int ENTRIES_OF_A_PUBLIC_NETWORK = 4;
+    Trust trust,
+    Optional<PeerSignatures> signatures,
+    int maxLeavesPerSubnet,
+    int maxEntriesPerSubnet) {
+  private static final int PUBLIC_LEAVES_PER_SUBNET = 2;
+  private static final int PUBLIC_ENTRIES_PER_SUBNET = 4;
 
   /** For the nodes of one operator. */
   public static final SecureRoutingConfig NONE = withoutLimits(Trust.EVERY_NODE);
@@ -24,7 +27,7 @@ public record SecureRoutingConfig(
 
   private static SecureRoutingConfig withoutLimits(Trust trust) {
     return new SecureRoutingConfig(
-        trust, Optional.empty(), SubnetCounter.ANY_NUMBER, SubnetCounter.ANY_NUMBER);
+        trust, Optional.empty(), SubnetCounter.UNLIMITED, SubnetCounter.UNLIMITED);
   }
 
   /** For a ring that any machine may join. */
@@ -32,7 +35,7 @@ public record SecureRoutingConfig(
     return new SecureRoutingConfig(
         Trust.NO_NODE,
         Optional.of(signatures),
-        LEAVES_OF_A_PUBLIC_NETWORK,
-        ENTRIES_OF_A_PUBLIC_NETWORK);
+        PUBLIC_LEAVES_PER_SUBNET,
+        PUBLIC_ENTRIES_PER_SUBNET);
   }
 }

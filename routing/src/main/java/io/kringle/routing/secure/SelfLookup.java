@@ -20,14 +20,14 @@ import java.util.function.LongSupplier;
  * enough to find the true neighbours, since each contact point contributes only one starting node.
  */
 final class SelfLookup implements RingListener {
-  private static final Duration FIRST = Duration.ofSeconds(2);
-  private static final Duration LONGEST = Duration.ofMinutes(10);
-  private static final int TIMES_LONGER = 4;
+  private static final Duration MIN_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration MAX_INTERVAL = Duration.ofMinutes(10);
+  private static final int BACK_OFF_FACTOR = 4;
 
   /** The time that contact points have to respond before the search starts. */
-  private static final Duration GREETING = Duration.ofSeconds(1);
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(1);
 
-  private static final int MAX_DOORS = 16;
+  private static final int MAX_CONTACT_POINTS = 16;
 
   private final World world;
   private final RingView ring;
@@ -39,9 +39,9 @@ final class SelfLookup implements RingListener {
   private final Set<Long> unanswered = new LinkedHashSet<>();
 
   /** The nodes that have responded, one per contact point. */
-  private final List<Peer> doorkeepers = new ArrayList<>();
+  private final List<Peer> responders = new ArrayList<>();
 
-  private Duration interval = FIRST;
+  private Duration interval = MIN_INTERVAL;
 
   /**
    * Creates an idle lookup.
@@ -69,30 +69,31 @@ final class SelfLookup implements RingListener {
 
   private void later() {
     world.after(BackOff.jitter(interval, world.random()), this::greet);
-    interval = BackOff.grow(interval, TIMES_LONGER, LONGEST);
+    interval = BackOff.grow(interval, BACK_OFF_FACTOR, MAX_INTERVAL);
   }
 
   /** Finds out which node listens at each contact point. */
   private void greet() {
     unanswered.clear();
-    doorkeepers.clear();
-    List<Endpoint> doors = ring.doors();
-    for (Endpoint door : doors.subList(0, Math.min(MAX_DOORS, doors.size()))) {
+    responders.clear();
+    List<Endpoint> contactPoints = ring.contactPoints();
+    for (Endpoint contactPoint :
+        contactPoints.subList(0, Math.min(MAX_CONTACT_POINTS, contactPoints.size()))) {
       long number = numbers.getAsLong();
       unanswered.add(number);
-      world.contact(door, book.request(number, ring.self().id()));
+      world.contact(contactPoint, book.request(number, ring.self().id()));
     }
-    world.after(GREETING, this::look);
+    world.after(RESPONSE_TIMEOUT, this::startSearch);
   }
 
   void answered(Peer from, long sequence) {
     if (unanswered.remove(sequence)) {
-      doorkeepers.add(from);
+      responders.add(from);
     }
   }
 
-  private void look() {
-    search.accept(List.copyOf(doorkeepers));
+  private void startSearch() {
+    search.accept(List.copyOf(responders));
     later();
   }
 }

@@ -16,17 +16,17 @@ import java.util.function.Consumer;
  * hostile.
  */
 final class TableSurvey implements RingListener {
-  private static final Duration AT_FIRST = Duration.ofSeconds(2);
-  private static final Duration LATER = Duration.ofMinutes(1);
+  private static final Duration INITIAL_INTERVAL = Duration.ofSeconds(2);
+  private static final Duration STEADY_INTERVAL = Duration.ofMinutes(1);
 
   /** A cell with fewer expected nodes offers no choice. */
-  private static final double WORTH_IT = 2;
+  private static final double MIN_NODES_PER_CELL = 2;
 
   private final World world;
   private final RingView ring;
   private final ConstrainedCells cells;
   private final Consumer<Id> search;
-  private Duration interval = AT_FIRST;
+  private Duration interval = INITIAL_INTERVAL;
   private int row;
   private int column;
 
@@ -43,18 +43,18 @@ final class TableSurvey implements RingListener {
   }
 
   private void later() {
-    world.after(BackOff.jitter(interval, world.random()), this::look);
+    world.after(BackOff.jitter(interval, world.random()), this::surveyCell);
   }
 
-  private void look() {
-    if (nodesInACell() >= WORTH_IT) {
+  private void surveyCell() {
+    if (nodesInACell() >= MIN_NODES_PER_CELL) {
       Id point = cells.point(row, column);
       if (!ring.leafSet().covers(point)) {
         search.accept(point);
       }
       next();
     } else {
-      beginAnew();
+      restart();
     }
     later();
   }
@@ -64,8 +64,8 @@ final class TableSurvey implements RingListener {
     row += column == 0 ? 1 : 0;
   }
 
-  private void beginAnew() {
-    interval = row == 0 ? interval : LATER;
+  private void restart() {
+    interval = row == 0 ? interval : STEADY_INTERVAL;
     row = 0;
     column = 0;
   }

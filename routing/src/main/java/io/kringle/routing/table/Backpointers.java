@@ -7,9 +7,9 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
+import io.kringle.routing.messages.RoutingMessage.EntryAdded;
 import io.kringle.routing.messages.RoutingMessage.Gone;
 import io.kringle.routing.messages.RoutingMessage.Holders;
-import io.kringle.routing.messages.RoutingMessage.Taken;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,28 +31,28 @@ import java.util.Set;
  */
 public final class Backpointers implements RingListener {
   /** Several times the entries of a table. */
-  public static final int MAX_SIZE = 512;
+  public static final int MAX_HOLDERS = 512;
 
   /** A peer that is evicted from {@code notified} may be notified again. */
-  private static final int MAX_TOLD = 1_024;
+  private static final int MAX_NOTIFIED = 1_024;
 
   private static final Duration TICK = Duration.ofSeconds(60);
 
   private final World world;
   private final RingView ring;
-  private final Map<Peer, Long> holders = new BoundedMap<>(MAX_SIZE);
+  private final Map<Peer, Long> holders = new BoundedMap<>(MAX_HOLDERS);
   private final Map<Peer, List<Peer>> entrusted = new LinkedHashMap<>();
 
   /** The current and former table entries that were notified, and are not known to be dead. */
-  private final Set<Peer> told = BoundedMap.newSet(MAX_TOLD);
+  private final Set<Peer> notified = BoundedMap.newSet(MAX_NOTIFIED);
 
   /** The predecessor that has the current list of holders; this node itself if none has. */
-  private Peer keeper;
+  private Peer delegate;
 
   Backpointers(World world, RingView ring) {
     this.world = world;
     this.ring = ring;
-    this.keeper = ring.self();
+    this.delegate = ring.self();
   }
 
   @Override
@@ -61,20 +61,20 @@ public final class Backpointers implements RingListener {
   }
 
   /** Notifies a peer, once, that it is in this node's table. */
-  void tell(Peer entry, long roundTripNanos) {
-    if (told.add(entry)) {
-      world.send(entry, new Taken(roundTripNanos / 1_000));
+  void notifyEntry(Peer entry, long roundTripNanos) {
+    if (notified.add(entry)) {
+      world.send(entry, new EntryAdded(roundTripNanos / 1_000));
     }
   }
 
   /** A dropped peer may have forgotten this node, so it is notified again if it returns. */
   void dropped(Peer entry) {
-    told.remove(entry);
+    notified.remove(entry);
   }
 
   void heldBy(Peer holder) {
     if (holders.put(holder, world.now()) == null) {
-      keeper = ring.self();
+      delegate = ring.self();
     }
   }
 
@@ -89,9 +89,9 @@ public final class Backpointers implements RingListener {
   private void entrust() {
     entrusted.keySet().removeIf(peer -> !peer.equals(ring.leafSet().successor()));
     Peer predecessor = ring.leafSet().predecessor();
-    if (!keeper.equals(predecessor) && !predecessor.equals(ring.self())) {
+    if (!delegate.equals(predecessor) && !predecessor.equals(ring.self())) {
       world.send(predecessor, new Holders(List.copyOf(holders.keySet())));
-      keeper = predecessor;
+      delegate = predecessor;
     }
     entrustLater();
   }
@@ -99,7 +99,7 @@ public final class Backpointers implements RingListener {
   /** Stores the successor's holders, and ignores those of other nodes. */
   void entrusted(Peer from, Holders of) {
     if (from.equals(ring.leafSet().successor())) {
-      entrusted.put(from, of.holders().subList(0, Math.min(MAX_SIZE, of.holders().size())));
+      entrusted.put(from, of.holders().subList(0, Math.min(MAX_HOLDERS, of.holders().size())));
     }
   }
 
@@ -116,9 +116,9 @@ public final class Backpointers implements RingListener {
   }
 
   void checkInvariants() {
-    Invariant.holds(holders.size() <= MAX_SIZE, "holders are bounded");
+    Invariant.holds(holders.size() <= MAX_HOLDERS, "holders are bounded");
     Invariant.holds(
-        entrusted.values().stream().allMatch(list -> list.size() <= MAX_SIZE),
+        entrusted.values().stream().allMatch(list -> list.size() <= MAX_HOLDERS),
         "the successor's holders are bounded");
   }
 }

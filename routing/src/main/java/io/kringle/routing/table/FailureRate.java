@@ -13,9 +13,9 @@ import java.util.Deque;
  * first.
  */
 public final class FailureRate {
-  private static final int MAX_SIZE = 32;
+  private static final int MAX_DEATHS = 32;
   private static final Duration WINDOW = Duration.ofHours(1);
-  private static final Duration LEAST = Duration.ofMinutes(1);
+  private static final Duration MIN_OBSERVATION = Duration.ofMinutes(1);
 
   private final World world;
   private final Deque<Long> deaths = new ArrayDeque<>();
@@ -28,7 +28,7 @@ public final class FailureRate {
 
   public void died() {
     deaths.addLast(world.now());
-    if (deaths.size() > MAX_SIZE) {
+    if (deaths.size() > MAX_DEATHS) {
       since = deaths.removeFirst();
     }
   }
@@ -37,12 +37,12 @@ public final class FailureRate {
    * Estimates the mean lifetime of {@code known} peers. Counts one extra death, so that the
    * estimate is finite, and grows, while none has been observed.
    */
-  public double meanLifeNanos(int known) {
+  public double meanLifetimeNanos(int known) {
     long oldest = world.now() - WINDOW.toNanos();
     while (!deaths.isEmpty() && deaths.getFirst() - oldest < 0) {
       since = deaths.removeFirst();
     }
-    long watched = Math.max(LEAST.toNanos(), world.now() - since);
+    long watched = Math.max(MIN_OBSERVATION.toNanos(), world.now() - since);
     return (double) watched * Math.max(1, known) / (deaths.size() + 1);
   }
 }

@@ -24,7 +24,7 @@ import java.util.Set;
  */
 public final class Pings {
   /** Further pings are skipped. */
-  public static final int MAX = 64;
+  public static final int MAX_PINGS = 64;
 
   /** Marks a plain ping. */
   private static final int NO_ROW = -1;
@@ -37,10 +37,10 @@ public final class Pings {
   private final Deadlines deadlines;
   private final SequenceGenerator sequences;
   private final Outcome outcome;
-  private final Map<Long, Pinged> bySequence = new LinkedHashMap<>();
-  private final Set<Question> asked = new LinkedHashSet<>();
+  private final Map<Long, PendingPing> bySequence = new LinkedHashMap<>();
+  private final Set<Target> asked = new LinkedHashSet<>();
 
-  private record Question(Peer peer, int row) {}
+  private record Target(Peer peer, int row) {}
 
   /** Receives the outcome of a ping. */
   interface Outcome {
@@ -72,16 +72,16 @@ public final class Pings {
 
   /** Like {@link #ask(Peer)}, and also requests one of the peer's rows. */
   void askForRow(Peer peer, int row) {
-    Question request = new Question(peer, row);
+    Target request = new Target(peer, row);
     boolean isSelf = peer.id().equals(ring.self().id());
-    boolean isPossible = !isSelf && !ring.isFailed(peer.id()) && asked.size() < MAX;
+    boolean isPossible = !isSelf && !ring.isFailed(peer.id()) && asked.size() < MAX_PINGS;
     if (isPossible && !asked.contains(request)) {
       ask(request, 1);
     }
   }
 
-  private void ask(Question request, int attempt) {
-    Pinged ping = new Pinged(sequences.next(), request, world.now(), attempt);
+  private void ask(Target request, int attempt) {
+    PendingPing ping = new PendingPing(sequences.next(), request, world.now(), attempt);
     if (world.send(request.peer, message(ping))) {
       bySequence.put(ping.sequence, ping);
       asked.add(request);
@@ -89,14 +89,14 @@ public final class Pings {
     }
   }
 
-  private static RoutingMessage message(Pinged ping) {
+  private static RoutingMessage message(PendingPing ping) {
     int row = ping.request.row;
     return row == NO_ROW ? new Ping(ping.sequence) : new RowRequest(ping.sequence, row);
   }
 
   /** Completes the ping with this sequence number, if there is one. */
   void acknowledged(Peer from, long sequence) {
-    Pinged ping = bySequence.get(sequence);
+    PendingPing ping = bySequence.get(sequence);
     if (ping != null && ping.request.peer.id().equals(from.id())) {
       end(ping);
       deadlines.cancel(ping);
@@ -104,26 +104,26 @@ public final class Pings {
     }
   }
 
-  private void end(Pinged ping) {
+  private void end(PendingPing ping) {
     bySequence.remove(ping.sequence);
     asked.remove(ping.request);
   }
 
   void checkInvariants() {
-    Invariant.holds(bySequence.size() <= MAX, "pings are bounded");
+    Invariant.holds(bySequence.size() <= MAX_PINGS, "pings are bounded");
     Invariant.holds(bySequence.size() == asked.size(), "outstanding pings are distinct");
-    for (Pinged ping : bySequence.values()) {
+    for (PendingPing ping : bySequence.values()) {
       Invariant.holds(ping.isSet(), "a ping waits for its timeout");
     }
   }
 
-  private final class Pinged extends Deadline {
+  private final class PendingPing extends Deadline {
     private final long sequence;
-    private final Question request;
+    private final Target request;
     private final long at;
     private final int attempt;
 
-    Pinged(long sequence, Question request, long at, int attempt) {
+    PendingPing(long sequence, Target request, long at, int attempt) {
       this.sequence = sequence;
       this.request = request;
       this.at = at;

@@ -25,7 +25,7 @@ public final class RoundTrips {
   private static final long MIN_TIMEOUT = Duration.ofMillis(30).toNanos();
 
   /** Caps the estimates that other nodes report. */
-  private static final long MAX_SIZE = Duration.ofHours(1).toNanos();
+  private static final long MAX_ESTIMATE = Duration.ofHours(1).toNanos();
 
   private static final long MAX_TIMEOUT = Duration.ofSeconds(1).toNanos();
 
@@ -46,9 +46,9 @@ public final class RoundTrips {
   }
 
   /** Sets an estimate from another node's report, unless the peer was measured. */
-  public void suppose(Id peer, long nanos) {
+  public void estimate(Id peer, long nanos) {
     if (!isMeasured(peer)) {
-      estimates.put(peer, new Estimate(Math.max(0, Math.min(MAX_SIZE, nanos)), false));
+      estimates.put(peer, new Estimate(Math.max(0, Math.min(MAX_ESTIMATE, nanos)), false));
     }
   }
 

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class RoutingTable {
   private final Id self;
   private final Preference preference;
-  private final SubnetCounter networks;
+  private final SubnetCounter subnets;
   private final @Nullable Entry[] @Nullable [] rows = new Entry[Digits.COUNT][];
   private int size;
 
@@ -58,13 +58,13 @@ public final class RoutingTable {
   }
 
   public RoutingTable(Id self, RoundTrips trips) {
-    this(self, trips::isNearer, SubnetCounter.ANY_NUMBER);
+    this(self, trips::isNearer, SubnetCounter.UNLIMITED);
   }
 
-  public RoutingTable(Id self, Preference preference, int ofANetwork) {
+  public RoutingTable(Id self, Preference preference, int maxPerSubnet) {
     this.self = self;
     this.preference = preference;
-    this.networks = new SubnetCounter(ofANetwork);
+    this.subnets = new SubnetCounter(maxPerSubnet);
   }
 
   /**
@@ -99,13 +99,13 @@ public final class RoutingTable {
 
   private boolean replace(@Nullable Entry held, Peer peer) {
     if (held != null) {
-      networks.remove(held.peer);
+      subnets.remove(held.peer);
     }
-    boolean hasRoom = networks.add(peer);
-    if (held != null && !hasRoom) {
-      networks.add(held.peer);
+    boolean hasCapacity = subnets.add(peer);
+    if (held != null && !hasCapacity) {
+      subnets.add(held.peer);
     }
-    return hasRoom;
+    return hasCapacity;
   }
 
   /** Whether a peer would become an entry, ignoring the subnet limit. */
@@ -115,7 +115,7 @@ public final class RoutingTable {
   }
 
   /** Whether the peer's cell is empty. */
-  boolean hasRoomFor(Id peer) {
+  boolean isCellEmpty(Id peer) {
     return !peer.equals(self) && rival(peer).isEmpty();
   }
 
@@ -130,7 +130,7 @@ public final class RoutingTable {
   public void remove(Id peer) {
     Optional<Entry> held = rival(peer).filter(entry -> entry.peer.id().equals(peer));
     if (held.isPresent()) {
-      networks.remove(held.get().peer);
+      subnets.remove(held.get().peer);
       int row = Digits.shared(self, peer);
       cells(row)[Digits.at(peer, row)] = null;
       size--;

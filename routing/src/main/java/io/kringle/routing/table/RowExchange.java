@@ -31,7 +31,7 @@ final class RowExchange {
   private static final int MAX_DEAD = 256;
 
   /** The age reported for a leaf, which heartbeats monitor. */
-  private static final Duration LEAVES_ARE_WATCHED = Duration.ofSeconds(10);
+  private static final Duration LEAF_AGE = Duration.ofSeconds(10);
 
   /** A row, and the largest leaf set. */
   private static final int MAX_ROW = Digits.BASE + 64;
@@ -53,7 +53,7 @@ final class RowExchange {
   record Candidate(Peer peer, long atLeast) {}
 
   /** Returns the requested row, with the leaves that would fit in it. */
-  Optional<RowReply> told(Peer asker, RowRequest request) {
+  Optional<RowReply> replyTo(Peer asker, RowRequest request) {
     int row = request.row();
     if (row < 0 || row >= Digits.COUNT) {
       return Optional.empty();
@@ -64,7 +64,7 @@ final class RowExchange {
     }
     for (Peer leaf : ring.leafSet().peers()) {
       if (row > 0 && Digits.shared(ring.self().id(), leaf.id()) >= row) {
-        sightings.put(leaf, sighting(leaf, LEAVES_ARE_WATCHED.toNanos()));
+        sightings.put(leaf, sighting(leaf, LEAF_AGE.toNanos()));
       }
     }
     sightings.remove(asker);
@@ -88,13 +88,13 @@ final class RowExchange {
    * @param silence the maximum age of a usable report
    * @return the peers that are worth measuring, potentially nearest first
    */
-  List<Candidate> heard(Peer teller, RowReply row, Duration silence) {
+  List<Candidate> heard(Peer sender, RowReply row, Duration silence) {
     List<Candidate> promising = new ArrayList<>();
     int max = Math.min(MAX_ROW, row.sightings().size());
     for (Sighting sighting : row.sightings().subList(0, max)) {
       long heardAt = world.now() - sighting.ageMillis() * 1_000_000;
       if (isCredible(sighting.peer(), heardAt)) {
-        consider(teller, sighting, heardAt, silence).ifPresent(promising::add);
+        consider(sender, sighting, heardAt, silence).ifPresent(promising::add);
       }
     }
     promising.sort(Comparator.comparingLong(Candidate::atLeast));
@@ -109,7 +109,7 @@ final class RowExchange {
   }
 
   private Optional<Candidate> consider(
-      Peer teller, Sighting sighting, long heardAt, Duration silence) {
+      Peer sender, Sighting sighting, long heardAt, Duration silence) {
     Peer peer = sighting.peer();
     Optional<RoutingTable.Entry> rival = table.rival(peer.id());
     boolean known = rival.isPresent() && rival.get().peer().equals(peer);
@@ -121,10 +121,10 @@ final class RowExchange {
       table.offer(peer, world.now(), heardAt);
       return Optional.empty();
     }
-    OptionalLong here = trips.to(teller.id());
+    OptionalLong here = trips.to(sender.id());
     long there = Math.max(0, sighting.roundTripMicros()) * 1_000;
     if (here.isPresent() && there > 0) {
-      trips.suppose(peer.id(), here.getAsLong() + there);
+      trips.estimate(peer.id(), here.getAsLong() + there);
     }
     table.offer(peer, world.now(), heardAt);
     long atLeast = here.isPresent() && there > 0 ? Math.abs(here.getAsLong() - there) : 0;

@@ -7,11 +7,11 @@ import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.World;
 import io.kringle.routing.messages.RoutingMessage;
+import io.kringle.routing.messages.RoutingMessage.EntryAdded;
 import io.kringle.routing.messages.RoutingMessage.Gone;
 import io.kringle.routing.messages.RoutingMessage.Holders;
 import io.kringle.routing.messages.RoutingMessage.RowReply;
 import io.kringle.routing.messages.RoutingMessage.RowRequest;
-import io.kringle.routing.messages.RoutingMessage.Taken;
 import io.kringle.routing.messages.SequenceGenerator;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -42,7 +42,7 @@ public final class TableMaintenance implements RingListener {
   /** The interval of the check for silent entries. */
   private static final Duration TICK = Duration.ofSeconds(30);
 
-  private static final int ASKED_IN_A_TICK = 4;
+  private static final int MAX_PINGS_PER_TICK = 4;
 
   /** An entry of this age will probably stay, and is worth notifying. */
   private static final Duration STEADY = Duration.ofMinutes(1);
@@ -89,7 +89,7 @@ public final class TableMaintenance implements RingListener {
     backpointers = new Backpointers(world, ring);
     pings = new Pings(world, ring, deadlines, sequences, new Verdict());
     bootstrap =
-        new TableBootstrap(world, ring, table, trips, pings, () -> tellEntries(Duration.ZERO));
+        new TableBootstrap(world, ring, table, trips, pings, () -> notifyEntries(Duration.ZERO));
   }
 
   @Override
@@ -129,7 +129,7 @@ public final class TableMaintenance implements RingListener {
 
   /** Pings a peer that another node has heard from, if its cell is empty. */
   public void heardOf(Peer peer) {
-    if (table.hasRoomFor(peer.id())) {
+    if (table.isCellEmpty(peer.id())) {
       pings.ask(peer);
     }
   }
@@ -157,11 +157,11 @@ public final class TableMaintenance implements RingListener {
   /** Handles a message about the table; returns false for any other message. */
   public boolean received(Peer from, RoutingMessage message) {
     if (message instanceof RowRequest request) {
-      rowExchange.told(from, request).ifPresent(reply -> world.send(from, reply));
+      rowExchange.replyTo(from, request).ifPresent(reply -> world.send(from, reply));
     } else if (message instanceof RowReply reply) {
       sighted(from, reply);
-    } else if (message instanceof Taken taken) {
-      taken(from, taken);
+    } else if (message instanceof EntryAdded taken) {
+      onEntryAdded(from, taken);
     } else if (message instanceof Holders holders) {
       backpointers.entrusted(from, holders);
     } else if (message instanceof Gone gone) {
@@ -172,10 +172,10 @@ public final class TableMaintenance implements RingListener {
     return true;
   }
 
-  private void taken(Peer from, Taken taken) {
+  private void onEntryAdded(Peer from, EntryAdded taken) {
     backpointers.heldBy(from);
     if (taken.roundTripMicros() > 0 && !trips.isMeasured(from.id())) {
-      trips.suppose(from.id(), taken.roundTripMicros() * 1_000);
+      trips.estimate(from.id(), taken.roundTripMicros() * 1_000);
     }
     heard(from);
   }
@@ -198,7 +198,7 @@ public final class TableMaintenance implements RingListener {
   /** Returns how long an entry may be silent before it is pinged. */
   private Duration silence() {
     int known = table.size() + ring.leafSet().peers().size();
-    long wanted = (long) (2 * UNNOTICED * failureRate.meanLifeNanos(known));
+    long wanted = (long) (2 * UNNOTICED * failureRate.meanLifetimeNanos(known));
     long max = Math.min(longestSilence.toNanos(), wanted);
     return Duration.ofNanos(Math.max(MIN_SILENCE.toNanos(), max));
   }
@@ -210,7 +210,7 @@ public final class TableMaintenance implements RingListener {
   private void watch() {
     askSilent();
     if (bootstrap.isDone()) {
-      tellEntries(STEADY);
+      notifyEntries(STEADY);
       if (++ticks % TICKS_UNTIL_REFILLED == 0) {
         refill();
       }
@@ -223,7 +223,7 @@ public final class TableMaintenance implements RingListener {
     table.entriesFrom(0).stream()
         .filter(entry -> entry.heardAt() - before < 0)
         .sorted(Comparator.comparingLong(RoutingTable.Entry::heardAt))
-        .limit(ASKED_IN_A_TICK)
+        .limit(MAX_PINGS_PER_TICK)
         .forEach(entry -> askForRow(entry.peer()));
   }
 
@@ -235,11 +235,11 @@ public final class TableMaintenance implements RingListener {
    * Notifies the entries, except leaves, whose death this node detects anyway. They may add this
    * node in turn, so older nodes learn of nearer newcomers.
    */
-  private void tellEntries(Duration steady) {
+  private void notifyEntries(Duration steady) {
     long before = world.now() - steady.toNanos();
     for (RoutingTable.Entry entry : table.entriesFrom(0)) {
       if (entry.since() - before <= 0 && !ring.leafSet().contains(entry.peer().id())) {
-        backpointers.tell(entry.peer(), trips.to(entry.peer().id()).orElse(0));
+        backpointers.notifyEntry(entry.peer(), trips.to(entry.peer().id()).orElse(0));
       }
     }
   }

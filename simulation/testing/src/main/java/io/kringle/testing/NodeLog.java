@@ -135,8 +135,8 @@ final class NodeLog {
     }
 
     @Override
-    public void turnedAway(String remote, String reason) {
-      stack.turnedAway(remote, reason);
+    public void connectionRejected(String remote, String reason) {
+      stack.connectionRejected(remote, reason);
     }
   }
 }

@@ -163,7 +163,7 @@ class NodeSecurityTest {
       directory.joinedRing(Id.MAX);
     }
     Path nonce = data().resolve("node.nonce");
-    assertThat(new ProofOfWork(6).isDone(NodeKeyFile.readOrCreate(data()), nonce(nonce))).isTrue();
+    assertThat(new ProofOfWork(6).isValid(NodeKeyFile.readOrCreate(data()), nonce(nonce))).isTrue();
     assertThat(PrivateFiles.close(data())).isEmpty();
 
     try (DataDirectory again = open()) {

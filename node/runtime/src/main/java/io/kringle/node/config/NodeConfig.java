@@ -203,7 +203,7 @@ public record NodeConfig(
           maxHandshakes,
           maxConnections,
           maxConnectionsPerAddress,
-          TcpConfig.Limits.DEFAULT.sparesLoopback());
+          TcpConfig.Limits.DEFAULT.exemptsLoopback());
     }
   }
 
@@ -289,7 +289,7 @@ public record NodeConfig(
 
   private static void requireReachable(String key, Endpoint endpoint) {
     endpoint
-        .whyUnreachable()
+        .unreachableReason()
         .ifPresent(
             reason -> {
               throw new IllegalArgumentException(

@@ -67,7 +67,7 @@ final class PublicIdentity {
 
   /** What the node shows to its peers; at the first call it may have to work for its id. */
   Credentials credentials() {
-    return Credentials.worked(key, identity().nonce, asked);
+    return Credentials.withProofOfWork(key, identity().nonce, asked);
   }
 
   /**
@@ -111,7 +111,7 @@ final class PublicIdentity {
     }
     try {
       return Optional.of(Kept.parse(Files.readString(file.get())))
-          .filter(read -> asked.isDone(key, read.nonce));
+          .filter(read -> asked.isValid(key, read.nonce));
     } catch (IOException | NumberFormatException unusable) {
       throw unusable(file.get(), unusable);
     }

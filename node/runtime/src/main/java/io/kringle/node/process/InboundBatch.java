@@ -71,18 +71,18 @@ final class InboundBatch implements Inbound {
   }
 
   @Override
-  public void cannotBeReached(Endpoint endpoint, boolean certain, String reason) {
-    add(stack -> stack.cannotBeReached(endpoint, certain, reason));
+  public void dialBackFailed(Endpoint endpoint, boolean certain, String reason) {
+    add(stack -> stack.dialBackFailed(endpoint, certain, reason));
   }
 
   @Override
-  public void turnedAway(String remote, String reason) {
-    add(stack -> stack.turnedAway(remote, reason));
+  public void connectionRejected(String remote, String reason) {
+    add(stack -> stack.connectionRejected(remote, reason));
   }
 
   @Override
-  public void isDouble(String reason) {
-    add(stack -> stack.isDouble(reason));
+  public void duplicateDetected(String reason) {
+    add(stack -> stack.duplicateDetected(reason));
   }
 
   private void add(Step step) {

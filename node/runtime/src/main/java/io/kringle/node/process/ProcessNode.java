@@ -225,7 +225,7 @@ final class ProcessNode implements NodeInstance {
               }
 
               @Override
-              public boolean isOnItsWay() {
+              public boolean isJoining() {
                 NodeStack present = stack;
                 return present == null || !present.ring().isActive();
               }
@@ -281,7 +281,7 @@ final class ProcessNode implements NodeInstance {
                   made.ring().listen(new PeerRecorder(bound));
                   choice = choosing;
                   made.onOutdated(outdated::complete);
-                  bound.keep(made::companions);
+                  bound.pin(made::companions);
                   stack = made;
                   return made;
                 },
@@ -410,7 +410,7 @@ final class ProcessNode implements NodeInstance {
   private void lookBack() {
     endpointBefore
         .filter(before -> !before.equals(self().endpoint()))
-        .ifPresent(before -> inStep(() -> transport.lookBack(before)));
+        .ifPresent(before -> inStep(() -> transport.probePreviousAddress(before)));
   }
 
   private Id remember(Id ring) {
@@ -503,7 +503,7 @@ final class ProcessNode implements NodeInstance {
 
     /** Ends this instance. Later ones learn the same when they join, and end as well. */
     @Override
-    public void isDouble(String reason) {
+    public void duplicateDetected(String reason) {
       broken.accept(ApiFailures.cannotStart(reason));
     }
 

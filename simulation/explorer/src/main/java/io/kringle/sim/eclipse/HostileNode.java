@@ -62,7 +62,7 @@ final class HostileNode implements Inbound {
   void turn() {
     isHostile = true;
     if (strategy != AttackStrategy.DROP) {
-      colluders.victims().forEach(victim -> world.send(victim, new RoutingMessage.Taken(1)));
+      colluders.victims().forEach(victim -> world.send(victim, new RoutingMessage.EntryAdded(1)));
     }
   }
 

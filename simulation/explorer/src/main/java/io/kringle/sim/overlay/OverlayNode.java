@@ -57,9 +57,9 @@ public final class OverlayNode implements NodeUnderTest {
       RememberedPeers remembered,
       SecureRoutingConfig defence,
       DeliveryHandler<Lookup> arrived) {
-    ring = new Ring(world, RingConfig.DEFAULT, self, remembered, defence.leavesOfANetwork());
+    ring = new Ring(world, RingConfig.DEFAULT, self, remembered, defence.maxLeavesPerSubnet());
     router = new Router(world, codec, ring, RouterConfig.DEFAULT, defence);
-    ring.pathfinder(router::towards);
+    ring.nextHopFinder(router::towards);
     router.onDeliver(Lookup.class, arrived);
   }
 
