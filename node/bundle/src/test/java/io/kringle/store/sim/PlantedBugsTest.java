@@ -130,7 +130,7 @@ class PlantedBugsTest {
     "a takeover that skips the read of a majority, 19",
     "a tombstone collected too early, 4",
     "an operation id forgotten, 5",
-    OLD_DISK + ", 37",
+    OLD_DISK + ", 63",
     "merged before the other half has stopped, 183",
     "a record forgotten in a merge, 2",
     "outcomes forgotten in a merge, 1630",
