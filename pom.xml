@@ -89,6 +89,9 @@
 
     <!-- Whether tools/lint/pom.xml checks nothing: the profile quick. -->
     <lint.skip>false</lint.skip>
+    <!-- Error Prone's warnings, and its pass over the tests, take minutes; the profile thorough adds them. -->
+    <errorprone.scope>-XepDisableAllWarnings</errorprone.scope>
+    <lint.tests.skip>true</lint.tests.skip>
 
     <!-- What differs from one JDK to the next: the profiles below fill these in. -->
     <javac.lint.newer/>
@@ -613,11 +616,9 @@
             <configuration>
               <excludes>
                 <exclude>io/kringle/checks/process/**</exclude>
-                <exclude>io/kringle/sim/**</exclude>
+                <exclude>**/sim/**</exclude>
                 <exclude>**/CopiedDirectoryTest.java</exclude>
-                <exclude>**/MessageFuzzTest.java</exclude>
                 <exclude>**/ReadmeTest.java</exclude>
-                <exclude>**/ScriptTest.java</exclude>
               </excludes>
             </configuration>
           </plugin>
@@ -629,6 +630,8 @@
       <id>thorough</id>
       <properties>
         <test.excluded/>
+        <errorprone.scope>-XepDisableWarningsInGeneratedCode</errorprone.scope>
+        <lint.tests.skip>false</lint.tests.skip>
       </properties>
     </profile>
     <!--
@@ -638,7 +641,7 @@
     <profile>
       <id>another-jdk</id>
       <properties>
-        <test.included>%regex[io/kringle/(ring/(tcp|disk|identity|wire)|store|http|node|cli)/.*]</test.included>
+        <test.included>%regex[io/kringle/(ring/(tcp|disk|identity|wire)|storage|auth|http|\w+/http|node|cli)/.*]</test.included>
       </properties>
     </profile>
     <profile>

@@ -144,7 +144,7 @@
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:OperatorPrecedence:OFF -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:AnnotatedPackages=io.kringle</arg>
+                <arg>-Xplugin:ErrorProne ${errorprone.scope} -Xep:OperatorPrecedence:OFF -Xep:NullAway:ERROR -Xep:RequireExplicitNullMarking:ERROR -XepOpt:NullAway:AnnotatedPackages=io.kringle</arg>
               </compilerArgs>
             </configuration>
           </execution>
@@ -156,7 +156,7 @@
               <goal>testCompile</goal>
             </goals>
             <configuration>
-              <skip>${lint.skip}</skip>
+              <skip>${lint.tests.skip}</skip>
               <compileSourceRoots>
                 <compileSourceRoot>${root.dir}</compileSourceRoot>
               </compileSourceRoots>

@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * each waits for processes; none changes what another one looks at.
  */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("long")
 class ScriptTest {
   private static final byte[] UE = {(byte) 0xC3, (byte) 0xBC};
 

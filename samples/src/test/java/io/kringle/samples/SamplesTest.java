@@ -13,11 +13,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Runs each sample as a separate process. */
 @Timeout(value = 60, unit = TimeUnit.SECONDS)
+@Tag("long")
 class SamplesTest {
   private final List<Process> running = new ArrayList<>();
 

@@ -33,9 +33,11 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a ring costs that nobody asks for anything, with all layers and with the lower two. */
+@Tag("long")
 final class IdleRingTest {
   private static final int NODES = 100;
   private static final Duration SETTLING = Duration.ofMinutes(4);

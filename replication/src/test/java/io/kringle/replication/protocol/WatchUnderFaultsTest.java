@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * and messages are lost. In the end each watch has told what is there; on the way versions ascend
  * ({@link WatchObserver}), and a watch that says how fresh it is tells the truth.
  */
+@Tag("long")
 final class WatchUnderFaultsTest {
   private static final int SEEDS = 12;
   private static final int KEYS = 8;

@@ -12,12 +12,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whole rings in virtual time: joining, dying, leaving, coming back. */
+@Tag("long")
 class RingSimulationTest {
   private static final RingConfig CONFIG = RingConfig.DEFAULT;
   private static final Duration MINUTE = Duration.ofSeconds(60);

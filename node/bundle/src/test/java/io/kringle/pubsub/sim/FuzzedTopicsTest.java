@@ -6,9 +6,11 @@ import io.kringle.sim.HostileReplies;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.WorkloadOption;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that serve topics, and are told what no sound node says. */
+@Tag("long")
 class FuzzedTopicsTest {
   private static FuzzedRun run() {
     return (seed, filter) ->

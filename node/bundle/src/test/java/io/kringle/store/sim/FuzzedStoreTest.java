@@ -7,9 +7,11 @@ import io.kringle.sim.faults.FaultKind;
 import io.kringle.sim.workload.RunConfig;
 import io.kringle.sim.workload.WorkloadOption;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Nodes that serve the store, and are told what no sound node says. */
+@Tag("long")
 class FuzzedStoreTest {
   private static FuzzedRun run(int nodes, Set<FaultKind> faults) {
     return (seed, filter) ->

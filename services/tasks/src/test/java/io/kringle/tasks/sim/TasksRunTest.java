@@ -9,6 +9,7 @@ import io.kringle.sim.workload.RunResult;
 import io.kringle.sim.workload.SeedRuns;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Tasks under random faults, one seed each. */
@@ -20,6 +21,7 @@ class TasksRunTest {
   }
 
   @Test
+  @Tag("long")
   void anAcknowledgedTaskGetsOneOutcome() {
     SeedRuns report =
         SeedRuns.run(new ServicesWorkload()::run, RunConfig.of(1, ALL), 14, 2, result -> {});
@@ -42,6 +44,7 @@ class TasksRunTest {
 
   /** Without faults no two attempts of a task are ever under way together. */
   @Test
+  @Tag("long")
   void withoutFaultsNoAttemptOverlaps() {
     SeedRuns report =
         SeedRuns.run(new ServicesWorkload()::run, RunConfig.of(1, Set.of()), 5, 2, result -> {});

@@ -4,9 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A quarter of a small ring is hostile: what docs/internals/security.md says of large ones. */
+@Tag("long")
 class EclipseSimulationTest {
   private static final int LOOKUPS = 300;
 

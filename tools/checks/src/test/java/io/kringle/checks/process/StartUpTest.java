@@ -14,10 +14,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What keeps a node from starting is told in one line that names it; then the process is gone. */
+@Tag("long")
 class StartUpTest {
   private static final int FAILED = 1;
   private static final int USAGE = 2;
