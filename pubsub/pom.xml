@@ -25,6 +25,11 @@
       <artifactId>kringle-node-spi</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.kringle</groupId>
+      <artifactId>kringle-http</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>

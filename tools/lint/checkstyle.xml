@@ -26,7 +26,7 @@
   </module>
   <module name="SuppressionSingleFilter">
     <property name="checks" value="IllegalToken"/>
-    <property name="files" value="[\\/]io[\\/]kringle[\\/](ring[\\/]tcp|ring[\\/]disk|storage|\w+[\\/]runtime)[\\/]"/>
+    <property name="files" value="[\\/]io[\\/]kringle[\\/](ring[\\/]tcp|ring[\\/]disk|storage|\w+[\\/](runtime|http))[\\/]"/>
   </module>
 
   <module name="TreeWalker">

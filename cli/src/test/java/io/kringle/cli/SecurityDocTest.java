@@ -121,9 +121,9 @@ class SecurityDocTest {
                       .contains(
                           "shop: read, write, publish; keys shop/…; topics orders…; until 2"));
       assertThat(Files.readString(here.resolve("node.log")))
-          .contains("audit - POST /v1/tokens status=201 made=/v1/tokens/")
+          .contains("audit - POST /v1/tokens status=201 created=/v1/tokens/")
           .contains("token=local name=admin-token address=127.0.0.1")
-          .contains("takes tokens without TLS")
+          .contains("accepts tokens without TLS")
           .doesNotContain("kringle_");
     }
   }

@@ -216,7 +216,7 @@ class TaskCommandTest {
     String waiting = add("codes", "x", TaskOptions.in("5m"));
     assertThat(run("task", "cancel", "codes", waiting)).isEqualTo(Exit.DONE);
     assertThat(run("task", "retry", "codes", waiting)).isEqualTo(Exit.FAILED);
-    assertThat(err.toString()).contains(waiting + " is cancelled: only a dead task is run anew");
+    assertThat(err.toString()).contains(waiting + " is cancelled: only a dead task can be retried");
     assertThat(run("task")).isEqualTo(Exit.USAGE);
     assertThat(err.toString()).contains("priority must be between 0 and 3").doesNotContain("\tat ");
   }

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
-import io.kringle.http.PercentEncoding;
+import io.kringle.http.route.PercentEncoding;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.ConnectException;

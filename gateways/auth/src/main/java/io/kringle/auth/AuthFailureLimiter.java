@@ -8,16 +8,16 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * Counts the wrong tokens of each address. No caller guesses 32 random bytes; the limit saves the
- * ring the questions, and its operators the lines in the log. Thread-safe.
+ * Throttles addresses that present many invalid tokens. Nobody guesses 32 random bytes; the limit
+ * protects the ring from lookups and the log from noise. Thread-safe.
  */
 final class AuthFailureLimiter {
-  /** So many within a window, and the address has to wait for the end of it. */
+  /** After this many failures in a window, the address must wait until the window ends. */
   static final int MAX_FAILURES = 10;
 
   static final Duration WINDOW = Duration.ofMinutes(1);
 
-  /** Beyond this the address that came first is forgotten. */
+  /** Beyond this number, the oldest address is evicted. */
   static final int MAX_ADDRESSES = 4_096;
 
   private final LongSupplier nanos;
@@ -39,7 +39,7 @@ final class AuthFailureLimiter {
     this.nanos = nanos;
   }
 
-  /** How long an address has to wait until it may try again; empty if it may now. */
+  /** Returns how long an address must wait; empty if it is not throttled. */
   synchronized Optional<Duration> retryAfter(InetAddress from) {
     return Optional.ofNullable(windows.get(ClientNetwork.of(from)))
         .filter(window -> window.count() >= MAX_FAILURES)

@@ -10,18 +10,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Judges the tokens that callers show. Thread-safe. */
+/** Verifies the tokens that callers present. Thread-safe. */
 public final class Authenticator {
   private final Tokens tokens;
   private final Optional<IssuedToken> local;
   private final AuthFailureLimiter failures = new AuthFailureLimiter(System::nanoTime);
 
-  /**
-   * The gatekeeper of a node.
-   *
-   * @param tokens those of the ring
-   * @param local the node's own one, as {@link LocalToken} keeps it
-   */
+  /** Creates an authenticator for the tokens of the ring and the node's local token. */
   public Authenticator(Tokens tokens, Optional<IssuedToken> local) {
     this.tokens = tokens;
     this.local = local;
@@ -49,24 +44,21 @@ public final class Authenticator {
 
   /** The result of authenticating a token. */
   public sealed interface Verdict {
-    /** It is good for this. */
+    /** The token is valid. */
     record Accepted(Grant grant) implements Verdict {}
 
-    /** It is none, or none any more. */
+    /** The token is malformed, unknown, revoked or expired. */
     record Rejected(String reason) implements Verdict {}
 
-    /** Too many wrong ones have come from the address; the next is looked at after this time. */
+    /** The address has presented too many invalid tokens. */
     record Throttled(Duration retryAfter) implements Verdict {}
   }
 
   /**
-   * Judges a token.
+   * Authenticates a token. An address that has presented too many invalid tokens is throttled,
+   * except for tokens that this node has accepted before, since many clients may share an address.
    *
-   * <p>An address that has sent too many wrong ones has to wait. That does not hold for a token
-   * that has worked at this node before: many clients may share an address.
-   *
-   * @param text what the caller has shown
-   * @return fails if the ring cannot say whether the token is valid
+   * @return fails if the token cannot be looked up in the ring
    */
   public CompletionStage<Verdict> authenticate(String text, InetAddress from) {
     Optional<Token> token = Token.parse(text);
@@ -77,7 +69,7 @@ public final class Authenticator {
       }
     }
     if (token.isEmpty()) {
-      return CompletableFuture.completedFuture(refuse("this is no token of Kringle", from));
+      return CompletableFuture.completedFuture(reject("the token is malformed", from));
     }
     return find(token.get().id()).thenApply(issued -> compare(token.get(), issued, from));
   }
@@ -96,15 +88,15 @@ public final class Authenticator {
     return issued
         .filter(known -> token.matches(known.hash()) && !known.isExpired(Instant.now()))
         .<Verdict>map(known -> new Verdict.Accepted(known.grant()))
-        .orElseGet(() -> refuse("the token is unknown, revoked or expired", from));
+        .orElseGet(() -> reject("the token is unknown, revoked or expired", from));
   }
 
-  private Verdict refuse(String reason, InetAddress from) {
+  private Verdict reject(String reason, InetAddress from) {
     failures.count(from);
     return new Verdict.Rejected(reason);
   }
 
-  /** Returns whether a token that was admitted still is; fails as above. */
+  /** Returns whether an accepted token is still valid; fails if it cannot be looked up. */
   public CompletionStage<Boolean> isStillValid(Grant grant) {
     return find(grant.id())
         .thenApply(

@@ -11,13 +11,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * What the caller of a request may do.
+ * The permissions of a caller. The methods named {@code denial} return the reason why an action is
+ * denied, or empty if it is permitted.
  *
  * @param id the id of the caller's token
  * @param name the name of that token
- * @param roles the roles; {@link Role#ADMIN} has all others in it
- * @param keys how the keys of records begin that the caller may use; the empty text begins all
- * @param topics the same for the names of topics, queues and services
+ * @param roles the roles; {@link Role#ADMIN} includes all others
+ * @param keys the prefixes of the permitted keys; the empty prefix matches all
+ * @param topics the prefixes of the permitted topics, queues and services
  * @param expires when the token expires; empty: never
  */
 public record Grant(
@@ -30,11 +31,11 @@ public record Grant(
   /** The prefix of all names. */
   public static final List<String> ALL = List.of("");
 
-  /** For every caller of a node that needs no tokens. */
+  /** Permits everything, on a node that requires no tokens. */
   public static final Grant OPEN =
       new Grant("none", "none", EnumSet.allOf(Role.class), ALL, ALL, Optional.empty());
 
-  /** For callers that have shown no token where calls need one. */
+  /** Permits nothing, for an unauthenticated caller. */
   public static final Grant NOTHING =
       new Grant("none", "none", EnumSet.noneOf(Role.class), List.of(), List.of(), Optional.empty());
 
@@ -52,32 +53,28 @@ public record Grant(
     return roles.contains(role) || roles.contains(Role.ADMIN);
   }
 
-  /** Returns why the caller may not do what needs a role alone, in one line; empty if it may. */
+  /** Checks a role. */
   public Optional<String> denial(Role role) {
     return has(role)
         ? Optional.empty()
         : Optional.of("the token '" + name + "' lacks the role " + role);
   }
 
-  /**
-   * Returns likewise why the caller may not use a key in a role.
-   *
-   * @param key a key, or the prefix of all keys that the caller wants to use
-   */
+  /** Checks a role for a key, or for all keys with a prefix. */
   public Optional<String> keyDenial(Role role, String key) {
     return ReservedKeys.contain(key)
-        ? Optional.of("keys that begin with " + ReservedKeys.PREFIX + " are the ring's own")
+        ? Optional.of("keys that begin with " + ReservedKeys.PREFIX + " are reserved")
         : denial(role).or(() -> prefixDenial("keys", keys, key));
   }
 
-  /** Returns the same for the name of a queue or a service. */
+  /** Checks a role for a queue or a service. */
   public Optional<String> nameDenial(Role role, String queueOrService) {
     return denial(role).or(() -> prefixDenial("topics", topics, queueOrService));
   }
 
   /**
-   * Returns the same for a topic. A dead-letter topic holds the messages of its source topic, so
-   * the name of the source decides. A shortened name hides the source and requires access to all.
+   * Checks a role for a topic. A dead-letter topic holds the messages of its source topic, so the
+   * name of the source decides. A shortened name hides the source and requires access to all.
    */
   public Optional<String> topicDenial(Role role, String topic) {
     String source = topic;
@@ -88,7 +85,7 @@ public record Grant(
     return nameDenial(role, source);
   }
 
-  /** Returns the same for what concerns all keys and topics, or the ring itself. */
+  /** Checks a role for the whole ring, which requires access to all keys and topics. */
   public Optional<String> ringDenial(Role role) {
     return denial(role)
         .or(() -> prefixDenial("keys", keys, ""))
@@ -106,6 +103,6 @@ public record Grant(
                 + " that begin with "
                 + prefixes.stream().map(Names::abbreviate).collect(Collectors.joining(" or "));
     String used = requested.isEmpty() ? "all" : Names.abbreviate(requested);
-    return Optional.of("the token '" + name + "' is for " + allowed + ", not for " + used);
+    return Optional.of("the token '" + name + "' permits " + allowed + ", not " + used);
   }
 }

@@ -14,21 +14,21 @@ import java.util.EnumSet;
 import java.util.Optional;
 
 /**
- * A node's own token, in the file {@code admin-token} of its data directory. No other node accepts
- * it. With it an operator of the machine makes the first token of a ring, and gets in while the
- * ring cannot say which tokens are valid.
+ * Manages a node's local token, in the file {@code admin-token} of its data directory. No other
+ * node accepts it. An operator uses it to create the first token of a ring, and to get in while the
+ * ring cannot verify tokens.
  */
-public final class LocalToken {
+final class LocalToken {
   private static final String NAME = "admin-token";
 
   private LocalToken() {}
 
   /**
-   * Reads the token, or makes one if there is none.
+   * Reads the token, or creates one if there is none.
    *
-   * @throws IOException if the file cannot be read or written, or has something else in it
+   * @throws IOException if the file cannot be read or written, or contains no token
    */
-  public static IssuedToken in(Path directory) throws IOException {
+  static IssuedToken in(Path directory) throws IOException {
     Path file = directory.resolve(NAME);
     if (!Files.exists(file)) {
       write(file, Token.generate(Token.LOCAL, new SecureRandom()));
@@ -37,14 +37,16 @@ public final class LocalToken {
         Token.parse(Files.readString(file, US_ASCII).strip())
             .filter(found -> found.id().equals(Token.LOCAL))
             .orElseThrow(
-                () -> new IOException(file + " has no token; delete it, and the node makes one"));
+                () ->
+                    new IOException(
+                        file + " contains no valid token; delete it to have a new one created"));
     Grant everything =
         new Grant(
             Token.LOCAL, NAME, EnumSet.of(Role.ADMIN), Grant.ALL, Grant.ALL, Optional.empty());
     return new IssuedToken(everything, token.hash(), Instant.now());
   }
 
-  /** Has the file appear whole, and private from the beginning. */
+  /** Writes atomically; the file is never readable by others. */
   private static void write(Path file, String token) throws IOException {
     Path fresh = file.resolveSibling(NAME + ".new");
     Files.deleteIfExists(fresh);

@@ -1,11 +1,8 @@
 package io.kringle.auth;
 
-/**
- * Records that the ring keeps for itself among those of its users. Callers over HTTP never see
- * them.
- */
+/** Identifies the keys of internal records, which front ends hide from their clients. */
 public final class ReservedKeys {
-  /** How their keys begin. */
+  /** The prefix of all reserved keys. */
   public static final String PREFIX = ".kringle/";
 
   private ReservedKeys() {}

@@ -5,32 +5,31 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a token is for. {@code docs/security.md} explains the roles. */
+/** A group of operations that a token may permit. */
 public enum Role {
-  /** Reads records and messages, and what is known of tasks. */
+  /** Reads records, messages and the status of tasks. */
   READ,
   /** Writes and deletes records. */
   WRITE,
   /** Publishes messages, calls services, and adds tasks. */
   PUBLISH,
-  /** Answers for services, and runs tasks. */
+  /** Serves service calls and runs tasks. */
   WORK,
-  /** Reads what nodes tell of themselves: health, metrics, the ring. */
+  /** Reads health, metrics and the status of the ring. */
   MONITOR,
-  /** Does everything, also what changes the ring itself. */
+  /** Includes all other roles, and administers the ring. */
   ADMIN;
 
-  /** Returns the role that a word names. */
-  public static Optional<Role> of(String word) {
-    return Stream.of(values()).filter(role -> role.toString().equals(word)).findFirst();
+  /** Returns the role with a lower-case name. */
+  public static Optional<Role> of(String name) {
+    return Stream.of(values()).filter(role -> role.toString().equals(name)).findFirst();
   }
 
-  /** Returns all words, for people. */
+  /** Lists the names of all roles, for messages. */
   public static String names() {
     return Stream.of(values()).map(Role::toString).collect(Collectors.joining(", "));
   }
 
-  /** Returns the word. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

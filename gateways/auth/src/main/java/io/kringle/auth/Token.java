@@ -12,11 +12,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A token that a caller has shown: {@code kringle_ID_SECRET}. The secret is 32 random bytes, so
- * that its hash needs neither salt nor many rounds. Only the hash is kept here.
+ * A token that a caller has presented: {@code kringle_ID_SECRET}. The secret is 32 random bytes, so
+ * its hash needs neither salt nor stretching. This object retains only the hash.
  */
-public final class Token {
-  /** The id of a node's own token, which its ring does not know. */
+final class Token {
+  /** The id of a node's local token, which is not stored in the ring. */
   static final String LOCAL = "local";
 
   private static final Pattern FORM =
@@ -32,7 +32,7 @@ public final class Token {
     this.hash = hash;
   }
 
-  /** Returns the token that a text is; empty if none looks like that. */
+  /** Returns empty if the text is malformed. */
   static Optional<Token> parse(String text) {
     Matcher form = FORM.matcher(text);
     return form.matches() ? Optional.of(new Token(form.group(1), hash(text))) : Optional.empty();
@@ -69,12 +69,11 @@ public final class Token {
     return hash;
   }
 
-  /** Whether this is the token with a hash. Takes as long whether it is or not. */
+  /** Compares hashes in constant time. */
   boolean matches(String otherHash) {
     return MessageDigest.isEqual(hash.getBytes(US_ASCII), otherHash.getBytes(US_ASCII));
   }
 
-  /** Its id alone. */
   @Override
   public String toString() {
     return id;

@@ -11,14 +11,13 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * What the ring has said of tokens lately, also that there is none. An answer counts from the
- * moment that it was asked for, so that a revoked token works for {@link #TTL} at the most.
- * Thread-safe.
+ * Caches token lookups, including misses. An entry ages from the start of its lookup, so a revoked
+ * token works for at most {@link #TTL}. Thread-safe.
  */
 final class TokenCache {
   static final Duration TTL = Duration.ofSeconds(3);
 
-  /** How long the ring may take to answer. */
+  /** The timeout of a lookup. */
   static final Duration TIMEOUT = Duration.ofSeconds(3);
 
   private static final int MAX_SIZE = 10_000;
@@ -26,7 +25,7 @@ final class TokenCache {
   private final Function<String, CompletionStage<Optional<IssuedToken>>> ring;
   private final LongSupplier nanos;
 
-  /** The latest for each id, the one used last at the end. Guarded by this. */
+  /** The latest lookup per id, in LRU order. Guarded by this. */
   private final Map<String, Lookup> latest =
       new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1L;
@@ -37,61 +36,50 @@ final class TokenCache {
         }
       };
 
-  /**
-   * A question to the ring.
-   *
-   * @param before what the question before has brought, until this one has its answer
-   */
+  /** {@code before} is the result of the previous lookup, until this one succeeds. */
   private record Lookup(
-      long at, CompletableFuture<Optional<IssuedToken>> answer, Optional<IssuedToken> before) {
+      long at, CompletableFuture<Optional<IssuedToken>> result, Optional<IssuedToken> before) {
     Optional<IssuedToken> last() {
-      return answer.isDone() && !answer.isCompletedExceptionally() ? answer.join() : before;
+      return result.isDone() && !result.isCompletedExceptionally() ? result.join() : before;
     }
   }
 
-  /**
-   * Nothing is known yet.
-   *
-   * @param ring finds a token by its id
-   * @param nanos the time
-   */
   TokenCache(Function<String, CompletionStage<Optional<IssuedToken>>> ring, LongSupplier nanos) {
     this.ring = ring;
     this.nanos = nanos;
   }
 
-  /** Finds a token by its id. Callers that ask at the same time share one question to the ring. */
+  /** Finds a token by its id. Concurrent callers share one lookup. */
   CompletableFuture<Optional<IssuedToken>> find(String id) {
     long now = nanos.getAsLong();
-    CompletableFuture<Optional<IssuedToken>> answer = new CompletableFuture<>();
+    CompletableFuture<Optional<IssuedToken>> result = new CompletableFuture<>();
     synchronized (this) {
       Lookup lookup = latest.get(id);
       if (lookup != null
           && now - lookup.at() < TTL.toNanos()
-          && !lookup.answer().isCompletedExceptionally()) {
-        return lookup.answer();
+          && !lookup.result().isCompletedExceptionally()) {
+        return lookup.result();
       }
-      latest.put(id, new Lookup(now, answer, last(id)));
+      latest.put(id, new Lookup(now, result, last(id)));
     }
     ring.apply(id)
         .whenComplete(
             (found, failure) -> {
               if (failure == null) {
-                answer.complete(found);
+                result.complete(found);
               } else {
-                answer.completeExceptionally(failure);
+                result.completeExceptionally(failure);
               }
             });
-    return answer.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+    return result.orTimeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
   }
 
-  /** Returns what the ring has said last, however long ago; empty if that was nothing. */
+  /** Returns the last known result, regardless of its age. */
   synchronized Optional<IssuedToken> last(String id) {
     Lookup lookup = latest.get(id);
     return lookup == null ? Optional.empty() : lookup.last();
   }
 
-  /** Has the ring asked anew. */
   synchronized void invalidate(String id) {
     latest.remove(id);
   }

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The tokens of a ring. Each is a record under a reserved key, so that it is replicated as others
- * are, and removed by the ring when it ends. Thread-safe.
+ * Creates, lists and revokes the tokens of a ring. Each token is a record under a reserved key, so
+ * it is replicated and expires like any other record. Thread-safe.
  */
 public final class Tokens {
   private static final String KEY_PREFIX = ReservedKeys.PREFIX + "tokens/";
@@ -24,7 +24,7 @@ public final class Tokens {
   private final TokenCache recent;
   private final SecureRandom random = new SecureRandom();
 
-  /** Makes the tokens of the ring that a store belongs to. */
+  /** Creates an instance on a store. */
   public Tokens(KringleStore store) {
     this.store = store;
     recent = new TokenCache(this::read, System::nanoTime);
@@ -35,26 +35,22 @@ public final class Tokens {
     return context.shared(Tokens.class, () -> new Tokens(context.node().store().onLoop()));
   }
 
-  /**
-   * A token that was just made.
-   *
-   * @param text the token itself, which is kept nowhere
-   */
+  /** A new token; {@code text} is the secret, which is stored nowhere. */
   public record Created(String text, IssuedToken issued) {
-    /** Returns what is said of it, without its text. */
+    /** Omits the secret. */
     @Override
     public String toString() {
       return "a new token with the id " + issued.grant().id();
     }
   }
 
-  /** A part of all tokens, and where the next part begins. */
+  /** A page of tokens, and the cursor of the next page. */
   public record Page(List<IssuedToken> tokens, Optional<String> next) {}
 
   /**
-   * Makes a token.
+   * Creates a token.
    *
-   * @param requested its name, roles, prefixes and expiry; it gets another id
+   * @param requested the name, roles, prefixes and expiry; the id is ignored
    * @param now the time of creation, before the expiry
    */
   public CompletionStage<Created> issue(Grant requested, Instant now) {
@@ -78,9 +74,9 @@ public final class Tokens {
   }
 
   /**
-   * Revokes a token. This node refuses it at once, the others after {@link TokenCache#TTL}.
+   * Revokes a token. This node rejects it immediately, other nodes within {@link TokenCache#TTL}.
    *
-   * @return whether there was one
+   * @return whether the token existed
    */
   public CompletionStage<Boolean> revoke(String id) {
     return store
@@ -115,7 +111,7 @@ public final class Tokens {
     return recent.find(id);
   }
 
-  /** Whether a token was the right one when the ring was last asked. */
+  /** Returns whether a token was valid at the last lookup. */
   boolean wasValid(Token token) {
     return recent.last(token.id()).filter(issued -> token.matches(issued.hash())).isPresent();
   }

@@ -1,7 +1,6 @@
 /**
- * What callers of the HTTP gateway may do: tokens with roles and prefixes, which the ring keeps,
- * and which each node remembers for a few seconds. It knows nothing of requests and answers. {@code
- * Gatekeeper} judges a token.
+ * Authentication and authorization for all front ends of a node: tokens with roles and prefixes,
+ * stored in the ring and cached by each node for a few seconds. Start at {@code Authenticator}.
  */
 @NullMarked
 package io.kringle.auth;

@@ -22,16 +22,15 @@ class GrantTest {
     assertThat(shop.keyDenial(Role.READ, "shop/1")).isEmpty();
     assertThat(shop.keyDenial(Role.READ, "baskets")).isEmpty();
     assertThat(shop.keyDenial(Role.READ, "shop"))
-        .contains(
-            "the token 'shop' is for keys that begin with 'shop/' or 'basket', not for 'shop'");
+        .contains("the token 'shop' permits keys that begin with 'shop/' or 'basket', not 'shop'");
     assertThat(shop.keyDenial(Role.READ, ""))
-        .hasValueSatisfying(reason -> assertThat(reason).endsWith("not for all"));
+        .hasValueSatisfying(reason -> assertThat(reason).endsWith("not all"));
   }
 
   @Test
   void withoutAPrefixOfAKindThereIsNothingOfThatKind() {
     assertThat(shop.topicDenial(Role.READ, "shop/1"))
-        .contains("the token 'shop' is for no topics, not for 'shop/1'");
+        .contains("the token 'shop' permits no topics, not 'shop/1'");
   }
 
   @Test

@@ -50,13 +50,12 @@ class TokenTest {
   }
 
   @Test
-  void aRecordHasAllOfATokenAndItsDescriptionNoHash() {
+  void aRecordHasAllOfAToken() {
     for (Optional<Duration> ttl :
         List.of(Optional.<Duration>empty(), Optional.of(Duration.ofDays(1)))) {
       IssuedToken token = issued(ttl);
 
       assertThat(IssuedToken.parse(token.toBytes())).contains(token);
-      assertThat(token.describe().toString()).contains("shop").doesNotContain("hash");
     }
   }
 

@@ -1,8 +1,14 @@
 package io.kringle.http;
 
+import static io.kringle.http.route.ProblemException.badRequest;
+
 import io.kringle.auth.Authenticator;
 import io.kringle.auth.Authenticator.Verdict;
 import io.kringle.auth.Grant;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Responses;
+import io.kringle.http.route.Route;
 import io.kringle.http.server.Response;
 import java.util.List;
 import java.util.Optional;
@@ -11,8 +17,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
 /**
- * Decides which requests get in. Where the node needs tokens, a request shows one as {@code
- * Authorization: Bearer} (RFC 6750, section 2.1), and in no other way: URLs end up in logs.
+ * Authenticates and authorizes requests. A token is accepted only as {@code Authorization: Bearer}
+ * (RFC 6750, section 2.1), because URLs end up in logs.
  */
 final class AccessCheck {
   private static final String HEADER = "Authorization";
@@ -20,62 +26,56 @@ final class AccessCheck {
 
   private final Optional<Authenticator> authenticator;
 
-  /**
-   * The check of a node.
-   *
-   * @param authenticator judges tokens; empty if the node needs none
-   */
+  /** The authenticator is empty if the node requires no tokens. */
   AccessCheck(Optional<Authenticator> authenticator) {
     this.authenticator = authenticator;
   }
 
   /**
-   * Has a request answered, if its caller may do this. The answer is a refusal otherwise: 400 or
-   * 401 for the token, 403 for what it does not allow, 429 after many wrong ones, 503 if the ring
-   * cannot say whether the token is valid.
-   *
-   * @param inside answers the request, which has its caller then
+   * Calls the handler if the caller is authorized. Otherwise fails with 400 or 401 for an invalid
+   * token, 403 for missing permissions, 429 after too many invalid tokens, or 503 if the token
+   * cannot be verified.
    */
   CompletionStage<Response> admit(
-      Route route, Request request, Function<Request, CompletionStage<Response>> inside) {
-    if (authenticator.isEmpty() || route.permission().isNothing()) {
+      Route route, Request request, Function<Request, CompletionStage<Response>> handler) {
+    if (authenticator.isEmpty() || route.permission().isAnonymous()) {
       Grant caller = authenticator.isEmpty() ? Grant.OPEN : Grant.NOTHING;
-      return enter(route, request.by(caller), inside);
+      return enter(route, request.withCaller(caller), handler);
     }
     CompletableFuture<Grant> caller = caller(authenticator.get(), request).toCompletableFuture();
     if (caller.isDone()) {
-      return caller.thenCompose(known -> revocable(known, enter(route, request.by(known), inside)));
+      return caller.thenCompose(
+          known -> revocable(known, enter(route, request.withCaller(known), handler)));
     }
     request.body().hold();
     return caller
         .handleAsync(
-            (known, refusal) -> {
-              CompletionStage<Response> answer =
-                  refusal == null
-                      ? revocable(known, enter(route, request.by(known), inside))
-                      : CompletableFuture.failedFuture(refusal);
+            (known, rejection) -> {
+              CompletionStage<Response> result =
+                  rejection == null
+                      ? revocable(known, enter(route, request.withCaller(known), handler))
+                      : CompletableFuture.failedFuture(rejection);
               request.body().release();
-              return answer;
+              return result;
             },
             request.thread())
         .thenCompose(Function.identity());
   }
 
   private static CompletionStage<Grant> caller(Authenticator authenticator, Request request) {
-    List<String> shown = request.http().headers().getAll(HEADER);
-    if (shown.size() > 1) {
-      throw new Problem.Refusal(400, "a request has one " + HEADER);
+    List<String> values = request.http().headers().getAll(HEADER);
+    if (values.size() > 1) {
+      throw badRequest("a request must have at most one " + HEADER + " header");
     }
-    if (shown.isEmpty() || !shown.get(0).regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
-      throw unauthorized("this call needs a token: " + HEADER + ": Bearer TOKEN");
+    if (values.isEmpty() || !values.get(0).regionMatches(true, 0, SCHEME, 0, SCHEME.length())) {
+      throw unauthorized("this request requires a token: " + HEADER + ": Bearer TOKEN");
     }
     return authenticator
-        .authenticate(shown.get(0).substring(SCHEME.length()).strip(), request.from())
+        .authenticate(values.get(0).substring(SCHEME.length()).strip(), request.from())
         .handle(
             (verdict, failure) -> {
               if (failure != null) {
-                throw new Problem.Refusal(
-                    503, "the ring cannot say now whether the token is valid; try again");
+                throw new ProblemException(503, "cannot verify the token now; retry later");
               }
               return granted(verdict);
             });
@@ -84,35 +84,35 @@ final class AccessCheck {
   private static Grant granted(Verdict verdict) {
     if (verdict instanceof Verdict.Accepted admitted) {
       return admitted.grant();
-    } else if (verdict instanceof Verdict.Throttled many) {
-      throw Problem.Refusal.until(
-          429, "too many wrong tokens have come from this address", many.retryAfter());
+    } else if (verdict instanceof Verdict.Throttled throttled) {
+      throw new ProblemException(429, "too many invalid tokens from this address")
+          .retryAfter(throttled.retryAfter());
     }
     throw unauthorized(((Verdict.Rejected) verdict).reason());
   }
 
-  private static Problem.Refusal unauthorized(String reason) {
-    return new Problem.Refusal(401, reason, "WWW-Authenticate", "Bearer");
+  private static ProblemException unauthorized(String reason) {
+    return new ProblemException(401, reason).header("WWW-Authenticate", "Bearer");
   }
 
   private static CompletionStage<Response> enter(
-      Route route, Request request, Function<Request, CompletionStage<Response>> inside) {
-    CompletionStage<Response> answer =
-        Problem.caught(
+      Route route, Request request, Function<Request, CompletionStage<Response>> handler) {
+    CompletionStage<Response> result =
+        Responses.catching(
             () -> {
               route.permission().check(request, route.path());
-              return inside.apply(request);
+              return handler.apply(request);
             });
     return AuditLog.concerns(route)
-        ? answer
-            .exceptionally(Problem::response)
+        ? result
+            .exceptionally(Responses::failure)
             .thenApply(response -> AuditLog.record(route, request, response))
-        : answer;
+        : result;
   }
 
-  /** Has an event stream end when its token does. */
-  private CompletionStage<Response> revocable(Grant caller, CompletionStage<Response> answer) {
-    return answer.thenApply(
+  /** Ends an event stream when its token expires or is revoked. */
+  private CompletionStage<Response> revocable(Grant caller, CompletionStage<Response> result) {
+    return result.thenApply(
         response ->
             response.streamed(
                 stream ->

@@ -1,6 +1,9 @@
 package io.kringle.http;
 
 import io.kringle.auth.Role;
+import io.kringle.http.route.Parameters;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Route;
 import io.kringle.http.server.Response;
 import io.netty.handler.codec.http.HttpMethod;
 import java.util.stream.Collectors;
@@ -8,36 +11,34 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A line for each administrative act, in the logger {@code io.kringle.audit}: which call, what came
- * of it, and which token and address it came from.
+ * Logs each administrative request to {@code io.kringle.audit}, with its status, token and address.
  */
 final class AuditLog {
   private static final Logger LOG = LoggerFactory.getLogger("io.kringle.audit");
 
   private AuditLog() {}
 
-  /** Whether a call is an administrative act: it changes something, and needs the role for that. */
+  /** Returns whether a route changes something and requires the role {@code admin}. */
   static boolean concerns(Route route) {
     return route.permission().roles().contains(Role.ADMIN)
         && !route.method().equals(HttpMethod.GET);
   }
 
-  /** Writes the line of a call that has been answered; returns the answer. */
-  static Response record(Route route, Request request, Response answer) {
+  static Response record(Route route, Request request, Response response) {
     LOG.info(
         "{} {}{} status={}{} token={} name={} address={}",
         route.method().name(),
         printable(request.path().toString()),
         parameters(route, request.query()),
-        answer.status(),
-        answer.header("Location").map(made -> " made=" + made).orElse(""),
+        response.status(),
+        response.header("Location").map(location -> " created=" + location).orElse(""),
         request.caller().id(),
         request.caller().name(),
         request.from().getHostAddress());
-    return answer;
+    return response;
   }
 
-  /** Those that the call knows: another might be a secret in the wrong place. */
+  /** Logs only known parameters: an unknown one might be a misplaced secret. */
   private static String parameters(Route route, Parameters query) {
     String known =
         route.parameters().stream()
@@ -46,7 +47,7 @@ final class AuditLog {
     return known.isEmpty() ? "" : "?" + printable(known);
   }
 
-  /** Without what would make another line or field of it. */
+  /** Masks characters that could forge another line or field. */
   private static String printable(String text) {
     return text.replaceAll("[^!-~]", "?");
   }

@@ -1,5 +1,10 @@
 package io.kringle.http;
 
+import static io.kringle.http.route.ProblemException.badRequest;
+
+import io.kringle.http.route.ContentType;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.RequestPath;
 import io.kringle.http.server.Response;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
@@ -13,10 +18,10 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Protects the node from web pages. On the loopback address a node usually needs no tokens, and a
- * browser reaches it there, and with the browser every page that it shows. Pages of allowed origins
- * get the headers of CORS (Fetch standard, section 3.2); others are refused. Other clients send
- * neither {@code Origin} nor {@code Sec-Fetch-Site}, and are not affected.
+ * Protects the node from cross-site requests. On the loopback address a node usually requires no
+ * tokens, so any page in a local browser could reach it. Allowed origins get CORS headers (Fetch
+ * standard, section 3.2); other origins are rejected. Non-browser clients send neither {@code
+ * Origin} nor {@code Sec-Fetch-Site}, and are not affected.
  */
 final class BrowserRules {
   /** A browser sends this header only if the node has allowed the page to. Its value is ignored. */
@@ -37,10 +42,10 @@ final class BrowserRules {
   private final Set<String> origins = new TreeSet<>();
 
   /**
-   * The rules of a node.
+   * Creates the rules.
    *
-   * @param scheme how the addresses of the node's own pages begin
-   * @param origins the allowed ones, such as {@code https://console.example}
+   * @param scheme {@code http://} or {@code https://}
+   * @param origins the allowed origins, such as {@code https://console.example}
    */
   BrowserRules(HostNames hosts, String scheme, Collection<String> origins) {
     this.hosts = hosts;
@@ -48,60 +53,60 @@ final class BrowserRules {
     origins.forEach(origin -> this.origins.add(origin.toLowerCase(Locale.ROOT)));
   }
 
-  /** Refuses, 403, a request that may come from a page that is not allowed. */
+  /** Rejects, with 403, a request that may come from a disallowed page. */
   void check(HttpRequest request) {
     Optional<String> host = host(request);
     host.map(HostNames::name).ifPresent(this::requireKnown);
     for (String origin : request.headers().getAll(ORIGIN)) {
       if (!isAllowed(origin, host)) {
-        throw new Problem.Refusal(
+        throw new ProblemException(
             403,
-            "pages of '"
+            "the origin '"
                 + origin
-                + "' may not use this node; kringle.http-gateway.allowed-origins can allow it");
+                + "' is not allowed; add it to kringle.http-gateway.allowed-origins");
       }
     }
     if (isOfBrowser(request) && WITH_BODY.contains(request.method()) && canBeForm(request)) {
-      throw new Problem.Refusal(
+      throw new ProblemException(
           403,
-          "any page can make a browser send this; use another Content-Type, such as"
-              + " application/json, or add the header "
+          "possible cross-site request: use another Content-Type, such as application/json, or add"
+              + " the header "
               + REQUEST
               + ": 1");
     }
   }
 
-  /** The {@code Host}; a refusal, 400, where it is missing or not clear (RFC 9112, section 3.2). */
+  /** Rejects a missing or ambiguous {@code Host} with 400 (RFC 9112, section 3.2). */
   private static Optional<String> host(HttpRequest request) {
     List<String> hosts = request.headers().getAll("Host");
     boolean isOld = request.protocolVersion().equals(HttpVersion.HTTP_1_0);
     if (hosts.size() > 1 || (hosts.isEmpty() && !isOld)) {
-      throw new Problem.Refusal(400, "a request has one Host (RFC 9112, section 3.2)");
+      throw badRequest("a request must have one Host header (RFC 9112, section 3.2)");
     }
     Optional<String> host = hosts.stream().findFirst();
     Optional<String> target = RequestPath.authority(request.uri());
     if (host.isPresent() && !target.map(host.get()::equalsIgnoreCase).orElse(true)) {
-      throw new Problem.Refusal(400, "the request is for another host than its Host says");
+      throw badRequest("the request target does not match the Host header");
     }
     return host;
   }
 
   private void requireKnown(String name) {
     if (!hosts.isKnown(name)) {
-      throw new Problem.Refusal(
+      throw new ProblemException(
           403,
-          "'" + name + "' is no name of this node; kringle.http-gateway.allowed-hosts can add it");
+          "the host '" + name + "' is not allowed; add it to kringle.http-gateway.allowed-hosts");
     }
   }
 
   /**
-   * Refuses, 403, a stream to a page of another site without an origin. Any page can request one as
-   * the source of an image, and a subscriber may take messages that others should get.
+   * Rejects, with 403, a cross-site request for a stream that has no origin. Any page can request a
+   * stream as an image source, and would then consume messages meant for others.
    */
   static void checkStream(HttpRequest request) {
     Optional<String> site = Optional.ofNullable(request.headers().get(SITE));
     if (site.filter(BrowserRules::isOtherSite).isPresent() && !request.headers().contains(ORIGIN)) {
-      throw new Problem.Refusal(403, "a page of another site needs an Origin to subscribe");
+      throw new ProblemException(403, "a cross-site stream request must have an Origin header");
     }
   }
 
@@ -109,7 +114,7 @@ final class BrowserRules {
     return !site.equals("same-origin") && !site.equals("none");
   }
 
-  /** The answer to a preflight request, by which a browser asks what a page may send. */
+  /** Returns the response to a CORS preflight request; empty for any other request. */
   static Optional<Response> preflight(HttpRequest request) {
     HttpHeaders headers = request.headers();
     boolean isPreflight =
@@ -130,20 +135,20 @@ final class BrowserRules {
   }
 
   /** Adds the headers that browsers need. */
-  Response addHeaders(HttpRequest request, Response answer) {
-    harden(answer);
+  Response addHeaders(HttpRequest request, Response response) {
+    harden(response);
     List<String> origin = request.headers().getAll(ORIGIN);
     Optional<String> host = Optional.ofNullable(request.headers().get("Host"));
     return origin.size() == 1 && isAllowed(origin.get(0), host)
-        ? answer
+        ? response
             .header("Access-Control-Allow-Origin", origin.get(0))
             .header("Access-Control-Expose-Headers", "Allow, ETag, Kringle-Read, Retry-After")
-        : answer;
+        : response;
   }
 
-  /** Adds the headers of every answer: browsers trust its type, and cache it by origin. */
-  static Response harden(Response answer) {
-    return answer.header("X-Content-Type-Options", "nosniff").header("Vary", ORIGIN);
+  /** Makes browsers trust the content type, and cache the response by origin. */
+  static Response harden(Response response) {
+    return response.header("X-Content-Type-Options", "nosniff").header("Vary", ORIGIN);
   }
 
   private boolean isAllowed(String origin, Optional<String> host) {
@@ -160,7 +165,11 @@ final class BrowserRules {
 
   private static boolean canBeForm(HttpRequest request) {
     boolean isForm =
-        ContentType.of(request).map(ContentType::essence).map(FORMS::contains).orElse(true);
+        ContentType.of(request).map(BrowserRules::essence).map(FORMS::contains).orElse(true);
     return isForm && !request.headers().contains(REQUEST);
+  }
+
+  private static String essence(String type) {
+    return type.split(";", -1)[0].strip().toLowerCase(Locale.ROOT);
   }
 }

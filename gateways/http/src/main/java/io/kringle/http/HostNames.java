@@ -14,9 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The names that a node accepts in the {@code Host} of a request. An attacker can make any other
- * name resolve to the address of this node (DNS rebinding). Then a browser would let web pages of
- * that name read the answers of the node. Thread-safe.
+ * Validates the {@code Host} header. An attacker can make any other name resolve to this node (DNS
+ * rebinding), and a browser would then let pages of that name read the responses. Thread-safe.
  */
 final class HostNames {
   /** Accepts every name. */
@@ -28,28 +27,20 @@ final class HostNames {
   /** The addresses of this machine that requests have used. */
   private final Set<InetAddress> own = ConcurrentHashMap.newKeySet();
 
-  /**
-   * The names of a node.
-   *
-   * @param listening the address that the node listens on
-   * @param names more names, besides {@code localhost}
-   */
+  /** Accepts the given names, {@code localhost}, and the addresses on which the node listens. */
   HostNames(InetSocketAddress listening, Collection<String> names) {
     this.listening = listening;
     this.names.add("localhost");
     names.forEach(name -> this.names.add(plain(name)));
   }
 
-  /** The name or address in a {@code Host}, without its port. */
+  /** Strips the port from a {@code Host} header. */
   static String name(String host) {
     int end = host.startsWith("[") ? host.indexOf(']') + 1 : host.lastIndexOf(':');
     return end <= 0 ? host : host.substring(0, end);
   }
 
-  /**
-   * Whether a name or an address is this node. The port of a request does not matter, since it may
-   * come by a tunnel.
-   */
+  /** The port is not checked, since a request may come through a tunnel. */
   boolean isKnown(String name) {
     if (names.contains(ANY) || names.contains(plain(name))) {
       return true;

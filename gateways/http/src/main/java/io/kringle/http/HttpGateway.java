@@ -1,6 +1,14 @@
 package io.kringle.http;
 
 import io.kringle.Kringle;
+import io.kringle.http.route.BodyReader;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.RequestPath;
+import io.kringle.http.route.Responses;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteContext;
+import io.kringle.http.route.StreamSlots;
 import io.kringle.http.server.HttpServer;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.RequestHandler;
@@ -9,6 +17,7 @@ import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
 import io.kringle.spi.HttpSettings;
 import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
@@ -23,13 +32,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
 /**
- * Answers the requests to a node. It runs on the threads of the HTTP server, and never waits for
- * the node's loop. Every error is answered with a problem document.
+ * Checks each HTTP request and dispatches it to its route. Runs on the threads of the HTTP server,
+ * and never blocks on the node's loop. Every error response is a problem document.
  */
 final class HttpGateway implements RequestHandler {
-  private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
-  /** The methods that HTTP has (RFC 9110, section 9.3, and RFC 5789). */
+  /** The standard methods (RFC 9110, section 9.3, and RFC 5789). */
   private static final Set<HttpMethod> METHODS =
       Set.of(
           HttpMethod.GET,
@@ -42,25 +51,29 @@ final class HttpGateway implements RequestHandler {
           HttpMethod.CONNECT,
           HttpMethod.TRACE);
 
-  private final Resources resources;
-  private final Routes routes = new Routes(RouteTable.ROWS);
+  private final RouteContext context;
+  private final RouteTable routes = new RouteTable(RouteTable.ROUTES);
   private final BrowserRules browsers;
   private final AccessCheck access;
   private final RequestTimer timer;
 
-  private HttpGateway(Kringle node, HttpSettings settings, ServerLimits limits, Security security) {
+  private HttpGateway(
+      FrontendContext frontend, HttpSettings settings, ServerLimits limits, Security security) {
     browsers = security.browsers();
     access = security.access();
-    BodyReader bodies =
-        new BodyReader(settings.maxValueBytes(), new MemoryBudget(limits.waitingBytes()));
-    resources = Resources.of(node, settings, limits, security.tokens(), bodies);
-    timer = new RequestTimer(node.meters(), RouteTable.ROWS);
-    node.meters().gauge("kringle.http.event.streams", resources.streams(), TopicStreams::count);
-    node.meters().gauge("kringle.http.watch.streams", resources.watches(), WatchStreams::count);
-    node.meters().gauge("kringle.http.work.streams", resources.work(), WorkStreams::count);
+    StreamSlots slots =
+        new StreamSlots(settings.gateway().maxEventStreams(), limits.waitingBytes());
+    context =
+        new RouteContext(
+            frontend, settings, limits.maxTimeout(), new BodyReader(limits.waitingBytes()), slots);
+    MeterRegistry meters = frontend.node().meters();
+    timer = new RequestTimer(meters, RouteTable.ROUTES);
+    RouteTable.ROUTES.stream()
+        .flatMap(route -> route.streamGauge().stream())
+        .distinct()
+        .forEach(gauge -> meters.gauge(gauge, slots, open -> open.count(gauge)));
   }
 
-  /** Starts serving a node, as {@link Frontend} promises. */
   static CompletionStage<Frontend.Server> start(FrontendContext context, HttpSettings settings) {
     Kringle node = context.node();
     InetSocketAddress at = new InetSocketAddress(settings.host(), settings.port());
@@ -71,7 +84,7 @@ final class HttpGateway implements RequestHandler {
       return CompletableFuture.failedFuture(cannotServe(settings, invalid));
     }
     ServerLimits limits = ServerLimits.of(settings.gateway(), settings.storeTimeout());
-    HttpGateway gateway = new HttpGateway(node, settings, limits, security);
+    HttpGateway gateway = new HttpGateway(context, settings, limits, security);
     return HttpServer.start(at, limits.ofConnections(), security.tls(), gateway)
         .handle(
             (server, failure) -> {
@@ -87,14 +100,13 @@ final class HttpGateway implements RequestHandler {
   }
 
   private static IOException cannotServe(HttpSettings settings, Throwable failure) {
-    Throwable cause = Problem.cause(failure);
+    Throwable cause = ProblemException.unwrap(failure);
     return new IOException(
         "cannot serve HTTP on %s:%d (--http, kringle.http): %s"
             .formatted(settings.host(), settings.port(), cause.getMessage()),
         cause);
   }
 
-  /** A gateway that listens. */
   private record Server(HttpGateway gateway, HttpServer server) implements Frontend.Server {
     @Override
     public String endpoint() {
@@ -105,10 +117,8 @@ final class HttpGateway implements RequestHandler {
 
     @Override
     public CompletionStage<Void> stop() {
-      gateway.resources.streams().close();
-      gateway.resources.watches().close();
-      gateway.resources.work().close();
-      return server.stop(CLOSE_WITHIN);
+      gateway.context.slots().shutDown();
+      return server.stop(STOP_TIMEOUT);
     }
   }
 
@@ -116,19 +126,19 @@ final class HttpGateway implements RequestHandler {
   public CompletionStage<Response> handle(
       HttpRequest head, RequestBody body, Executor thread, InetAddress from) {
     long begin = System.nanoTime();
-    return Problem.caught(() -> route(head, body, thread, from))
-        .exceptionally(Problem::response)
+    return Responses.catching(() -> route(head, body, thread, from))
+        .exceptionally(Responses::failure)
         .thenApply(
-            answer -> {
-              timer.record(head, answer, System.nanoTime() - begin);
-              return browsers.addHeaders(head, answer);
+            response -> {
+              timer.record(head, response, System.nanoTime() - begin);
+              return browsers.addHeaders(head, response);
             });
   }
 
   private CompletionStage<Response> route(
       HttpRequest head, RequestBody body, Executor thread, InetAddress from) {
     if (!METHODS.contains(head.method())) {
-      throw new Problem.Refusal(501, "HTTP has no method " + head.method());
+      throw new ProblemException(501, "unknown HTTP method: " + head.method());
     }
     browsers.check(head);
     Optional<Response> preflight = BrowserRules.preflight(head);
@@ -137,18 +147,27 @@ final class HttpGateway implements RequestHandler {
     }
     Optional<String> expected = Optional.ofNullable(head.headers().get("Expect"));
     if (expected.filter(other -> !other.equalsIgnoreCase("100-continue")).isPresent()) {
-      throw new Problem.Refusal(417, "the only expectation that this node meets is 100-continue");
+      throw new ProblemException(417, "Expect supports only 100-continue");
     }
-    Request request = Request.of(head, body, thread, from);
-    Route route = routes.find(request.method(), request.path());
-    return access.admit(route, request, admitted -> Routes.answer(route, resources, admitted));
+    Request request = Request.of(context, head, body, thread, from);
+    Route route = routes.find(head.method(), request.path());
+    return access.admit(
+        route,
+        request,
+        admitted -> {
+          admitted.query().requireOnly(route.parameters());
+          if (route.isStream()) {
+            BrowserRules.checkStream(head);
+          }
+          return route.handler().apply(admitted);
+        });
   }
 
   @Override
   public boolean isProbe(HttpRequest head) {
     try {
-      return routes.find(head.method(), RequestPath.parse(head.uri())).permission().isNothing();
-    } catch (Problem.Refusal noRoute) {
+      return routes.find(head.method(), RequestPath.parse(head.uri())).permission().isAnonymous();
+    } catch (ProblemException noRoute) {
       return false;
     }
   }
@@ -157,18 +176,18 @@ final class HttpGateway implements RequestHandler {
   public boolean hasResponseTimeout(HttpRequest head) {
     try {
       return !routes.find(head.method(), RequestPath.parse(head.uri())).isLongRunning();
-    } catch (Problem.Refusal noRoute) {
+    } catch (ProblemException noRoute) {
       return true;
     }
   }
 
   @Override
   public Response reject(int status, String reason) {
-    return BrowserRules.harden(Problem.of(status, reason).response());
+    return BrowserRules.harden(Responses.problem(status, reason));
   }
 
   @Override
   public Response timedOut(HttpRequest head) {
-    return browsers.addHeaders(head, Problem.of(504, "the node did not answer in time").response());
+    return browsers.addHeaders(head, Responses.problem(504, "the node did not respond in time"));
   }
 }

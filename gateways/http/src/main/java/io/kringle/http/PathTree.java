@@ -1,5 +1,8 @@
 package io.kringle.http;
 
+import io.kringle.http.route.PathTemplate;
+import io.kringle.http.route.RequestPath;
+import io.kringle.http.route.Route;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -8,19 +11,18 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The paths of all routes, one segment a level. Below each node of the tree there are either
- * literal segments or one name, never both. So a path leads to one node at most, in one look-up for
- * each segment.
+ * A trie of route paths, with one segment per level. The children of a node are either literal
+ * segments or one variable, never both, so a path matches at most one node, with one lookup per
+ * segment.
  */
 final class PathTree {
-  /** As templates write it. */
+
   private final String segment;
 
   private final Map<String, PathTree> literals = new TreeMap<>();
-  private @Nullable PathTree name;
+  private @Nullable PathTree variable;
   private final List<Route> routes = new ArrayList<>();
 
-  /** A tree without routes. */
   PathTree() {
     this("");
   }
@@ -29,11 +31,7 @@ final class PathTree {
     this.segment = segment;
   }
 
-  /**
-   * Adds a route.
-   *
-   * @throws IllegalArgumentException if a request could be for this route and for one before
-   */
+  /** Throws {@link IllegalArgumentException} if a request could also match an earlier route. */
   void add(Route route) {
     PathTree node = this;
     for (String next : route.path().segments()) {
@@ -46,24 +44,27 @@ final class PathTree {
   }
 
   private PathTree grow(String next, Route route) {
-    if (!PathTemplate.isName(next)) {
-      require(name == null, route, "a name in the place of " + next);
+    if (!PathTemplate.isVariable(next)) {
+      require(variable == null, route, "a variable instead of " + next);
       return literals.computeIfAbsent(next, segment -> new PathTree(segment));
     }
-    PathTree below = name == null ? new PathTree(next) : name;
-    require(literals.isEmpty() && below.segment.equals(next), route, "another for " + next);
-    name = below;
+    PathTree below = variable == null ? new PathTree(next) : variable;
+    require(
+        literals.isEmpty() && below.segment.equals(next),
+        route,
+        "another segment instead of " + next);
+    variable = below;
     return below;
   }
 
   private static void require(boolean isUnambiguous, Route route, String other) {
     if (!isUnambiguous) {
       throw new IllegalArgumentException(
-          route.method().name() + " " + route.path() + " is ambiguous: there is " + other);
+          route.method().name() + " " + route.path() + " is ambiguous: it conflicts with " + other);
     }
   }
 
-  /** The routes of a path, one for each method; none if no template matches it. */
+  /** Returns the routes that match a path, one per method. */
   List<Route> find(RequestPath path) {
     PathTree node = this;
     for (int at = 0; at < path.size() && !PathTemplate.isRest(node.segment); at++) {
@@ -77,10 +78,10 @@ final class PathTree {
   }
 
   private @Nullable PathTree below(String next) {
-    return name == null ? literals.get(next) : name;
+    return variable == null ? literals.get(next) : variable;
   }
 
-  /** What is missing or wrong in a path without routes: the nearest paths that have some. */
+  /** Suggests the closest valid paths for a path without routes. */
   String hint(RequestPath path) {
     PathTree node = this;
     int depth = 0;
@@ -91,39 +92,38 @@ final class PathTree {
       next = node.below(path.segment(depth));
     }
     String expected = node.expected(path.first(depth), path.segment(depth));
-    return depth < path.size() && PathTemplate.isName(node.segment)
-        ? "a slash in " + node.segment + " is written as %2F; " + expected
+    return depth < path.size() && PathTemplate.isVariable(node.segment)
+        ? "a slash in " + node.segment + " must be written as %2F; " + expected
         : expected;
   }
 
-  /**
-   * What may follow this node.
-   *
-   * @param prefix the path up to here
-   * @param actual the segment that does follow; empty if there is none
-   */
+  /** Describes the segments that may follow {@code prefix}, in place of {@code actual}. */
   private String expected(String prefix, String actual) {
-    if (name != null) {
-      return "expected " + name.segment.replace(PathTemplate.REST, "}") + " after " + prefix + "/";
+    if (variable != null) {
+      return "expected "
+          + variable.segment.replace(PathTemplate.REST, "}")
+          + " after "
+          + prefix
+          + "/";
     }
     if (literals.isEmpty()) {
-      return "nothing follows " + prefix;
+      return "no segment may follow " + prefix;
     }
-    List<String> alike = alike(actual, literals.keySet());
-    if (!alike.isEmpty()) {
-      return "did you mean " + prefix + "/" + String.join(" or ", alike) + "?";
+    List<String> similar = similar(actual, literals.keySet());
+    if (!similar.isEmpty()) {
+      return "did you mean " + prefix + "/" + String.join(" or ", similar) + "?";
     }
     String known = String.join(", ", literals.keySet());
     return "expected " + (literals.size() > 1 ? "one of " : "") + known + " after " + prefix + "/";
   }
 
-  /** Those that have the longest beginning in common with a misspelt segment, if any has one. */
-  private static List<String> alike(String misspelt, Collection<String> known) {
+  /** Returns the known segments that share the longest prefix with a misspelt segment. */
+  private static List<String> similar(String misspelt, Collection<String> known) {
     for (int length = misspelt.length(); length > 0; length--) {
       String beginning = misspelt.substring(0, length);
-      List<String> alike = known.stream().filter(one -> one.startsWith(beginning)).toList();
-      if (!alike.isEmpty()) {
-        return alike;
+      List<String> similar = known.stream().filter(one -> one.startsWith(beginning)).toList();
+      if (!similar.isEmpty()) {
+        return similar;
       }
     }
     return List.of();

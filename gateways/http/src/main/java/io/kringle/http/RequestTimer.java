@@ -1,5 +1,6 @@
 package io.kringle.http;
 
+import io.kringle.http.route.Route;
 import io.kringle.http.server.Response;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
@@ -13,8 +14,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how long requests take, by method, route and status. Methods and routes that are not in
- * the table are all called {@code other}, so that clients cannot make new time series. Thread-safe.
+ * Records request latency by method, route and status. Unknown methods and routes are tagged {@code
+ * other}, so that clients cannot create time series. Thread-safe.
  */
 final class RequestTimer {
   private static final String OTHER = "other";
@@ -26,7 +27,7 @@ final class RequestTimer {
   /** The segments that follow {@code /v1/}. */
   private final Set<String> routes = new HashSet<>();
 
-  /** As the registry takes longer to find one than a request to be answered. */
+  /** Cached, because a registry lookup takes longer than a request. */
   private final Map<Series, Timer> timers = new ConcurrentHashMap<>();
 
   private record Series(String method, String route, int status) {}
@@ -42,15 +43,14 @@ final class RequestTimer {
     }
   }
 
-  /** Counts a request that has been answered. */
-  void record(HttpRequest request, Response answer, long nanos) {
+  void record(HttpRequest request, Response response, long nanos) {
     HttpMethod method = request.method();
     timers
         .computeIfAbsent(
             new Series(
                 methods.contains(method) ? method.name() : OTHER,
                 route(request.uri()),
-                answer.status()),
+                response.status()),
             this::timer)
         .record(nanos, TimeUnit.NANOSECONDS);
   }

@@ -8,15 +8,9 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
-/**
- * An event stream that ends soon after its token was revoked or has expired, and also when the ring
- * cannot say whether it was.
- */
+/** Ends an event stream soon after its token is revoked, expires, or cannot be verified. */
 final class RevocableStream implements ResponseStream {
-  /**
-   * Between two questions. With the time that the ring has for its answer, and that for which an
-   * answer counts, it is less than ten seconds.
-   */
+  /** The check interval. With the lookup timeout and the cache TTL, it totals less than 10 s. */
   private static final Executor LATER = CompletableFuture.delayedExecutor(3, TimeUnit.SECONDS);
 
   private final ResponseStream stream;
@@ -24,11 +18,6 @@ final class RevocableStream implements ResponseStream {
   private volatile Runnable ready = () -> {};
   private volatile boolean isEnded;
 
-  /**
-   * A stream like another one.
-   *
-   * @param isAllowed asks whether the token is still valid
-   */
   RevocableStream(ResponseStream stream, Supplier<CompletionStage<Boolean>> isAllowed) {
     this.stream = stream;
     this.isAllowed = isAllowed;

@@ -1,7 +1,6 @@
 package io.kringle.http;
 
 import io.kringle.auth.Authenticator;
-import io.kringle.auth.Tokens;
 import io.kringle.http.server.PemFiles;
 import io.kringle.http.server.Tls;
 import io.kringle.spi.FrontendContext;
@@ -17,20 +16,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What keeps callers out that should not get in, as the settings of a node say.
+ * The access control of a gateway, built from its settings.
  *
- * @param tokens those of the ring
- * @param tls of the connections; empty: they are plain
+ * @param tls empty for plain HTTP
  */
-record Security(BrowserRules browsers, Tokens tokens, AccessCheck access, Optional<Tls> tls) {
+record Security(BrowserRules browsers, AccessCheck access, Optional<Tls> tls) {
   private static final Logger LOG = LoggerFactory.getLogger(Security.class);
 
-  /**
-   * That of a node.
-   *
-   * @param at where the node is going to listen
-   * @throws IllegalArgumentException if the settings do not allow to serve HTTP there
-   */
+  /** Throws {@link IllegalArgumentException} if the settings do not allow HTTP on the address. */
   static Security of(FrontendContext context, HttpSettings settings, InetSocketAddress at) {
     GatewaySettings gateway = settings.gateway();
     GatewaySettings.Tls files = gateway.tls();
@@ -46,15 +39,15 @@ record Security(BrowserRules browsers, Tokens tokens, AccessCheck access, Option
             new HostNames(at, names),
             tls.isPresent() ? "https://" : "http://",
             gateway.allowedOrigins());
-    Tokens tokens = Tokens.of(context);
+
     Optional<Authenticator> authenticator = authenticator(context, settings, at);
     if (authenticator.isPresent() && tls.isEmpty() && !isLocal(at)) {
       LOG.warn(
-          "HTTP on {} takes tokens without TLS, so that they can be read on their way:"
-              + " kringle.http-gateway.tls sets a certificate",
+          "HTTP on {} accepts tokens without TLS, so they can be intercepted. Set a certificate in"
+              + " kringle.http-gateway.tls.",
           settings.host());
     }
-    return new Security(browsers, tokens, new AccessCheck(authenticator), tls);
+    return new Security(browsers, new AccessCheck(authenticator), tls);
   }
 
   private static Optional<Authenticator> authenticator(
@@ -65,14 +58,14 @@ record Security(BrowserRules browsers, Tokens tokens, AccessCheck access, Option
     }
     if (access.isEmpty() && context.data().isEmpty()) {
       throw new IllegalArgumentException(
-          "calls from other machines need tokens, and the first one is made with that of a data"
-              + " directory: set kringle.data (--data DIR); or set kringle.http-gateway.access to"
-              + " tokens, to take those that the ring has, or to open, to let every caller in");
+          "remote clients need tokens, and creating the first token needs a data directory: set"
+              + " kringle.data (--data DIR); or set kringle.http-gateway.access to tokens, to"
+              + " accept the ring's existing tokens, or to open, to disable authentication");
     }
     return Optional.of(Authenticator.of(context));
   }
 
-  /** Whether only this machine can call. A host that is unknown ends the start in its own way. */
+  /** An unresolved host counts as local: binding to it fails the start anyway. */
   private static boolean isLocal(InetSocketAddress at) {
     InetAddress address = at.getAddress();
     return address == null || address.isLoopbackAddress();

@@ -1,25 +1,26 @@
 package io.kringle.http;
 
+import io.kringle.http.route.BodyReader;
 import io.kringle.http.server.ConnectionLimits;
 import io.kringle.spi.GatewaySettings;
 import java.time.Duration;
 import java.util.stream.Stream;
 
 /**
- * The limits of the HTTP server. They follow from the settings of the gateway, so that the server
- * never interrupts what the gateway allows.
+ * The limits of the HTTP server, derived from the gateway settings so that the server never
+ * interrupts a request that the gateway allows.
  *
- * @param connections one for each event stream, and the reserved ones for all other requests
- * @param idle a connection without traffic for this time is closed; longer than the pauses of an
- *     event stream, and than any answer takes
- * @param responseTimeout a request without an answer after this time gets 504
- * @param waitingBytes the memory for the bodies of requests; queued events may take as much again
+ * @param connections one per event stream, plus those reserved for other requests
+ * @param idle the idle timeout of a connection; exceeds the heartbeat interval and any response
+ *     time
+ * @param responseTimeout a request without a response after this time gets 504
+ * @param waitingBytes the memory budget of request bodies, and separately of queued events
  */
 record ServerLimits(int connections, Duration idle, Duration responseTimeout, long waitingBytes) {
   private static final Duration HEAD_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration MIN_IDLE = Duration.ofSeconds(60);
 
-  /** Between the limits of two layers, so that the inner one takes effect first. */
+  /** Separates the timeouts of two layers, so that the inner one fires first. */
   private static final Duration MARGIN = Duration.ofSeconds(5);
 
   private static final int HEARTBEATS = 3;
@@ -43,7 +44,7 @@ record ServerLimits(int connections, Duration idle, Duration responseTimeout, lo
         (long) (gateway.queueShare() * Runtime.getRuntime().maxMemory()));
   }
 
-  /** The longest timeout that a client may ask for. */
+  /** Returns the longest timeout that a client may request. */
   Duration maxTimeout() {
     return responseTimeout.minus(MARGIN);
   }

@@ -1,6 +1,6 @@
 /**
- * The HTTP gateway: records, topics and the ring for clients of any language. It uses the public
- * Java API of the node, as an application does. {@code RouteTable} has all that it answers.
+ * The HTTP gateway, which serves clients in any language through the public Java API of the node.
+ * {@code HttpGateway} checks each request and dispatches it to a route of the {@code RouteTable}.
  */
 @NullMarked
 package io.kringle.http;

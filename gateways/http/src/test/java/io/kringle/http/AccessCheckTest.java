@@ -6,7 +6,11 @@ import io.kringle.KringleException;
 import io.kringle.KringleStore;
 import io.kringle.StoreEntry;
 import io.kringle.auth.Authenticator;
+import io.kringle.auth.Role;
 import io.kringle.auth.Tokens;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Responses;
+import io.kringle.http.route.RouteBuilder;
 import io.kringle.http.server.RequestBody;
 import io.kringle.http.server.Response;
 import io.netty.handler.codec.http.DefaultHttpRequest;
@@ -70,16 +74,17 @@ class AccessCheckTest {
     DefaultHttpRequest http =
         new DefaultHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.PUT, "/v1/kv/a");
     http.headers().add("Authorization", "Bearer " + TOKEN);
-    Request request = Request.of(http, body, thread::add, InetAddress.getLoopbackAddress());
+    Request request = Request.of(null, http, body, thread::add, InetAddress.getLoopbackAddress());
     return access
         .admit(
-            new Routes(RouteTable.ROWS).find(request.method(), request.path()),
+            RouteBuilder.put("/v1/kv/{key...}", Role.WRITE, "")
+                .to((unused, key) -> new CompletableFuture<>()),
             request,
             admitted -> {
               events.add("answered");
               return CompletableFuture.completedFuture(Response.of(200));
             })
-        .exceptionally(Problem::response)
+        .exceptionally(Responses::failure)
         .toCompletableFuture();
   }
 

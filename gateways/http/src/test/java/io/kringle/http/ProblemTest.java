@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.KringleException;
 import io.kringle.KringleException.Kind;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.Responses;
 import io.kringle.http.server.Response;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +17,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What failures of the Java API are over HTTP. */
 final class ProblemTest {
   private static Response response(Kind kind) {
-    return Problem.response(new KringleException(kind, "reason"));
+    return Responses.failure(new KringleException(kind, "reason"));
   }
 
   @ParameterizedTest
@@ -29,8 +31,8 @@ final class ProblemTest {
   void aRefusalIsAConflictWhereTheStateOfThingsIsInTheWay() {
     KringleException refused = new KringleException(Kind.REFUSED, "its unique key is taken");
     CompletableFuture<Response> answer =
-        Problem.conflicting(CompletableFuture.<Response>failedFuture(refused))
-            .exceptionally(Problem::response)
+        ProblemException.conflicting(CompletableFuture.<Response>failedFuture(refused))
+            .exceptionally(Responses::failure)
             .toCompletableFuture();
     assertThat(answer.join().status()).isEqualTo(409);
     assertThat(response(Kind.REFUSED).status()).as("anywhere else").isEqualTo(502);
@@ -47,7 +49,7 @@ final class ProblemTest {
   @CsvSource({"3, 1", "2000, 2", "2001, 3"})
   void theTimeToComeBackIsRoundedUp(long millis, String seconds) {
     assertThat(
-            Problem.response(KringleException.overloaded("reason", Duration.ofMillis(millis)))
+            Responses.failure(KringleException.overloaded("reason", Duration.ofMillis(millis)))
                 .header("Retry-After"))
         .hasValue(seconds);
   }

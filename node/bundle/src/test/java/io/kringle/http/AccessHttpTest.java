@@ -141,7 +141,7 @@ final class AccessHttpTest {
       assertThat(status(token, node, "/v1/kv/shop/1")).isEqualTo(200);
       assertThat(status(token, node, "/v1/kv?prefix=shop/")).isEqualTo(200);
       assertThat(json(send(by(token, node, "/v1/kv/other"))).path("detail").asText())
-          .isEqualTo("the token 'test' is for keys that begin with 'shop/', not for 'other'");
+          .isEqualTo("the token 'test' permits keys that begin with 'shop/', not 'other'");
       for (String path :
           List.of("/v1/kv", "/v1/watch?prefix=sho", "/v1/ring", "/v1/topics/shop", "/metrics")) {
         GatewayTest.assertProblem(send(by(token, node, path)), 403);
@@ -299,7 +299,7 @@ final class AccessHttpTest {
     }
     Files.writeString(data.resolve("admin-token"), "secret");
     assertThatThrownBy(() -> Kringle.builder().http("0.0.0.0:0").data(data).startAndWait())
-        .hasMessageContaining("admin-token has no token; delete it")
+        .hasMessageContaining("admin-token contains no valid token; delete it")
         .hasMessageNotContaining("secret");
   }
 }

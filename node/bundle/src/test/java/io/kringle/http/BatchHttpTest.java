@@ -44,7 +44,7 @@ final class BatchHttpTest extends GatewayTest {
     HttpResponse<String> answer = batch(reads + ",{\"put\":\"one-more\",\"value\":\"x\"}");
 
     assertThat(answer.statusCode()).isEqualTo(400);
-    assertThat(answer.body()).contains("up to 4096 operations, this has 4097");
+    assertThat(answer.body()).contains("up to 4096 operations, had 4097");
     assertThat(results("{\"get\":\"one-more\"}").path(0).path("status").asInt()).isEqualTo(404);
     assertThat(results(reads)).hasSize(4_096);
   }
@@ -123,17 +123,23 @@ final class BatchHttpTest extends GatewayTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "{\"get\":\"a\"},{\"get\":\"a\"} | operation 2: 'a' is in the batch already",
-        "{\"get\":\"a\",\"put\":\"b\"} | operation 1: one of 'get', 'put' and 'delete' has the key",
-        "{\"put\":\"a\"} | operation 1: there is either 'value' or 'base64'",
-        "{\"put\":\"a\",\"base64\":\"?\"} | operation 1: 'base64' is not Base64",
-        "{\"put\":\"a\",\"value\":\"\\ud800\"} | operation 1: 'value' has half a surrogate pair",
-        "{\"put\":\"a\",\"value\":7} | operation 1: 'value' is text",
-        "{\"put\":\"a\",\"value\":\"\",\"ttl\":\"7\"} | operation 1: 'ttl' is a time",
-        "{\"put\":\"a\",\"value\":\"\",\"tll\":\"7s\"} | operation 1: unknown field 'tll'",
-        "{\"delete\":\"a\",\"ifVersion\":-1} | operation 1: 'ifVersion' is a version",
-        "{\"delete\":\"a\",\"ifVersion\":1,\"ifPresent\":true} | operation 1: there can be one",
-        "7 | operation 1: not an object"
+        "{\"get\":\"a\"},{\"get\":\"a\"} | operations[2] repeats the key 'a'",
+        "{\"get\":\"a\",\"put\":\"b\"} | operations[1] must have exactly one of",
+        "{\"put\":\"a\"} | operations[1] must have either 'value' or 'base64'",
+        "{\"put\":\"a\",\"base64\":\"?\"} | operations[1].base64 is not valid Base64",
+        "{\"put\":\"a\",\"value\":\"\\ud800\"} | operations[1].value has an unpaired surrogate",
+        "{\"put\":\"a\",\"value\":7} | operations[1].value must be a string",
+        "{\"put\":\"a\",\"value\":\"\",\"ttl\":\"7\"} | operations[1].ttl must be a duration",
+        "{\"put\":\"a\",\"value\":\"\",\"tll\":\"7s\"} | unknown field 'operations[1].tll'",
+        "{\"delete\":\"a\",\"ifVersion\":-1} | operations[1].ifVersion must not be negative",
+        "{\"delete\":\"a\",\"ifVersion\":1,\"ifPresent\":true} | operations[1] may have only one",
+        "7 | operations[1] must be an object",
+        "{\"delete\":\"a\",\"ifVersion\":\"1\"} | operations[1].ifVersion must be an integer",
+        "{\"delete\":\"a\",\"ifVersion\":1.5} | operations[1].ifVersion must be an integer",
+        "{\"delete\":\"a\",\"ifAbsent\":1} | operations[1].ifAbsent must be true or false",
+        "{\"delete\":\"a\",\"ifVersion\":null} | the body must be a JSON object without null",
+        "{\"delete\":\"a\",\"ttl\":\"1s\"} | operations[1]: value, base64, ttl",
+        "{\"get\":\"a\",\"ifVersion\":1} | operations[1]: conditions apply only"
       })
   void aMalformedBatchIsRefusedAsAWhole(String operations, String reason) {
     HttpResponse<String> answer = batch("{\"put\":\"batch-not\",\"value\":\"x\"}," + operations);

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.kringle.Kringle;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.RequestPath;
+import io.kringle.http.route.Route;
 import io.kringle.testkit.Await;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
@@ -21,7 +24,10 @@ import org.junit.jupiter.api.BeforeAll;
 
 /** Sends requests to the gateway of a real node that is alone. */
 abstract class GatewayTest {
-  private static final Routes ROUTES = new Routes(RouteTable.ROWS);
+  private static final RouteTable ROUTES = new RouteTable(RouteTable.ROUTES);
+
+  /** The statuses that any route may return. */
+  static final List<Integer> COMMON_STATUSES = List.of(400, 401, 403, 414, 417, 429, 500, 503, 504);
 
   static final HttpClient CLIENT = HttpClient.newHttpClient();
   static Kringle node;
@@ -63,11 +69,11 @@ abstract class GatewayTest {
     Route route;
     try {
       route = ROUTES.find(HttpMethod.valueOf(method), RequestPath.parse(response.uri().toString()));
-    } catch (Problem.Refusal noRoute) {
+    } catch (ProblemException noRoute) {
       return;
     }
     List<Integer> statuses = new ArrayList<>(route.statuses());
-    statuses.addAll(RouteTable.COMMON_STATUSES);
+    statuses.addAll(COMMON_STATUSES);
     assertThat(statuses).as(method + " " + route.path()).contains(response.statusCode());
   }
 

@@ -2,6 +2,7 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.http.route.Route;
 import io.kringle.testkit.Checkout;
 import io.kringle.testkit.GeneratedTable;
 import java.io.IOException;
@@ -23,15 +24,16 @@ class HttpDocTest {
   private static List<String> expected() {
     List<String> rows =
         new ArrayList<>(
-            List.of("| call | does | needs | parameters | answers |", "|---|---|---|---|---|"));
-    for (Route route : RouteTable.ROWS) {
+            List.of(
+                "| route | description | role | parameters | statuses |", "|---|---|---|---|---|"));
+    for (Route route : RouteTable.ROUTES) {
       rows.add(
           "| `%s %s` | %s | %s | %s | %s%s |"
               .formatted(
                   route.method().name(),
                   route.path(),
                   route.description(),
-                  route.permission().isNothing()
+                  route.permission().isAnonymous()
                       ? "no token"
                       : route.permission().roles().stream()
                           .map(role -> "`" + role + "`")
@@ -57,7 +59,7 @@ class HttpDocTest {
     assertThat(Files.readAllLines(DOCUMENT))
         .filteredOn(line -> line.matches("\\| \\d{3} \\|.*"))
         .extracting(line -> Integer.valueOf(line.substring(2, 5)))
-        .isEqualTo(RouteTable.COMMON_STATUSES);
+        .isEqualTo(GatewayTest.COMMON_STATUSES);
   }
 
   /** The sections that the rows link to exist. */
@@ -70,7 +72,7 @@ class HttpDocTest {
             .map(line -> line.replaceFirst("^#+ ", "").toLowerCase(Locale.ROOT))
             .map(heading -> "(#" + heading.replace(' ', '-') + ")")
             .toList();
-    for (Route route : RouteTable.ROWS) {
+    for (Route route : RouteTable.ROUTES) {
       int link = route.description().indexOf("(#");
       if (link >= 0) {
         assertThat(anchors)

@@ -3,6 +3,7 @@ package io.kringle.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.http.route.PercentEncoding;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

@@ -2,6 +2,7 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.http.route.Route;
 import io.netty.handler.codec.http.HttpMethod;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -17,7 +18,7 @@ final class RouteTableTest extends GatewayTest {
       List.of("GET", "HEAD", "PUT", "POST", "DELETE", "PATCH", "OPTIONS");
 
   static Stream<Route> rows() {
-    return RouteTable.ROWS.stream();
+    return RouteTable.ROUTES.stream();
   }
 
   static Stream<String> templates() {

@@ -58,10 +58,10 @@ final class TasksHttpTest extends GatewayTest {
   void whatIsTooLargeIsRefusedWithTheLimitOfTasks() throws IOException {
     byte[] large = new byte[KringleQueue.MAX_TASK_BYTES + 1];
     assertProblem(post("/v1/queues/large/tasks", large), 413);
-    assertThat(post("/v1/queues/large/tasks", large).body()).contains("up to 262144 bytes");
+    assertThat(post("/v1/queues/large/tasks", large).body()).contains("maximum of 262144 bytes");
     HttpResponse<String> schedule =
         send(at("/v1/queues/large/schedules/s?every=1h").PUT(BodyPublishers.ofByteArray(large)));
-    assertThat(schedule.body()).contains("up to 262144 bytes");
+    assertThat(schedule.body()).contains("maximum of 262144 bytes");
 
     String task = add("large/tasks");
     try (StreamWorker worker = new StreamWorker(node, "/v1/queues/large/work")) {
@@ -96,9 +96,10 @@ final class TasksHttpTest extends GatewayTest {
     }
     await(task, "done");
     assertProblem(delete(task), 409);
-    assertThat(delete(task).body()).contains("is done: a task that has its outcome stays as it is");
+    assertThat(delete(task).body()).contains("is done: a finished task cannot be cancelled");
     assertProblem(post(task + "/retry", new byte[0]), 409);
-    assertThat(post(task + "/retry", new byte[0]).body()).contains("only a dead task is run anew");
+    assertThat(post(task + "/retry", new byte[0]).body())
+        .contains("only a dead task can be retried");
     assertProblem(delete("/v1/queues/settled/tasks/3-none"), 404);
   }
 
@@ -120,7 +121,7 @@ final class TasksHttpTest extends GatewayTest {
     String parameter = call.replaceFirst(".*[?&](.*)=0s", "$1");
     assertProblem(refused, 400);
     assertThat(json(refused).path("detail").asText())
-        .matches(parameter + " is [0-9]+m?s to [0-9]+h, not '0s'");
+        .matches(parameter + " must be between [0-9]+m?s and [0-9]+h, was '0s'");
   }
 
   @Test

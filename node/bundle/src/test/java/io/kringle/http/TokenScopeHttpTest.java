@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
+import io.kringle.http.route.Route;
 import io.kringle.testkit.Await;
 import io.netty.handler.codec.http.HttpMethod;
 import java.io.IOException;
@@ -103,7 +104,7 @@ final class TokenScopeHttpTest {
           .untilAsserted(() -> assertThat(send(root, "GET", list, "").body()).contains(SECRET));
       assertThat(send(limited, "GET", list, "").body()).contains("demo");
     }
-    for (Route route : RouteTable.ROWS) {
+    for (Route route : RouteTable.ROUTES) {
       if (route.method().equals(HttpMethod.GET) && !route.isStream()) {
         String path = route.path().toString().replaceAll("\\{[^}]+}", "demo");
         assertThat(send(limited, "GET", path, "").body()).as(path).doesNotContain(SECRET);
@@ -147,7 +148,7 @@ final class TokenScopeHttpTest {
         "dead-letters%2Fde00000000000000000000000000000000000000"
       })
   void everyTopicRouteRejectsTheDeadLettersOfAnotherTopic(String topic) {
-    for (Route route : RouteTable.ROWS) {
+    for (Route route : RouteTable.ROUTES) {
       if (route.path().segments().contains("{topic}")) {
         String path =
             route.path().toString().replace("{topic}", topic).replaceAll("\\{[^}]+}", "x");

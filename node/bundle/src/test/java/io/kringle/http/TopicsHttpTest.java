@@ -121,12 +121,12 @@ final class TopicsHttpTest extends GatewayTest {
 
     assertThat(response.statusCode()).isEqualTo(200);
     JsonNode answer = json(response);
-    assertThat(answer.path("wanted").asInt()).isEqualTo(5);
+    assertThat(answer.path("requested").asInt()).isEqualTo(5);
     assertThat(answer.path("replies").findValuesAsText("value"))
         .containsExactlyInAnyOrder("hand 0", "hand 1");
     assertThat(answer.path("refused").asInt()).isEqualTo(1);
     assertThat(answer.path("unknown").asInt(-1)).isZero();
-    assertThat(answer.path("askedAll").asBoolean()).isTrue();
+    assertThat(answer.path("exhausted").asBoolean()).isTrue();
   }
 
   @ParameterizedTest

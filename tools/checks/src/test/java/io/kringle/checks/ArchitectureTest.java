@@ -61,11 +61,15 @@ final class ArchitectureTest {
     layers.put("routing", List.of("ring"));
     layers.put("replication", List.of("api", "ring", "routing"));
     layers.put("node.spi", List.of("api", "ring", "routing", "replication"));
-    layers.put("store", List.of("api", "ring", "routing", "replication", "node.spi"));
-    layers.put("pubsub", List.of("api", "ring", "routing", "replication", "node.spi"));
+    layers.put(
+        "store", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
+    layers.put(
+        "pubsub", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
     layers.put("storage", List.of("api", "ring", "routing", "replication"));
-    layers.put("calls", List.of("api", "ring", "routing", "replication", "node.spi"));
-    layers.put("tasks", List.of("api", "ring", "routing", "replication", "node.spi"));
+    layers.put(
+        "calls", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
+    layers.put(
+        "tasks", List.of("api", "auth", "http", "ring", "routing", "replication", "node.spi"));
 
     layers.put("node", List.of("api", "ring", "routing", "replication", "storage", "node.spi"));
     layers.put(
@@ -133,7 +137,7 @@ final class ArchitectureTest {
               "io.kringle.calls..",
               "io.kringle.tasks..")
           .and()
-          .resideOutsideOfPackages("io.kringle.ring.tcp..")
+          .resideOutsideOfPackages("io.kringle.ring.tcp..", "io.kringle.*.http..")
           .should()
           .dependOnClassesThat()
           .resideInAnyPackage("io.netty..", "akka..", "org.rocksdb..");
@@ -175,6 +179,23 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage(WORKLOADS)
+        .check(KRINGLE);
+  }
+
+  /** The gateway is an optional dependency of a feature, and routes use only the Java API. */
+  @Test
+  void onlyTheRoutesOfAFeatureKnowTheGateway() {
+    String[] features = {
+      "io.kringle.store..", "io.kringle.pubsub..", "io.kringle.calls..", "io.kringle.tasks.."
+    };
+    noClasses()
+        .that()
+        .resideInAnyPackage(features)
+        .and()
+        .resideOutsideOfPackage("..http..")
+        .should()
+        .dependOnClassesThat()
+        .resideInAnyPackage("io.kringle..http..", "io.kringle.auth..")
         .check(KRINGLE);
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.http.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import java.util.List;
 import java.util.Optional;
@@ -17,7 +18,7 @@ public final class StoreJson {
   public record Page(List<Entry> records, Optional<String> next) {}
 
   /** The request of {@code POST /v1/kv:batch}. */
-  public record Batch(List<Operation> operations) {}
+  public record Batch(@JsonProperty(required = true) List<Operation> operations) {}
 
   /** An operation of a batch. One of {@code get}, {@code put} and {@code delete} holds the key. */
   public record Operation(

@@ -1,5 +1,6 @@
 package io.kringle.http.model;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.kringle.QueueStatus;
 import io.kringle.ScheduleStatus;
@@ -51,7 +52,7 @@ public final class TaskJson {
   public record QueueSchedule(@JsonUnwrapped ScheduleStatus status, String queue) {}
 
   /** The request of {@code POST /v1/queues/{queue}/tasks:batch}. */
-  public record Batch(List<NewTask> tasks) {}
+  public record Batch(@JsonProperty(required = true) List<NewTask> tasks) {}
 
   /** A task of a batch; it has either {@code value} or {@code base64}. */
   public record NewTask(Optional<String> value, Optional<String> base64, Optional<String> unique) {}

@@ -1,5 +1,6 @@
 package io.kringle.http.model;
 
+import com.fasterxml.jackson.annotation.JsonProperty;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -10,8 +11,8 @@ public final class TokenJson {
 
   /** The request to create a token; {@code expires} is a duration such as {@code 90d}. */
   public record Creation(
-      String name,
-      List<String> roles,
+      @JsonProperty(required = true) String name,
+      @JsonProperty(required = true) List<String> roles,
       Optional<List<String>> keys,
       Optional<List<String>> topics,
       Optional<String> expires) {}

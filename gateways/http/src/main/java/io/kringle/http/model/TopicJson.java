@@ -30,7 +30,7 @@ public final class TopicJson {
 
   /** The response to an anycast with several acceptors. */
   public record Manycast(
-      int requested, List<JsonBytes> replies, int refused, int unknown, boolean askedAll) {}
+      int requested, List<JsonBytes> replies, int refused, int unknown, boolean exhausted) {}
 
   /** A page of dead letters, with the name of the topic that stores them. */
   public record DeadLetterPage(String topic, List<DeadLetter> messages) {}

@@ -69,9 +69,9 @@ final class Exchange {
         .whenComplete(
             (response, never) -> {
               if (channel.eventLoop().inEventLoop()) {
-                response(response);
+                respond(response);
               } else {
-                thread.execute(() -> response(response));
+                thread.execute(() -> respond(response));
               }
             });
   }
@@ -80,7 +80,7 @@ final class Exchange {
   void reject(Response response) {
     isLast = true;
     body.abort("it is no request");
-    response(response);
+    respond(response);
   }
 
   /** Takes a part of the request's body. */
@@ -90,7 +90,7 @@ final class Exchange {
   }
 
   /** Takes the answer. A second one is dropped: the first has said that the request is too late. */
-  void response(Response response) {
+  void respond(Response response) {
     if (isAborted || this.response.isPresent()) {
       response.drop();
       return;
@@ -204,7 +204,7 @@ final class Exchange {
         && body.isOver()
         && now - body.lastPart() > limits.response().toNanos()
         && handler.hasResponseTimeout(head)) {
-      response(handler.timedOut(head));
+      respond(handler.timedOut(head));
     } else {
       sendIfDue();
     }

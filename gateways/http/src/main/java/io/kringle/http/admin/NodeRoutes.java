@@ -1,0 +1,143 @@
+package io.kringle.http.admin;
+
+import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.auth.Role.MONITOR;
+import static io.kringle.auth.Role.READ;
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.ProblemException.conflicting;
+import static io.kringle.http.route.Responses.json;
+import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.Responses.problem;
+import static io.kringle.http.route.RouteBuilder.delete;
+import static io.kringle.http.route.RouteBuilder.get;
+import static io.kringle.http.route.RouteBuilder.post;
+
+import io.kringle.ArcRecovery;
+import io.kringle.DurationText;
+import io.kringle.Health;
+import io.kringle.RecoveryConsent;
+import io.kringle.http.model.RingJson;
+import io.kringle.http.route.ContentType;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.RequestJson;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.server.Response;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/** The routes for ring status, decommissioning, arc recovery, health and metrics. */
+public final class NodeRoutes implements RouteProvider {
+  private static final Duration DEFAULT_LEAVE_TIMEOUT = Duration.ofMinutes(10);
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        get("/v1/locate/{key...}", READ, "returns the nodes that store a key")
+            .to((request, key) -> ok(request.node().locate(key).thenApply(RingJson.Location::of))),
+        get("/v1/ring", MONITOR, "describes this node")
+            .to(request -> ok(request.node().describe().thenApply(RingJson.Node::of))),
+        get("/v1/ring/nodes", MONITOR, "lists [all nodes and arcs](#the-ring)")
+            .to(NodeRoutes::nodes),
+        get("/v1/leave", MONITOR, "returns this node's progress in [leaving](#leaving)")
+            .to(request -> ok(request.node().leaveProgress())),
+        post("/v1/leave", ADMIN, "removes this node from the ring permanently")
+            .statuses(202, 409, 413, 415)
+            .to(NodeRoutes::leave),
+        delete("/v1/leave", ADMIN, "cancels leaving")
+            .to(request -> ok(request.node().cancelLeave())),
+        post("/v1/arcs/{arc}/recover", ADMIN, "[recovers](#recovery) an arc that lost its majority")
+            .statuses(200, 409, 413, 415)
+            .to(NodeRoutes::recover),
+        get("/metrics", MONITOR, "returns metrics for Prometheus").to(NodeRoutes::metrics),
+        get("/livez", MONITOR, "reports whether the process is [live](#health)")
+            .anonymous()
+            .to(request -> probe(request, Health::isLive)),
+        get("/readyz", MONITOR, "reports whether the node can serve requests")
+            .anonymous()
+            .to(request -> probe(request, Health::isReady)),
+        get("/healthz", MONITOR, "lists the problems and warnings of the node")
+            .to(request -> probe(request, Health::isOk)));
+  }
+
+  private static CompletionStage<Response> nodes(Request request) {
+    Duration timeout = request.settings().walkTimeout();
+    return ok(request.after(request.node().nodes(timeout)).thenApply(RingJson.Ring::of));
+  }
+
+  private static CompletionStage<Response> leave(Request request) {
+    return request.read(
+        body -> {
+          RingJson.LeaveRequest leave = RequestJson.parse(body, RingJson.LeaveRequest.class);
+          Duration timeout = leave.timeout().map(NodeRoutes::timeout).orElse(DEFAULT_LEAVE_TIMEOUT);
+          return conflicting(request.node().startLeave(leave.force(), timeout))
+              .thenApply(progress -> json(202, progress));
+        });
+  }
+
+  private static Duration timeout(String text) {
+    return DurationText.parse(text)
+        .filter(given -> !given.isZero() && !given.isNegative())
+        .orElseThrow(
+            () -> badRequest("timeout must be a positive duration, " + DurationText.EXAMPLES));
+  }
+
+  private static CompletionStage<Response> recover(Request request, String arc) {
+    return request.read(
+        body -> {
+          RecoveryConsent consent =
+              consent(RequestJson.parse(body, RingJson.RecoveryRequest.class));
+          return request
+              .node()
+              .recover(arc, consent)
+              .thenApply(result -> recovered(result, consent));
+        });
+  }
+
+  private static RecoveryConsent consent(RingJson.RecoveryRequest request) {
+    if (!request.acceptDataLoss()) {
+      return RecoveryConsent.DRY_RUN;
+    }
+    return request.acceptIncomplete() ? RecoveryConsent.LOSE_RECORDS : RecoveryConsent.LOSE_WRITES;
+  }
+
+  private static Response recovered(ArcRecovery result, RecoveryConsent consent) {
+    if (result.recovered() || consent == RecoveryConsent.DRY_RUN) {
+      return json(200, RingJson.Recovery.of(result));
+    }
+    return problem(
+        409,
+        result.obstacles().isEmpty()
+            ? "this replica does not have all records; set acceptIncomplete to recover it anyway"
+            : String.join("; ", result.obstacles()));
+  }
+
+  private static CompletionStage<Response> metrics(Request request) {
+    return request
+        .after(request.node().metrics())
+        .thenApply(
+            text -> Response.of(200, ContentType.TEXT, text.getBytes(StandardCharsets.UTF_8)));
+  }
+
+  /** Only a caller with the role {@code monitor} sees the problems and warnings. */
+  private static CompletionStage<Response> probe(Request request, Predicate<Health> check) {
+    Predicate<List<String>> isShown = lines -> request.caller().has(MONITOR) && !lines.isEmpty();
+    return request
+        .node()
+        .health()
+        .thenApply(
+            health ->
+                json(
+                    check.test(health) ? 200 : 503,
+                    new RingJson.Probe(
+                        check.test(health) ? "ok" : "unavailable",
+                        health.isLive(),
+                        health.isReady(),
+                        Optional.of(health.problems()).filter(isShown),
+                        Optional.of(health.warnings()).filter(isShown))));
+  }
+}

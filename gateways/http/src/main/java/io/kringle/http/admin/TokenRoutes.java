@@ -1,0 +1,171 @@
+package io.kringle.http.admin;
+
+import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.Responses.json;
+import static io.kringle.http.route.Responses.noContentOr404;
+import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.RouteBuilder.delete;
+import static io.kringle.http.route.RouteBuilder.get;
+import static io.kringle.http.route.RouteBuilder.post;
+
+import io.kringle.DurationText;
+import io.kringle.Names;
+import io.kringle.auth.Grant;
+import io.kringle.auth.IssuedToken;
+import io.kringle.auth.Role;
+import io.kringle.auth.Tokens;
+import io.kringle.http.model.TokenJson;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.RequestJson;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.server.Response;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+
+/**
+ * The routes that create, list and revoke tokens. They require an administrator without prefixes,
+ * so a new token could exceed its creator only in lifetime, which {@link #expiry} prevents.
+ */
+public final class TokenRoutes implements RouteProvider {
+  /** Names appear unescaped in log lines and error messages. */
+  private static final String NAME = "[A-Za-z0-9._@:/-]{1,64}";
+
+  private static final int MAX_PREFIXES = 64;
+  private static final Duration MAX_TTL = Duration.ofDays(36_500);
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        get("/v1/tokens", ADMIN, "lists the [tokens](#tokens) of the ring")
+            .parameters("after")
+            .to(TokenRoutes::list),
+        post("/v1/tokens", ADMIN, "creates a token")
+            .statuses(201, 413, 415)
+            .to(TokenRoutes::create),
+        delete("/v1/tokens/{token}", ADMIN, "revokes a token")
+            .statuses(204, 404)
+            .to(TokenRoutes::revoke));
+  }
+
+  private static Tokens tokens(Request request) {
+    return Tokens.of(request.context().frontend());
+  }
+
+  private static CompletionStage<Response> create(Request request) {
+    return request
+        .read(
+            body -> {
+              TokenJson.Creation json = RequestJson.parse(body, TokenJson.Creation.class);
+              Instant now = Instant.now();
+              Optional<Instant> expires =
+                  expiry(request.caller(), json.expires().map(TokenRoutes::ttl), now);
+              return tokens(request).issue(grant(json, expires), now);
+            })
+        .thenApply(
+            token ->
+                json(201, describe(token.issued(), Optional.of(token.text())))
+                    .header("Location", "/v1/tokens/" + token.issued().grant().id())
+                    .header("Cache-Control", "no-store"));
+  }
+
+  /** A token with prefixes of only one kind has no access to names of the other kind. */
+  private static Grant grant(TokenJson.Creation json, Optional<Instant> expires) {
+    if (!json.name().matches(NAME)) {
+      throw badRequest("name must have 1 to 64 letters, digits, or characters of . _ @ : / -");
+    }
+    if (json.roles().isEmpty()) {
+      throw badRequest("roles must list one or more of " + Role.names());
+    }
+    Set<Role> roles = json.roles().stream().map(TokenRoutes::role).collect(Collectors.toSet());
+    List<String> keys = json.keys().map(list -> prefixes("keys", list)).orElse(List.of());
+    List<String> topics = json.topics().map(list -> prefixes("topics", list)).orElse(List.of());
+    return keys.isEmpty() && topics.isEmpty()
+        ? new Grant("", json.name(), roles, Grant.ALL, Grant.ALL, expires)
+        : new Grant("", json.name(), roles, keys, topics, expires);
+  }
+
+  private static Role role(String name) {
+    return Role.of(name)
+        .orElseThrow(() -> badRequest("unknown role '" + name + "'; known: " + Role.names()));
+  }
+
+  /** Only an absent field means no restriction: an empty one is usually a bug in a script. */
+  private static List<String> prefixes(String field, List<String> prefixes) {
+    if (prefixes.isEmpty() || prefixes.size() > MAX_PREFIXES || prefixes.contains("")) {
+      throw badRequest(
+          "%s must list 1 to %d non-empty prefixes; omit both keys and topics for full access"
+              .formatted(field, MAX_PREFIXES));
+    }
+    for (String prefix : prefixes) {
+      Optional<String> violation = Names.validatePrefix(prefix);
+      if (violation.isPresent()) {
+        throw badRequest("a prefix in " + field + " " + violation.get());
+      }
+    }
+    return prefixes;
+  }
+
+  /** A token never outlives its creator, and inherits the creator's expiry by default. */
+  private static Optional<Instant> expiry(Grant creator, Optional<Duration> ttl, Instant now) {
+    Optional<Instant> requested = ttl.map(now::plus);
+    if (creator.expires().isEmpty()) {
+      return requested;
+    }
+    Instant limit = creator.expires().get();
+    if (!limit.isAfter(now) || requested.filter(limit::isBefore).isPresent()) {
+      throw new ProblemException(
+          403,
+          "the token '%s' expires at %s and cannot create a token that expires later"
+              .formatted(creator.name(), limit));
+    }
+    return requested.or(creator::expires);
+  }
+
+  private static Duration ttl(String text) {
+    return DurationText.parse(text)
+        .filter(ttl -> ttl.toMillis() > 0 && ttl.compareTo(MAX_TTL) <= 0)
+        .orElseThrow(
+            () -> badRequest("expires must be a duration of up to 100 years, such as 90d"));
+  }
+
+  private static TokenJson.Description describe(IssuedToken token, Optional<String> secret) {
+    Grant grant = token.grant();
+    List<String> roles = grant.roles().stream().map(Role::toString).toList();
+    return new TokenJson.Description(
+        grant.id(),
+        grant.name(),
+        roles,
+        grant.keys(),
+        grant.topics(),
+        token.created(),
+        grant.expires(),
+        secret);
+  }
+
+  private static CompletionStage<Response> list(Request request) {
+    return ok(
+        tokens(request)
+            .list(request.query().text("after"))
+            .thenApply(
+                page ->
+                    new TokenJson.Page(
+                        page.tokens().stream()
+                            .map(each -> describe(each, Optional.empty()))
+                            .toList(),
+                        page.next())));
+  }
+
+  private static CompletionStage<Response> revoke(Request request, String id) {
+    return noContentOr404(
+        tokens(request).revoke(id),
+        "no token has the id " + Names.abbreviate(id) + "; GET /v1/tokens lists all tokens");
+  }
+}

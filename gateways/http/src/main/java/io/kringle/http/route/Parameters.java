@@ -1,0 +1,129 @@
+package io.kringle.http.route;
+
+import static io.kringle.http.route.ProblemException.badRequest;
+
+import io.kringle.DurationText;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.OffsetDateTime;
+import java.time.format.DateTimeParseException;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+
+/**
+ * The query parameters of a request. A malformed value is rejected with 400, and so is an unknown
+ * name: with a misspelt {@code ttl}, a record would never expire.
+ */
+public final class Parameters {
+  private final Map<String, String> values = new LinkedHashMap<>();
+
+  private Parameters() {}
+
+  static Parameters parse(String uri) {
+    Parameters parameters = new Parameters();
+    int start = uri.indexOf('?');
+    if (start < 0) {
+      return parameters;
+    }
+    for (String pair : uri.substring(start + 1).split("&", -1)) {
+      int equals = pair.indexOf('=');
+      String name = PercentEncoding.decodeQuery(equals < 0 ? pair : pair.substring(0, equals));
+      String value = equals < 0 ? "" : PercentEncoding.decodeQuery(pair.substring(equals + 1));
+      if (!pair.isEmpty() && parameters.values.put(name, value) != null) {
+        throw badRequest("the parameter '" + name + "' occurs twice");
+      }
+    }
+    return parameters;
+  }
+
+  /** Rejects a query that has any other parameter. */
+  public void requireOnly(List<String> known) {
+    for (String name : values.keySet()) {
+      if (!known.contains(name)) {
+        String others = known.isEmpty() ? "none" : String.join(", ", known);
+        throw badRequest("unknown parameter '" + name + "'; known: " + others);
+      }
+    }
+  }
+
+  /** Returns a parameter as text. */
+  public Optional<String> text(String name) {
+    return Optional.ofNullable(values.get(name));
+  }
+
+  /** Returns whether a parameter is present without a value, or is {@code true}. */
+  public boolean flag(String name) {
+    return choice(name, "true, false, or empty", Map.of("", true, "true", true, "false", false))
+        .orElse(false);
+  }
+
+  /** Returns the value that a parameter selects; {@code expected} describes the choices. */
+  public <T> Optional<T> choice(String name, String expected, Map<String, T> choices) {
+    return convert(name, expected, text -> Optional.ofNullable(choices.get(text)));
+  }
+
+  /** Returns a duration such as {@code 5s}. */
+  public Optional<Duration> duration(String name) {
+    return convert(name, "a duration, " + DurationText.EXAMPLES, DurationText::parse);
+  }
+
+  /** Returns a duration within inclusive bounds. */
+  public Optional<Duration> duration(String name, Duration min, Duration max) {
+    Optional<Duration> duration = duration(name);
+    if (duration
+        .filter(given -> given.compareTo(min) < 0 || given.compareTo(max) > 0)
+        .isPresent()) {
+      throw invalid(name, "between " + DurationText.of(min) + " and " + DurationText.of(max));
+    }
+    return duration;
+  }
+
+  /** Returns a timestamp with an offset. */
+  public Optional<Instant> instant(String name) {
+    try {
+      // Decoding has turned the plus sign of an offset into a space.
+      return text(name).map(text -> OffsetDateTime.parse(text.replace(' ', '+')).toInstant());
+    } catch (DateTimeParseException e) {
+      throw invalid(name, "an ISO-8601 timestamp, such as 2026-12-24T18:00:00+01:00");
+    }
+  }
+
+  /** Returns a non-negative number of up to 18 digits. */
+  public Optional<Long> number(String name) {
+    return text(name).map(text -> number(name, text, 0));
+  }
+
+  /** Parses a number of up to 18 digits; {@code name} identifies its source in the error. */
+  public static long number(String name, String text, long min) {
+    if (text.matches("[0-9]{1,18}") && Long.parseLong(text) >= min) {
+      return Long.parseLong(text);
+    }
+    throw badRequest(name + " must be an integer of at least " + min + ", was '" + text + "'");
+  }
+
+  /** Returns a non-negative {@code int}. A larger number saturates, and so stays out of range. */
+  public Optional<Integer> count(String name) {
+    return number(name).map(number -> (int) Math.min(Integer.MAX_VALUE, number));
+  }
+
+  /** Returns a number from 1 to {@code max}. */
+  public Optional<Integer> count(String name, int max) {
+    Optional<Integer> count = count(name);
+    if (count.filter(given -> given < 1 || given > max).isPresent()) {
+      throw invalid(name, "between 1 and " + max);
+    }
+    return count;
+  }
+
+  private <T> Optional<T> convert(
+      String name, String expected, Function<String, Optional<T>> parser) {
+    return text(name).map(text -> parser.apply(text).orElseThrow(() -> invalid(name, expected)));
+  }
+
+  private ProblemException invalid(String name, String expected) {
+    return badRequest(name + " must be " + expected + ", was '" + values.get(name) + "'");
+  }
+}

@@ -1,0 +1,74 @@
+package io.kringle.http.route;
+
+import static io.kringle.http.route.ProblemException.badRequest;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The path of a route, such as {@code /v1/topics/{topic}/anycast}. A segment in braces is a
+ * variable and matches any segment. {@code {key...}} must come last, and matches the rest of the
+ * path including its slashes.
+ */
+public final class PathTemplate {
+  /** The suffix of a variable that matches the rest of the path. */
+  public static final String REST = "...}";
+
+  private final String text;
+  private final List<String> segments;
+  private final List<Integer> variables = new ArrayList<>();
+
+  /**
+   * Parses a template.
+   *
+   * @throws IllegalArgumentException if it does not begin with a slash, or continues after {@link
+   *     #REST}
+   */
+  public PathTemplate(String text) {
+    int rest = text.indexOf(REST);
+    if (!text.startsWith("/") || (rest >= 0 && rest + REST.length() != text.length())) {
+      throw new IllegalArgumentException("'" + text + "' is not a path template");
+    }
+    this.text = text;
+    segments = List.of(text.substring(1).split("/", -1));
+    for (int at = 0; at < segments.size(); at++) {
+      if (isVariable(segments.get(at))) {
+        variables.add(at);
+      }
+    }
+  }
+
+  public static boolean isVariable(String segment) {
+    return segment.startsWith("{");
+  }
+
+  public static boolean isRest(String segment) {
+    return segment.endsWith(REST);
+  }
+
+  public List<String> segments() {
+    return segments;
+  }
+
+  int variableCount() {
+    return variables.size();
+  }
+
+  /**
+   * Returns the decoded value of a variable in a matching path; rejects an empty value with 400.
+   */
+  public String variable(int number, RequestPath path) {
+    int at = variables.get(number);
+    String segment = segments.get(at);
+    String value = isRest(segment) ? path.rest(at) : path.segment(at);
+    if (value.isEmpty()) {
+      throw badRequest(segment + " must not be empty in " + text);
+    }
+    return value;
+  }
+
+  @Override
+  public String toString() {
+    return text;
+  }
+}

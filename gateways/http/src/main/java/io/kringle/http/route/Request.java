@@ -1,0 +1,104 @@
+package io.kringle.http.route;
+
+import static io.kringle.http.route.ProblemException.badRequest;
+
+import io.kringle.Kringle;
+import io.kringle.auth.Grant;
+import io.kringle.http.server.RequestBody;
+import io.kringle.spi.GatewaySettings;
+import io.netty.handler.codec.http.HttpRequest;
+import java.net.InetAddress;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
+import java.util.function.Function;
+
+/**
+ * An HTTP request with its decoded path and query.
+ *
+ * @param http the request line and the headers
+ * @param thread the thread of the client's connection
+ * @param from the remote address, which may be that of a proxy
+ * @param caller the permissions of the caller
+ */
+public record Request(
+    RouteContext context,
+    HttpRequest http,
+    RequestBody body,
+    Executor thread,
+    InetAddress from,
+    RequestPath path,
+    Parameters query,
+    Grant caller) {
+  /** The maximum size of a batch request, and of the values in its response. */
+  public static final int MAX_BATCH_BYTES = 16 << 20;
+
+  /** Decodes an unauthenticated request; rejects a malformed path or query with 400. */
+  public static Request of(
+      RouteContext context, HttpRequest http, RequestBody body, Executor thread, InetAddress from) {
+    return new Request(
+        context,
+        http,
+        body,
+        thread,
+        from,
+        RequestPath.parse(http.uri()),
+        Parameters.parse(http.uri()),
+        Grant.NOTHING);
+  }
+
+  /** Returns a copy with an authenticated caller. */
+  public Request withCaller(Grant grant) {
+    return new Request(context, http, body, thread, from, path, query, grant);
+  }
+
+  /** Returns the node that serves the request. */
+  public Kringle node() {
+    return context.frontend().node();
+  }
+
+  /** Returns the settings of the gateway. */
+  public GatewaySettings settings() {
+    return context.settings().gateway();
+  }
+
+  /** Returns the first value of a header. */
+  public Optional<String> header(String name) {
+    return Optional.ofNullable(http.headers().get(name));
+  }
+
+  /** Returns the parameter {@code timeout}; the default is the anycast timeout of the gateway. */
+  public Duration timeout() {
+    Optional<Duration> timeout = query.duration("timeout");
+    if (timeout
+        .filter(given -> given.isZero() || given.compareTo(context.maxTimeout()) > 0)
+        .isPresent()) {
+      throw badRequest(
+          "timeout must be positive and at most %dms; kringle.http-gateway.anycast-timeout raises the limit"
+              .formatted(context.maxTimeout().toMillis()));
+    }
+    return timeout.orElse(settings().anycastTimeout());
+  }
+
+  /** Reads a body that is at most as large as a value of the store. */
+  public <T> CompletionStage<T> read(Function<byte[], CompletionStage<T>> handler) {
+    return read(context.settings().maxValueBytes(), handler);
+  }
+
+  /** Reads the body, as {@link BodyReader#read} does; rejects a compressed body with 415. */
+  public <T> CompletionStage<T> read(int maxBytes, Function<byte[], CompletionStage<T>> handler) {
+    if (!header("Content-Encoding").orElse("identity").equals("identity")) {
+      throw new ProblemException(
+          415, "Content-Encoding is not supported: bodies are stored as sent");
+    }
+    return context.bodies().read(body, maxBytes, handler);
+  }
+
+  /**
+   * Continues a stage on the connection's thread, to keep response encoding off the node's loop.
+   */
+  public <T> CompletionStage<T> after(CompletionStage<T> stage) {
+    return stage.whenCompleteAsync((done, failure) -> {}, thread);
+  }
+}

@@ -1,0 +1,97 @@
+package io.kringle.http.route;
+
+import static io.kringle.http.route.ProblemException.badRequest;
+
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.databind.DeserializationFeature;
+import com.fasterxml.jackson.databind.JsonMappingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.cfg.CoercionAction;
+import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.exc.MismatchedInputException;
+import com.fasterxml.jackson.databind.exc.UnrecognizedPropertyException;
+import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.JsonBytes;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Binds request bodies to records. Rejects unknown, duplicate, null and mistyped fields with 400:
+ * an ignored field could drop a condition or widen a token.
+ */
+public final class RequestJson {
+  private static final ObjectMapper STRICT =
+      HttpJson.MAPPER
+          .copy()
+          .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
+          .enable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION)
+          .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
+  static {
+    for (CoercionInputShape shape : CoercionInputShape.values()) {
+      STRICT.coercionConfigDefaults().setCoercion(shape, CoercionAction.Fail);
+    }
+  }
+
+  private RequestJson() {}
+
+  /** Parses a body. An empty body counts as an empty object. */
+  public static <T> T parse(byte[] body, Class<T> type) {
+    try {
+      JsonNode tree = body.length == 0 ? STRICT.createObjectNode() : STRICT.readTree(body);
+      if (!tree.isObject() || hasNull(tree)) {
+        throw badRequest("the body must be a JSON object without null values");
+      }
+      return STRICT.treeToValue(tree, type);
+    } catch (UnrecognizedPropertyException e) {
+      throw badRequest("unknown field '" + path(e) + "'; known: " + e.getKnownPropertyIds());
+    } catch (MismatchedInputException e) {
+      throw badRequest(path(e) + " must be " + describe(e.getTargetType()));
+    } catch (IOException e) {
+      throw badRequest("the body is not valid JSON, or has a number that is out of range");
+    }
+  }
+
+  /** Decodes the bytes of a batch item; {@code item} names the item in errors. */
+  public static byte[] bytes(String item, Optional<String> value, Optional<String> base64) {
+    if (value.isPresent() == base64.isPresent()) {
+      throw badRequest(item + " must have either 'value' or 'base64'");
+    }
+    if (value.isPresent() && !StandardCharsets.UTF_8.newEncoder().canEncode(value.get())) {
+      throw badRequest(item + ".value has an unpaired surrogate; use 'base64' for binary data");
+    }
+    try {
+      return new JsonBytes(value, base64).bytes().orElseThrow();
+    } catch (IllegalArgumentException e) {
+      throw badRequest(item + ".base64 is not valid Base64");
+    }
+  }
+
+  private static boolean hasNull(JsonNode json) {
+    return json.isNull() || json.valueStream().anyMatch(RequestJson::hasNull);
+  }
+
+  private static String path(JsonMappingException e) {
+    String path =
+        e.getPath().stream()
+            .map(
+                step ->
+                    step.getIndex() < 0 ? "." + step.getFieldName() : "[" + step.getIndex() + "]")
+            .collect(Collectors.joining());
+    return path.isEmpty() ? "the body" : path.substring(1);
+  }
+
+  private static String describe(@Nullable Class<?> type) {
+    return switch (type == null ? "" : type.getSimpleName()) {
+      case "String" -> "a string";
+      case "boolean" -> "true or false";
+      case "Long" -> "an integer";
+      case "List", "ArrayList" -> "an array";
+      default -> "an object";
+    };
+  }
+}

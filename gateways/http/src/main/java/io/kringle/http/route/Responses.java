@@ -1,0 +1,67 @@
+package io.kringle.http.route;
+
+import io.kringle.http.model.HttpJson;
+import io.kringle.http.server.Response;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+
+/** Creates the common responses of handlers. */
+public final class Responses {
+  private Responses() {}
+
+  /** Returns a response with a JSON document. */
+  public static Response json(int status, Object document) {
+    return Response.of(status, ContentType.JSON, HttpJson.write(document));
+  }
+
+  /** Responds with 200 and the result of a stage as JSON. */
+  public static CompletionStage<Response> ok(CompletionStage<?> document) {
+    return document.thenApply(value -> json(200, value));
+  }
+
+  /** Responds with 200 and the result of a stage as JSON, or with 404 if the result is empty. */
+  public static <T> CompletionStage<Response> okOr404(
+      CompletionStage<Optional<T>> document, String detail) {
+    return document.thenApply(
+        found -> found.map(value -> json(200, value)).orElseGet(() -> problem(404, detail)));
+  }
+
+  /** Responds with 204 when a stage completes. */
+  public static CompletionStage<Response> noContent(CompletionStage<?> stage) {
+    return stage.thenApply(done -> Response.of(204));
+  }
+
+  /** Responds with 204 if a stage yields true, and with 404 otherwise. */
+  public static CompletionStage<Response> noContentOr404(
+      CompletionStage<Boolean> found, String detail) {
+    return found.thenApply(isFound -> isFound ? Response.of(204) : problem(404, detail));
+  }
+
+  /** Returns a response with a problem document. */
+  public static Response problem(int status, String detail) {
+    return new ProblemException(status, detail).response();
+  }
+
+  /** Returns 200 with bytes whose content type is guessed. */
+  public static Response bytes(byte[] body) {
+    return Response.of(200, ContentType.guess(body), body);
+  }
+
+  // Justification for the broad catch: the failure of one request must not close the connection.
+  /** Calls a handler, and turns an exception into a failed stage. */
+  @SuppressWarnings("IllegalCatch")
+  public static CompletionStage<Response> catching(Supplier<CompletionStage<Response>> handler) {
+    try {
+      return handler.get();
+    } catch (RuntimeException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Returns the error response for the failure of a stage. */
+  public static Response failure(Throwable thrown) {
+    return ProblemException.of(thrown).response();
+  }
+}

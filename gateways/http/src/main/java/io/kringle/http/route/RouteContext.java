@@ -1,0 +1,18 @@
+package io.kringle.http.route;
+
+import io.kringle.spi.FrontendContext;
+import io.kringle.spi.HttpSettings;
+import java.time.Duration;
+
+/**
+ * The node and the limits that all handlers of a gateway share.
+ *
+ * @param frontend holds the state of handlers, by {@link FrontendContext#shared}
+ * @param maxTimeout the longest timeout that a client may request
+ */
+public record RouteContext(
+    FrontendContext frontend,
+    HttpSettings settings,
+    Duration maxTimeout,
+    BodyReader bodies,
+    StreamSlots slots) {}

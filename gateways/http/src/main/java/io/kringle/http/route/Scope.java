@@ -1,0 +1,34 @@
+package io.kringle.http.route;
+
+import java.util.Optional;
+
+/** Selects the names of a request that the prefixes of the caller's token must cover. */
+public enum Scope {
+  /** The key in the path. */
+  KEY,
+  /** The query parameter {@code key} or {@code prefix}; all keys if both are absent. */
+  QUERY,
+  /** Names that only the handler knows, in a body, a list or an open stream. It checks each. */
+  HANDLER,
+  /** The topic in the path. */
+  TOPIC,
+  /** The queue or service in the path. */
+  NAME,
+  /** The whole ring or node. Requires a token without prefixes, even to read counts. */
+  RING;
+
+  /** Returns the scope that the first variable of a path requires; empty if it is not user data. */
+  public static Optional<Scope> requiredBy(PathTemplate path) {
+    return path.segments().stream()
+        .filter(PathTemplate::isVariable)
+        .findFirst()
+        .flatMap(
+            variable ->
+                switch (variable) {
+                  case "{key...}" -> Optional.of(KEY);
+                  case "{topic}" -> Optional.of(TOPIC);
+                  case "{queue}", "{service}" -> Optional.of(NAME);
+                  default -> Optional.empty();
+                });
+  }
+}

@@ -1,0 +1,85 @@
+package io.kringle.http.route;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * Tracks the open event streams, and bounds their number and the memory of their queued events. A
+ * client that gets no slot is disconnected, since a health probe may need the connection.
+ * Thread-safe.
+ */
+public final class StreamSlots {
+  private static final int MAX_QUEUE_BYTES = 4 << 20;
+
+  /** A slot gets this fraction of the free memory, so that early clients leave some for others. */
+  private static final int FRACTION = 16;
+
+  private final int max;
+  private final long budget;
+  private final AtomicInteger taken = new AtomicInteger();
+  private final AtomicLong takenBytes = new AtomicLong();
+  private final Set<Slot> open = ConcurrentHashMap.newKeySet();
+
+  /** Creates the slots. With all of them taken, queues may use up to twice the budget in bytes. */
+  public StreamSlots(int max, long budget) {
+    this.max = max;
+    this.budget = budget;
+  }
+
+  /** Takes a slot that counts towards a gauge; rejects the request with 503 if none is free. */
+  public Slot take(String gauge) {
+    if (taken.incrementAndGet() > max) {
+      taken.decrementAndGet();
+      throw new ProblemException(503, max + " event streams are open already")
+          .header("Connection", "close");
+    }
+    long left = Math.max(0, budget - takenBytes.get());
+    long min = Math.max(1, budget / max);
+    Slot slot = new Slot(gauge, (int) Math.min(MAX_QUEUE_BYTES, Math.max(min, left / FRACTION)));
+    takenBytes.addAndGet(slot.bytes);
+    open.add(slot);
+    return slot;
+  }
+
+  /** Returns the number of open streams that count towards a gauge. */
+  public long count(String gauge) {
+    return open.stream().filter(slot -> slot.gauge.equals(gauge)).count();
+  }
+
+  /** Ends every stream. */
+  public void shutDown() {
+    open.forEach(slot -> slot.end.run());
+  }
+
+  /** The permit for one open stream. */
+  public final class Slot {
+    private final String gauge;
+    private final int bytes;
+    private volatile Runnable end = () -> {};
+
+    private Slot(String gauge, int bytes) {
+      this.gauge = gauge;
+      this.bytes = bytes;
+    }
+
+    /** Returns the maximum size of the queued events; a single message may exceed it. */
+    public int bytes() {
+      return bytes;
+    }
+
+    /** Sets the action that ends the stream when the gateway stops. */
+    public void onShutdown(Runnable action) {
+      end = action;
+    }
+
+    /** Frees the slot. Idempotent. */
+    public void release() {
+      if (open.remove(this)) {
+        taken.decrementAndGet();
+        takenBytes.addAndGet(-bytes);
+      }
+    }
+  }
+}

@@ -1,0 +1,71 @@
+package io.kringle.http.stream;
+
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+
+/** A bounded queue of the events that wait for the client of a stream. Thread-safe. */
+public final class EventQueue {
+  private final int max;
+
+  /** Guarded by this, like the fields below. */
+  private final Deque<QueuedEvent> waiting = new ArrayDeque<>();
+
+  private Runnable ready = () -> {};
+  private boolean isClosed;
+
+  /** Creates a queue with a capacity in events. */
+  public EventQueue(int max) {
+    this.max = max;
+  }
+
+  /** Sets the callback that runs, on any thread, after each new event and at the end. */
+  synchronized void listen(Runnable listener) {
+    ready = listener;
+  }
+
+  /** Adds an event; false if the queue is full or closed. */
+  public boolean offer(QueuedEvent event) {
+    Runnable notified;
+    synchronized (this) {
+      if (isClosed || waiting.size() == max) {
+        return false;
+      }
+      waiting.add(event);
+      notified = ready;
+    }
+    notified.run();
+    return true;
+  }
+
+  /** Withdraws an event; false if it is not in the queue. */
+  public synchronized boolean remove(QueuedEvent event) {
+    return waiting.remove(event);
+  }
+
+  /** Takes the first event. */
+  public synchronized Optional<QueuedEvent> poll() {
+    return Optional.ofNullable(waiting.poll());
+  }
+
+  /** Closes the queue. The queued events are still delivered. */
+  public void end() {
+    Runnable notified;
+    synchronized (this) {
+      isClosed = true;
+      notified = ready;
+    }
+    notified.run();
+  }
+
+  /** Returns whether the queue is closed and empty. */
+  public synchronized boolean isOver() {
+    return isClosed && waiting.isEmpty();
+  }
+
+  /** Closes the queue, and drops its events. */
+  synchronized void discard() {
+    isClosed = true;
+    waiting.clear();
+  }
+}

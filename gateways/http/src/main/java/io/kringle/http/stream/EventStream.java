@@ -1,0 +1,80 @@
+package io.kringle.http.stream;
+
+import io.kringle.http.route.Request;
+import io.kringle.http.server.Response;
+import io.kringle.http.server.ResponseStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+
+/** Sends a first event, and then the events of a queue, as the body of a response. */
+public final class EventStream implements ResponseStream {
+  /** A comment, which receivers ignore. It keeps proxies from closing an idle connection. */
+  private static final byte[] HEARTBEAT = ": still here\n\n".getBytes(StandardCharsets.UTF_8);
+
+  private final EventQueue events;
+  private final Duration heartbeat;
+  private final Runnable release;
+  private QueuedEvent current;
+  private Iterator<byte[]> chunks;
+
+  private EventStream(byte[] first, EventQueue events, Duration heartbeat, Runnable release) {
+    this.events = events;
+    this.heartbeat = heartbeat;
+    this.release = release;
+    current = QueuedEvent.of(first);
+    // Most clients report a stream as open only when its first bytes arrive.
+    chunks = List.of(HEARTBEAT, first).iterator();
+  }
+
+  /**
+   * Creates the response.
+   *
+   * @param first the first event; may be empty
+   * @param release called once, when the stream ends or is dropped before it begins
+   */
+  public static Response response(
+      Request request, byte[] first, EventQueue events, Runnable release) {
+    EventStream stream = new EventStream(first, events, request.settings().heartbeat(), release);
+    return Response.of("text/event-stream", stream).header("Cache-Control", "no-store");
+  }
+
+  @Override
+  public Heartbeat heartbeat() {
+    return new Heartbeat(heartbeat, HEARTBEAT);
+  }
+
+  @Override
+  public void begin(Runnable ready) {
+    events.listen(ready);
+  }
+
+  @Override
+  public Optional<Part> next() {
+    if (!chunks.hasNext()) {
+      Optional<QueuedEvent> event = events.poll();
+      if (event.isEmpty()) {
+        return Optional.empty();
+      }
+      current = event.get();
+      chunks = current.text().iterator();
+    }
+    QueuedEvent event = current;
+    byte[] chunk = chunks.next();
+    return Optional.of(
+        new Part(chunk, chunks.hasNext() ? () -> {} : () -> event.sent().complete(null)));
+  }
+
+  @Override
+  public boolean isOver() {
+    return !chunks.hasNext() && events.isOver();
+  }
+
+  @Override
+  public void close() {
+    events.discard();
+    release.run();
+  }
+}

@@ -1,0 +1,89 @@
+package io.kringle.http.stream;
+
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Iterator;
+import java.util.NoSuchElementException;
+
+/**
+ * Encodes a payload as an event, chunk by chunk while the client reads. A payload that waits for
+ * many clients is therefore in memory only once.
+ */
+final class PayloadText implements Iterable<byte[]> {
+  /** The payload bytes per chunk; a multiple of three, the unit of Base64. */
+  static final int CHUNK = 3 << 13;
+
+  private static final byte[] NEXT_LINE = "\ndata: ".getBytes(StandardCharsets.UTF_8);
+  private static final byte[] END = "\n\n".getBytes(StandardCharsets.UTF_8);
+
+  private final String head;
+  private final byte[] payload;
+  private final boolean isText;
+
+  /**
+   * Creates an event.
+   *
+   * @param head the other fields of the event, each with its line end
+   * @param isText whether the payload is written as it is, else as Base64
+   */
+  PayloadText(String head, byte[] payload, boolean isText) {
+    this.head = head;
+    this.payload = payload;
+    this.isText = isText;
+  }
+
+  @Override
+  public Iterator<byte[]> iterator() {
+    return new Iterator<>() {
+      private int at;
+      private boolean isOver;
+
+      @Override
+      public boolean hasNext() {
+        return !isOver;
+      }
+
+      @Override
+      public byte[] next() {
+        if (isOver) {
+          throw new NoSuchElementException();
+        }
+        int from = at;
+        at = Math.min(payload.length, from + CHUNK);
+        isOver = at == payload.length;
+        return chunk(from, at);
+      }
+    };
+  }
+
+  private byte[] chunk(int from, int to) {
+    ByteArrayOutputStream chunk = new ByteArrayOutputStream(2 * (to - from) + head.length());
+    if (from == 0) {
+      chunk.writeBytes((head + "data: ").getBytes(StandardCharsets.UTF_8));
+    }
+    if (isText) {
+      writeLines(chunk, from, to);
+    } else {
+      chunk.writeBytes(Base64.getEncoder().encode(Arrays.copyOfRange(payload, from, to)));
+    }
+    if (to == payload.length) {
+      chunk.writeBytes(END);
+    }
+    return chunk.toByteArray();
+  }
+
+  /** Splits lines byte by byte: in UTF-8, the byte of a line feed is part of no other character. */
+  private void writeLines(ByteArrayOutputStream chunk, int from, int to) {
+    int begin = from;
+    for (int i = from; i < to; i++) {
+      if (payload[i] == '\n') {
+        chunk.write(payload, begin, i - begin);
+        chunk.writeBytes(NEXT_LINE);
+        begin = i + 1;
+      }
+    }
+    chunk.write(payload, begin, to - begin);
+  }
+}

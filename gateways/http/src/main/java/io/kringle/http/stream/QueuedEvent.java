@@ -1,0 +1,63 @@
+package io.kringle.http.stream;
+
+import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.Utf8;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+/**
+ * A server-sent event (HTML standard, section 9.2) that waits for the client of a stream.
+ *
+ * @param text one or more chunks, each encoded when the connection is ready for it
+ * @param size the approximate memory that the event retains, in bytes
+ * @param sent completes when the connection has sent the last chunk
+ */
+public record QueuedEvent(Iterable<byte[]> text, int size, CompletableFuture<Void> sent) {
+  /** Wraps encoded events. */
+  public static QueuedEvent of(byte[] text) {
+    return new QueuedEvent(List.of(text), text.length, new CompletableFuture<>());
+  }
+
+  /** Creates an event with JSON data that is encoded only when the connection is ready for it. */
+  public static QueuedEvent lazy(long id, String type, Supplier<?> data, int size) {
+    return new QueuedEvent(
+        () -> List.of(json(id, type, data.get())).iterator(), size, new CompletableFuture<>());
+  }
+
+  /**
+   * Creates an event whose data is a payload. A payload that is not UTF-8 is sent in Base64 as
+   * {@code binaryType}. So is one with a carriage return, since receivers normalize line ends
+   * (section 9.2.6).
+   *
+   * @param head the preceding fields, each with its line end
+   */
+  public static QueuedEvent payload(String head, String type, String binaryType, byte[] payload) {
+    boolean isText = Utf8.decode(payload).filter(plain -> plain.indexOf('\r') < 0).isPresent();
+    String fields = head + "event: " + (isText ? type : binaryType) + "\n";
+    return new QueuedEvent(
+        new PayloadText(fields, payload, isText),
+        fields.length() + payload.length,
+        new CompletableFuture<>());
+  }
+
+  /** Encodes an event with JSON data and no id. */
+  public static byte[] json(String type, Object data) {
+    return encode("event: " + type, data);
+  }
+
+  /** Encodes an event with JSON data. */
+  public static byte[] json(long id, String type, Object data) {
+    return encode("id: " + id + "\nevent: " + type, data);
+  }
+
+  private static byte[] encode(String head, Object data) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    text.writeBytes((head + "\ndata: ").getBytes(StandardCharsets.UTF_8));
+    text.writeBytes(HttpJson.write(data));
+    text.writeBytes("\n\n".getBytes(StandardCharsets.UTF_8));
+    return text.toByteArray();
+  }
+}

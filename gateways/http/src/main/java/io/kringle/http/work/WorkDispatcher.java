@@ -1,0 +1,271 @@
+package io.kringle.http.work;
+
+import io.kringle.UnfinishedException;
+import io.kringle.http.stream.EventQueue;
+import io.kringle.http.stream.QueuedEvent;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
+import java.util.function.Predicate;
+
+/**
+ * Distributes the calls of a service, or the tasks of a queue, among HTTP clients. Each item goes
+ * to the {@link Worker} with the most free slots, or waits until one has a slot. The node bounds
+ * the number of waiting items. A worker is notified if an item ends before it has replied.
+ * Thread-safe.
+ */
+public final class WorkDispatcher {
+  /** The workers that accept new items. Guarded by this, like the fields below. */
+  private final Set<Worker> workers = new LinkedHashSet<>();
+
+  private final Deque<Item> waiting = new ArrayDeque<>();
+  private long last;
+
+  /** Returns the queue capacity of a worker: per slot, an item and the end of the previous one. */
+  static int maxEvents(int concurrency) {
+    return 2 * concurrency;
+  }
+
+  /** The result of an item. A caller that gives up cancels it. */
+  public static final class Result extends CompletableFuture<byte[]> {
+    private final CompletableFuture<Void> released = new CompletableFuture<>();
+
+    /** Guarded by the dispatcher. */
+    private boolean isDispatched;
+
+    /** Completes when the item no longer occupies a slot, or never will. */
+    public CompletionStage<Void> released() {
+      return released;
+    }
+  }
+
+  private record Item(long number, LongFunction<QueuedEvent> event, Result result) {
+    void fail(UnfinishedException reason) {
+      result.completeExceptionally(reason);
+    }
+  }
+
+  /**
+   * Submits an item. The result fails with {@link UnfinishedException} if no worker replies.
+   *
+   * @param event creates the event for the worker from the number of the item
+   * @param startTimeout the maximum wait for a free slot
+   * @param timeout the maximum time from now until the reply
+   */
+  public Result submit(LongFunction<QueuedEvent> event, Duration startTimeout, Duration timeout) {
+    Result result = new Result();
+    var unused = result.whenComplete((reply, failure) -> releaseUnlessDispatched(result));
+    Item item;
+    synchronized (this) {
+      if (workers.isEmpty()) {
+        result.completeExceptionally(noClient());
+        return result;
+      }
+      last++;
+      item = new Item(last, event, result);
+      waiting.add(item);
+    }
+    dispatch();
+    onTimeout(item, startTimeout, () -> expire(item));
+    onTimeout(
+        item,
+        timeout,
+        () -> item.fail(UnfinishedException.lost("the HTTP worker did not reply in time")));
+    return result;
+  }
+
+  private void releaseUnlessDispatched(Result result) {
+    synchronized (this) {
+      if (result.isDispatched) {
+        return;
+      }
+    }
+    result.released.complete(null);
+  }
+
+  private static void onTimeout(Item item, Duration time, Runnable late) {
+    var unused =
+        item.result()
+            .handle((result, failure) -> (Runnable) () -> {})
+            .completeOnTimeout(late, time.toMillis(), TimeUnit.MILLISECONDS)
+            .thenAccept(Runnable::run);
+  }
+
+  private void expire(Item item) {
+    synchronized (this) {
+      if (!waiting.remove(item)) {
+        return;
+      }
+    }
+    item.fail(UnfinishedException.notStarted("no HTTP worker had a free slot in time"));
+  }
+
+  private static UnfinishedException noClient() {
+    return UnfinishedException.notStarted("the last HTTP worker left before it started");
+  }
+
+  /**
+   * Adds a worker.
+   *
+   * @param events has a capacity of at least {@link #maxEvents}
+   * @param confirms whether an item that has ended occupies its slot until the client replies
+   */
+  Worker add(EventQueue events, int concurrency, boolean confirms) {
+    Worker worker = new Worker(events, concurrency, confirms);
+    synchronized (this) {
+      workers.add(worker);
+    }
+    dispatch();
+    return worker;
+  }
+
+  /**
+   * Stops dispatching to a worker. Its stream ends when it has replied to all its items.
+   *
+   * @return whether this call removed the last worker
+   */
+  public boolean retire(Worker worker) {
+    boolean isLast;
+    List<Item> stranded = List.of();
+    synchronized (this) {
+      isLast = workers.remove(worker) && workers.isEmpty();
+      if (isLast) {
+        stranded = List.copyOf(waiting);
+        waiting.clear();
+      }
+    }
+    stranded.forEach(item -> item.fail(noClient()));
+    worker.endIfDone();
+    return isLast;
+  }
+
+  /** Assigns waiting items to free slots, and drops the items that have ended. */
+  void dispatch() {
+    Optional<Runnable> next = next();
+    while (next.isPresent()) {
+      next.get().run();
+      next = next();
+    }
+  }
+
+  private synchronized Optional<Runnable> next() {
+    waiting.removeIf(item -> item.result().isDone());
+    Optional<Worker> free =
+        workers.stream()
+            .filter(worker -> worker.freeSlots() > 0)
+            .reduce((one, other) -> other.freeSlots() > one.freeSlots() ? other : one);
+    if (waiting.isEmpty() || free.isEmpty()) {
+      return Optional.empty();
+    }
+    Item item = waiting.remove();
+    Worker to = free.get();
+    item.result().isDispatched = true;
+    to.unanswered.put(item.number(), item.result());
+    return Optional.of(() -> to.deliver(item));
+  }
+
+  /** One stream of a client, with the items that await its reply. */
+  public final class Worker {
+    private final EventQueue events;
+    private final int concurrency;
+    private final boolean confirms;
+
+    /** Guarded by the dispatcher. */
+    private final Map<Long, Result> unanswered = new LinkedHashMap<>();
+
+    private Worker(EventQueue events, int concurrency, boolean confirms) {
+      this.confirms = confirms;
+      this.events = events;
+      this.concurrency = concurrency;
+    }
+
+    private int freeSlots() {
+      return concurrency - unanswered.size();
+    }
+
+    private void deliver(Item item) {
+      QueuedEvent event = item.event().apply(item.number());
+      events.offer(event);
+      // Registered only now, so that the event "over" follows the item in the queue.
+      var unused = item.result().whenComplete((result, failure) -> over(item.number(), event));
+    }
+
+    /**
+     * Withdraws an item that has ended without a reply from this worker, or notifies the worker.
+     */
+    private void over(long number, QueuedEvent event) {
+      if (isInFlight(number)) {
+        boolean isDelivered = !events.remove(event);
+        if (isDelivered) {
+          events.offer(QueuedEvent.of(QueuedEvent.json(number, "over", Map.of())));
+        }
+        if (!isDelivered || !confirms) {
+          settle(number, over -> false);
+        }
+      }
+    }
+
+    private boolean isInFlight(long number) {
+      synchronized (WorkDispatcher.this) {
+        return unanswered.containsKey(number);
+      }
+    }
+
+    private void endIfDone() {
+      synchronized (WorkDispatcher.this) {
+        if (workers.contains(this) || !unanswered.isEmpty()) {
+          return;
+        }
+      }
+      events.end();
+    }
+
+    /** Records a reply; false if the item is unknown or has ended. */
+    boolean complete(long number, byte[] reply) {
+      return settle(number, item -> item.complete(reply));
+    }
+
+    /** Records a failure; false if the item is unknown or has ended. */
+    boolean fail(long number, RuntimeException reason) {
+      return settle(number, item -> item.completeExceptionally(reason));
+    }
+
+    /** Frees the slot of an item; returns whether {@code complete} has decided its outcome. */
+    private boolean settle(long number, Predicate<Result> complete) {
+      Optional<Result> taken = remove(number);
+      dispatch();
+      boolean isCompleted = taken.filter(complete).isPresent();
+      taken.ifPresent(result -> result.released.complete(null));
+      endIfDone();
+      return isCompleted;
+    }
+
+    private Optional<Result> remove(long number) {
+      synchronized (WorkDispatcher.this) {
+        return Optional.ofNullable(unanswered.remove(number));
+      }
+    }
+
+    /** Fails the items in flight as lost: the client may have handled any of them. */
+    void disconnect() {
+      Map<Long, Result> all;
+      synchronized (WorkDispatcher.this) {
+        all = new LinkedHashMap<>(unanswered);
+        unanswered.clear();
+      }
+      UnfinishedException lost = UnfinishedException.lost("the HTTP worker disconnected");
+      all.values().forEach(each -> each.completeExceptionally(lost));
+      all.values().forEach(each -> each.released.complete(null));
+    }
+  }
+}

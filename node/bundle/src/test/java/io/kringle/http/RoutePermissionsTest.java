@@ -1,0 +1,211 @@
+package io.kringle.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.kringle.auth.Grant;
+import io.kringle.auth.Role;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteBuilder;
+import io.kringle.http.route.Scope;
+import io.kringle.http.server.RequestBody;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpVersion;
+import java.net.InetAddress;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** Which roles let a caller in, for every route. */
+class RoutePermissionsTest {
+  /**
+   * Each route with the roles that are enough for it, besides {@code admin}; {@code -} stands for
+   * that one alone. A route that is not here, or that another role opens, fails the test.
+   */
+  private static final String EXPECTED =
+      """
+      GET /v1/kv read
+      GET /v1/kv/{key...} read
+      PUT /v1/kv/{key...} write
+      DELETE /v1/kv/{key...} write
+      POST /v1/kv:batch read,write
+      GET /v1/watch read
+      POST /v1/topics/{topic} publish
+      GET /v1/topics/{topic} read
+      POST /v1/topics/{topic}/streams/{stream}/ack read
+      POST /v1/topics/{topic}/anycast publish
+      PUT /v1/topics/{topic}/retention -
+      DELETE /v1/topics/{topic}/durable/{name...} -
+      GET /v1/topics/{topic}/groups/{group}/dead-letters read
+      POST /v1/topics/{topic}/groups/{group}/dead-letters publish
+      POST /v1/services/{service}/{key...} publish
+      GET /v1/services/{service} work
+      GET /v1/queues monitor
+      GET /v1/queues/{queue} read
+      PUT /v1/queues/{queue} -
+      PUT /v1/queues/{queue}/pause -
+      DELETE /v1/queues/{queue}/pause -
+      PUT /v1/queues/{queue}/limits -
+      GET /v1/queues/{queue}/tasks read
+      POST /v1/queues/{queue}/tasks publish
+      POST /v1/queues/{queue}/tasks:batch publish
+      GET /v1/queues/{queue}/tasks/{task} read
+      DELETE /v1/queues/{queue}/tasks/{task} publish
+      POST /v1/queues/{queue}/tasks/{task}/retry publish
+      POST /v1/queues/{queue}/dead:retry publish
+      DELETE /v1/queues/{queue}/dead/{task} publish
+      DELETE /v1/queues/{queue}/dead -
+      POST /v1/queues/{queue}/purge -
+      DELETE /v1/queues/{queue} -
+      GET /v1/schedules monitor
+      GET /v1/queues/{queue}/schedules read
+      PUT /v1/queues/{queue}/schedules/{schedule} publish
+      GET /v1/queues/{queue}/schedules/{schedule} read
+      DELETE /v1/queues/{queue}/schedules/{schedule} publish
+      PUT /v1/queues/{queue}/schedules/{schedule}/pause publish
+      DELETE /v1/queues/{queue}/schedules/{schedule}/pause publish
+      GET /v1/queues/{queue}/work work
+      POST /v1/work/{stream}/{number} work
+      DELETE /v1/work/{stream} work
+      POST /v1/broadcast publish
+      GET /v1/locate/{key...} read
+      GET /v1/ring monitor
+      GET /v1/ring/nodes monitor
+      GET /v1/leave monitor
+      POST /v1/leave -
+      DELETE /v1/leave -
+      POST /v1/arcs/{arc}/recover -
+      GET /v1/tokens -
+      POST /v1/tokens -
+      DELETE /v1/tokens/{token} -
+      GET /metrics monitor
+      GET /livez read,write,publish,work,monitor,nothing
+      GET /readyz read,write,publish,work,monitor,nothing
+      GET /healthz monitor
+      """;
+
+  private static final class NoBody implements RequestBody {
+    @Override
+    public OptionalLong length() {
+      return OptionalLong.of(0);
+    }
+
+    @Override
+    public CompletionStage<Void> read(Reader reader) {
+      return CompletableFuture.completedFuture(null);
+    }
+
+    @Override
+    public void hold() {
+      throw new AssertionError("not called");
+    }
+
+    @Override
+    public void release() {
+      throw new AssertionError("not called");
+    }
+  }
+
+  private static Request request(Route route, String path, Grant caller) {
+    return Request.of(
+            null,
+            new DefaultHttpRequest(HttpVersion.HTTP_1_1, route.method(), path),
+            new NoBody(),
+            Runnable::run,
+            InetAddress.getLoopbackAddress())
+        .withCaller(caller);
+  }
+
+  private static boolean isAllowed(Route route, Grant caller) {
+    String path = route.path().toString().replaceAll("\\{[^}]+}", "a");
+    try {
+      route.permission().check(request(route, path, caller), route.path());
+      return true;
+    } catch (ProblemException refusal) {
+      assertThat(refusal.response().status()).isEqualTo(403);
+      return false;
+    }
+  }
+
+  private static Grant grant(Set<Role> roles, List<String> prefixes) {
+    return new Grant("1", "tester", roles, prefixes, prefixes, Optional.empty());
+  }
+
+  private static String enough(Route route) {
+    List<String> roles =
+        Stream.of(Role.values())
+            .filter(role -> role != Role.ADMIN)
+            .filter(role -> isAllowed(route, grant(EnumSet.of(role), Grant.ALL)))
+            .map(Role::toString)
+            .collect(Collectors.toList());
+    if (isAllowed(route, Grant.NOTHING)) {
+      roles.add("nothing");
+    }
+    return roles.isEmpty() ? "-" : String.join(",", roles);
+  }
+
+  @Test
+  void everyRouteIsOpenToItsRolesAlone() {
+    assertThat(RouteTable.ROUTES)
+        .allMatch(route -> isAllowed(route, grant(EnumSet.of(Role.ADMIN), Grant.ALL)))
+        .extracting(route -> route.method() + " " + route.path() + " " + enough(route))
+        .containsExactlyInAnyOrderElementsOf(EXPECTED.lines().toList());
+  }
+
+  /** A route belongs here only with a test that its handler enforces the prefixes. */
+  private static final List<String> CHECKED_BY_HANDLER =
+      List.of(
+          "/v1/kv:batch",
+          "/v1/queues",
+          "/v1/schedules",
+          "/v1/work/{stream}/{number}",
+          "/v1/work/{stream}");
+
+  @Test
+  void prefixesKeepATokenFromEverythingElse() {
+    Grant within = grant(EnumSet.allOf(Role.class), List.of("a"));
+    Grant outside = grant(EnumSet.allOf(Role.class), List.of("b"));
+    for (Route route : RouteTable.ROUTES) {
+      String path = route.path().toString();
+      boolean namesOne = Scope.requiredBy(route.path()).isPresent();
+      boolean isExempt = CHECKED_BY_HANDLER.contains(path) || path.matches("/livez|/readyz");
+      assertThat(isAllowed(route, within)).as(path).isEqualTo(namesOne || isExempt);
+      assertThat(isAllowed(route, outside)).as(path).isEqualTo(isExempt);
+    }
+  }
+
+  @Test
+  void aRouteCannotIgnoreTheNameInItsPath() {
+    assertThatIllegalArgumentException()
+        .isThrownBy(
+            () -> RouteBuilder.delete("/v1/queues/{queue}", Role.ADMIN, "").scope(Scope.HANDLER));
+  }
+
+  /** Not even in a node that lets every caller in. */
+  @Test
+  void theRingsOwnRecordsAreForNoCaller() {
+    for (Route route : RouteTable.ROUTES) {
+      String path =
+          switch (route.permission().scope()) {
+            case KEY -> route.path().toString().replace("{key...}", ".kringle/tokens/1");
+            case QUERY -> route.path() + "?prefix=.kringle%2Ftokens";
+            default -> "";
+          };
+      if (!path.isEmpty()) {
+        Request request = request(route, path, Grant.OPEN);
+        assertThatThrownBy(() -> route.permission().check(request, route.path()))
+            .hasMessage("keys that begin with .kringle/ are reserved");
+      }
+    }
+  }
+}

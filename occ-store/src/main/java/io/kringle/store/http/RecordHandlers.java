@@ -1,0 +1,200 @@
+package io.kringle.store.http;
+
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.Responses.problem;
+
+import io.kringle.KringleStore;
+import io.kringle.Retention;
+import io.kringle.StoreEntry;
+import io.kringle.StorePage;
+import io.kringle.WriteCondition;
+import io.kringle.WriteResult;
+import io.kringle.auth.ReservedKeys;
+import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.StoreJson;
+import io.kringle.http.route.ContentType;
+import io.kringle.http.route.Parameters;
+import io.kringle.http.route.Request;
+import io.kringle.http.server.Response;
+import io.kringle.spi.MediaType;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.LongFunction;
+
+/** Handles reads, writes and scans of records. The version of a record is its entity tag. */
+final class RecordHandlers {
+  /** Denies a stored web page the rights of this node's origin. */
+  private static final String SANDBOX = "default-src 'none'; sandbox";
+
+  private static final int DEFAULT_PAGE_SIZE = 100;
+
+  private RecordHandlers() {}
+
+  static CompletionStage<Response> get(Request request, String key) {
+    Optional<EntityTags> match = EntityTags.of(request.http(), "If-Match");
+    Optional<EntityTags> noneMatch = EntityTags.of(request.http(), "If-None-Match");
+    boolean isStale = request.query().flag("stale-ok");
+    KringleStore store = request.node().store();
+    return request
+        .after(isStale ? store.getStale(key) : store.get(key))
+        .thenApply(
+            entry -> {
+              Response response =
+                  entry.isPresent() ? found(entry, match, noneMatch) : notFound(key);
+              tagged(response, entry.version());
+              return isStale ? response.header("Kringle-Read", "stale") : response;
+            });
+  }
+
+  /** The order of the checks, and which comparison is weak, follow RFC 9110, section 13.2.2. */
+  private static Response found(
+      StoreEntry entry, Optional<EntityTags> match, Optional<EntityTags> noneMatch) {
+    String tag = String.valueOf(entry.version());
+    if (match.isPresent() && !match.get().hasStrong(tag)) {
+      return problem(412, "the record is at version " + tag);
+    }
+    if (noneMatch.isPresent() && noneMatch.get().has(tag)) {
+      return Response.of(304);
+    }
+    byte[] value = entry.value().orElseThrow();
+    String type =
+        entry
+            .contentType()
+            .filter(ContentType::isWellFormed)
+            .orElseGet(() -> ContentType.guess(value));
+    return Response.of(200, type, value).header("Content-Security-Policy", SANDBOX);
+  }
+
+  static CompletionStage<Response> put(Request request, String key) {
+    Precondition condition = Precondition.of(request.http());
+    Optional<Duration> ttl = request.query().duration("ttl", Retention.MIN_AGE, Retention.MAX_AGE);
+    Optional<String> type = ContentType.of(request.http());
+    if (type.isPresent()
+        && !(ContentType.isWellFormed(type.get()) && MediaType.isValid(type.get()))) {
+      throw badRequest(
+          "Content-Type must be a media type of up to %d characters, such as application/json, was '%s'"
+              .formatted(MediaType.MAX_LENGTH, type.get()));
+    }
+    KringleStore store = request.node().store();
+    return request
+        .read(
+            value ->
+                condition.versions().isEmpty()
+                    ? store.put(key, value, condition.existence(), ttl, type)
+                    : atVersion(
+                        store,
+                        key,
+                        condition.versions(),
+                        version ->
+                            store.put(key, value, WriteCondition.version(version), ttl, type)))
+        .thenApply(result -> written(result, result.created() ? 201 : 200));
+  }
+
+  static CompletionStage<Response> delete(Request request, String key) {
+    Precondition condition = Precondition.of(request.http());
+    KringleStore store = request.node().store();
+    if (!condition.versions().isEmpty()) {
+      return atVersion(
+              store, key, condition.versions(), version -> store.deleteIfVersion(key, version))
+          .thenApply(result -> written(result, 204));
+    }
+    if (condition.existence().equals(WriteCondition.ABSENT)) {
+      throw badRequest("If-None-Match: * applies to PUT, not to DELETE");
+    }
+    boolean mustExist = condition.existence().equals(WriteCondition.PRESENT);
+    return store
+        .delete(key)
+        .thenApply(
+            result ->
+                result.written() || mustExist
+                    ? written(result, 204)
+                    : tagged(notFound(key), result.version()));
+  }
+
+  /** Writes if the record has one of the versions. The store compares with a single version. */
+  private static CompletionStage<WriteResult> atVersion(
+      KringleStore store,
+      String key,
+      List<Long> versions,
+      LongFunction<CompletionStage<WriteResult>> write) {
+    if (versions.size() == 1) {
+      return write.apply(versions.get(0));
+    }
+    return store
+        .get(key)
+        .thenCompose(
+            now ->
+                versions.contains(now.version())
+                    ? write.apply(now.version())
+                    : CompletableFuture.completedFuture(
+                        new WriteResult(false, now.version(), now.isPresent(), false)));
+  }
+
+  private static Response written(WriteResult result, int status) {
+    if (result.written()) {
+      return tagged(Response.of(status), result.version());
+    }
+    String state = result.present() ? "at version " + result.version() : "absent";
+    return tagged(problem(412, "the record is " + state), result.version());
+  }
+
+  private static Response notFound(String key) {
+    return problem(404, "nothing is stored under '" + key + "'");
+  }
+
+  /** A deleted record still has a version, for conditional writes. */
+  private static Response tagged(Response response, long version) {
+    return version > 0 ? response.header("ETag", "\"" + version + "\"") : response;
+  }
+
+  static CompletionStage<Response> scan(Request request) {
+    Parameters query = request.query();
+    String prefix = query.text("prefix").orElse("");
+    int limit = query.count("limit").orElse(DEFAULT_PAGE_SIZE);
+    return ok(
+        request
+            .after(
+                page(request.node().store(), query.text("after"), prefix, limit, new ArrayList<>()))
+            .thenApply(
+                page ->
+                    new StoreJson.Page(
+                        page.entries().stream().map(RecordHandlers::entry).toList(), page.next())));
+  }
+
+  private static StoreJson.Entry entry(StoreEntry entry) {
+    return new StoreJson.Entry(
+        entry.key(), entry.version(), entry.contentType(), JsonBytes.of(entry.value()));
+  }
+
+  /**
+   * Reads a page without the reserved keys. A cursor names the last entry of its page, so a page
+   * that ends with a reserved key is extended, one entry at a time, until it ends with another.
+   */
+  private static CompletionStage<StorePage> page(
+      KringleStore store,
+      Optional<String> after,
+      String prefix,
+      int limit,
+      List<StoreEntry> visible) {
+    return store
+        .scan(after, prefix, limit)
+        .thenCompose(
+            page -> {
+              boolean endsWithReserved = false;
+              for (StoreEntry entry : page.entries()) {
+                endsWithReserved = ReservedKeys.contain(entry.key());
+                if (!endsWithReserved) {
+                  visible.add(entry);
+                }
+              }
+              return endsWithReserved && page.next().isPresent()
+                  ? page(store, page.next(), prefix, 1, visible)
+                  : CompletableFuture.completedFuture(new StorePage(visible, page.next()));
+            });
+  }
+}

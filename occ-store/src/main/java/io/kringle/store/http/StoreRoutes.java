@@ -1,0 +1,45 @@
+package io.kringle.store.http;
+
+import static io.kringle.auth.Role.READ;
+import static io.kringle.auth.Role.WRITE;
+import static io.kringle.http.route.RouteBuilder.delete;
+import static io.kringle.http.route.RouteBuilder.get;
+import static io.kringle.http.route.RouteBuilder.post;
+import static io.kringle.http.route.RouteBuilder.put;
+
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.route.Scope;
+import java.util.List;
+
+/** Declares the routes of the store. */
+public final class StoreRoutes implements RouteProvider {
+  private static final String KEY = "/v1/kv/{key...}";
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        get("/v1/kv", READ, "lists records, [page by page](#records)")
+            .scope(Scope.QUERY)
+            .parameters("prefix", "limit", "after")
+            .to(RecordHandlers::scan),
+        get(KEY, READ, "reads a [record](#records)")
+            .parameters("stale-ok")
+            .statuses(200, 304, 404, 412)
+            .to(RecordHandlers::get),
+        put(KEY, WRITE, "writes a record")
+            .parameters("ttl")
+            .statuses(200, 201, 412, 413, 415)
+            .to(RecordHandlers::put),
+        delete(KEY, WRITE, "deletes a record").statuses(204, 404, 412).to(RecordHandlers::delete),
+        post("/v1/kv:batch", READ, "reads, writes and deletes [many records](#batches)")
+            .scope(Scope.HANDLER, WRITE)
+            .statuses(200, 413, 415)
+            .to(BatchHandler::handle),
+        get("/v1/watch", READ, "[watches](#watching-records) a key or a prefix")
+            .scope(Scope.QUERY)
+            .stream(WatchStream.GAUGE)
+            .parameters("key", "prefix")
+            .to(WatchStream::open));
+  }
+}

@@ -1,0 +1,98 @@
+package io.kringle.store.http;
+
+import static io.kringle.http.route.ProblemException.badRequest;
+
+import io.kringle.StoreChange;
+import io.kringle.auth.ReservedKeys;
+import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.StoreJson;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.StreamSlots;
+import io.kringle.http.server.Response;
+import io.kringle.http.stream.EventQueue;
+import io.kringle.http.stream.EventStream;
+import io.kringle.http.stream.QueuedEvent;
+import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+
+/**
+ * Streams the records under a key or prefix, and then their changes, as server-sent events. The id
+ * of an event is the version of its record. A slow client gets only the latest change of each
+ * record, so skipped changes take no memory.
+ */
+final class WatchStream {
+  static final String GAUGE = "kringle.http.watch.streams";
+
+  /** At most one list of changes waits for the client. */
+  private final EventQueue events = new EventQueue(1);
+
+  private volatile CompletableFuture<Void> sent = CompletableFuture.completedFuture(null);
+
+  private WatchStream() {}
+
+  static CompletionStage<Response> open(Request request) {
+    Optional<String> key = request.query().text("key");
+    Optional<String> prefix = request.query().text("prefix");
+    if (key.isPresent() == prefix.isPresent()) {
+      throw badRequest("specify either ?key=K or ?prefix=P");
+    }
+    StreamSlots.Slot slot = request.context().slots().take(GAUGE);
+    WatchStream stream = new WatchStream();
+    slot.onShutdown(stream::end);
+    return request
+        .node()
+        .store()
+        .onLoop()
+        .watch(key.or(() -> prefix).orElseThrow(), prefix.isPresent(), stream::changed)
+        .whenComplete(
+            (watch, failure) -> {
+              if (failure != null) {
+                slot.release();
+                stream.end();
+              }
+            })
+        .thenApply(
+            watch ->
+                EventStream.response(
+                    request,
+                    new byte[0],
+                    stream.events,
+                    () -> {
+                      slot.release();
+                      stream.end();
+                      watch.close();
+                    }));
+  }
+
+  /** The result completes when the client is ready for the next changes. */
+  private CompletionStage<Void> changed(List<StoreChange> changes) {
+    ByteArrayOutputStream text = new ByteArrayOutputStream();
+    for (StoreChange change : changes) {
+      if (!(change instanceof StoreChange.Entry entry)) {
+        text.writeBytes(
+            QueuedEvent.json(change instanceof StoreChange.Reset ? "reset" : "current", Map.of()));
+      } else if (!ReservedKeys.contain(entry.key())) {
+        StoreJson.Entry json =
+            new StoreJson.Entry(
+                entry.key(), entry.version(), entry.contentType(), JsonBytes.of(entry.value()));
+        text.writeBytes(
+            QueuedEvent.json(entry.version(), entry.value().isPresent() ? "put" : "deleted", json));
+      }
+    }
+    QueuedEvent event = QueuedEvent.of(text.toByteArray());
+    sent = event.sent();
+    if (!events.offer(event)) {
+      event.sent().complete(null);
+    }
+    return event.sent();
+  }
+
+  private void end() {
+    events.end();
+    sent.complete(null);
+  }
+}

@@ -1,0 +1,103 @@
+package io.kringle.pubsub.http;
+
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.ProblemException.validated;
+
+import io.kringle.GroupOptions;
+import io.kringle.SubscribeOptions;
+import io.kringle.SubscribeOptions.Start;
+import io.kringle.http.route.Parameters;
+import io.kringle.http.route.Request;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * The options of a request that subscribes to a topic.
+ *
+ * @param subscribe applies without a group
+ * @param join applies with a group
+ * @param isAcknowledged whether the client acknowledges messages
+ */
+record SubscriptionQuery(
+    SubscribeOptions subscribe,
+    Optional<String> group,
+    GroupOptions join,
+    boolean acceptsAnycasts,
+    boolean isAcknowledged) {
+  static final List<String> PARAMETERS =
+      List.of(
+          "from",
+          "durable",
+          "group",
+          "ack-timeout",
+          "max-attempts",
+          "retry-delay",
+          "acknowledge",
+          "accept");
+
+  /** Parses the query and the header {@code Last-Event-ID}. */
+  static SubscriptionQuery of(Request request) {
+    Parameters query = request.query();
+    Optional<String> group = query.text("group");
+    Optional<String> durable = query.text("durable");
+    boolean isAcknowledged = query.flag("acknowledge");
+    if (group.isPresent() && durable.isPresent()) {
+      throw badRequest("specify group or durable, but not both: each has its own offset");
+    }
+    if (isAcknowledged && group.isEmpty() && durable.isEmpty()) {
+      throw badRequest("acknowledge requires a durable subscription or a group");
+    }
+    for (String name : List.of("ack-timeout", "max-attempts", "retry-delay")) {
+      if (query.text(name).isPresent() && group.isEmpty()) {
+        throw badRequest(name + " requires a group");
+      }
+    }
+    // A client that acknowledges may have received messages without handling them, so the stored
+    // offset counts and Last-Event-ID does not.
+    Start start =
+        request
+            .header("Last-Event-ID")
+            .filter(id -> !isAcknowledged)
+            .<Start>map(id -> new Start.Resume(Parameters.number("Last-Event-ID", id, 0)))
+            .orElseGet(() -> from(query));
+    boolean acceptsAnycasts =
+        query.choice("accept", "anycast", Map.of("anycast", true)).orElse(false);
+    return validated(
+        () -> {
+          SubscribeOptions options = SubscribeOptions.DEFAULT.from(start);
+          return new SubscriptionQuery(
+              durable.map(options::durable).orElse(options),
+              group,
+              join(request, start),
+              acceptsAnycasts,
+              isAcknowledged);
+        });
+  }
+
+  private static GroupOptions join(Request request, Start start) {
+    Parameters query = request.query();
+    GroupOptions defaults = GroupOptions.DEFAULT;
+    return defaults
+        .from(start)
+        .concurrency(Math.min(defaults.concurrency(), request.settings().eventBuffer()))
+        .ackTimeout(
+            query
+                .duration("ack-timeout", GroupOptions.MIN_ACK_TIMEOUT, GroupOptions.MAX_ACK_TIMEOUT)
+                .orElse(defaults.ackTimeout()))
+        .retryDelay(
+            query
+                .duration("retry-delay", GroupOptions.MIN_RETRY_DELAY, GroupOptions.MAX_RETRY_DELAY)
+                .orElse(defaults.retryDelay()))
+        .maxAttempts(query.count("max-attempts").orElse(defaults.maxAttempts()));
+  }
+
+  private static Start from(Parameters query) {
+    String text = query.text("from").orElse("now");
+    return switch (text) {
+      case "now" -> new Start.Now();
+      case "oldest" -> new Start.Oldest();
+      default -> new Start.After(Parameters.number("from", text, 1) - 1);
+    };
+  }
+}

@@ -1,0 +1,199 @@
+package io.kringle.pubsub.http;
+
+import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.auth.Role.PUBLISH;
+import static io.kringle.auth.Role.READ;
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.ProblemException.validated;
+import static io.kringle.http.route.Responses.json;
+import static io.kringle.http.route.Responses.noContentOr404;
+import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.Responses.okOr404;
+import static io.kringle.http.route.RouteBuilder.delete;
+import static io.kringle.http.route.RouteBuilder.get;
+import static io.kringle.http.route.RouteBuilder.post;
+import static io.kringle.http.route.RouteBuilder.put;
+
+import io.kringle.AnycastOptions;
+import io.kringle.KringleBroadcasts;
+import io.kringle.KringleTopics;
+import io.kringle.ManycastReplies;
+import io.kringle.Retention;
+import io.kringle.TopicMessage;
+import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.TopicJson;
+import io.kringle.http.model.Utf8;
+import io.kringle.http.route.Parameters;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Responses;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.server.Response;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The routes of topics, dead letters and broadcasts. */
+public final class TopicRoutes implements RouteProvider {
+  private static final String TOPIC = "/v1/topics/{topic}";
+  private static final String DEAD_LETTERS = TOPIC + "/groups/{group}/dead-letters";
+
+  /** As in draft-ietf-httpapi-idempotency-key-header, but without the quotes. */
+  private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
+
+  private static final Map<String, AnycastOptions.Order> ORDERS =
+      Map.of(
+          "near",
+          AnycastOptions.Order.NEAR_AND_IDLE,
+          "random",
+          AnycastOptions.Order.RANDOM,
+          "round-robin",
+          AnycastOptions.Order.ROUND_ROBIN);
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        post(TOPIC, PUBLISH, "[publishes](#publishing) a message")
+            .statuses(202, 413, 415)
+            .to(TopicRoutes::publish),
+        get(TOPIC, READ, "[subscribes](#subscribing) to a topic").stream(TopicStreams.GAUGE)
+            .parameters(SubscriptionQuery.PARAMETERS)
+            .to(TopicStreams::open),
+        post(TOPIC + "/streams/{stream}/ack", READ, "[acknowledges](#acknowledging) messages")
+            .parameters("message", "upto")
+            .statuses(200, 404)
+            .to(TopicStreams::acknowledge),
+        post(TOPIC + "/anycast", PUBLISH, "delivers a message to [one subscriber](#anycast)")
+            .parameters("order", "timeout", "idempotent", "acceptors")
+            .statuses(200, 404, 413, 415)
+            .to(TopicRoutes::anycast),
+        put(TOPIC + "/retention", ADMIN, "sets the [retention](#retention) of a topic")
+            .parameters("items", "bytes", "age")
+            .to(TopicRoutes::setRetention),
+        delete(TOPIC + "/durable/{name...}", ADMIN, "deletes a durable subscription")
+            .statuses(204, 404)
+            .to(TopicRoutes::deleteSubscription),
+        get(DEAD_LETTERS, READ, "lists the [dead letters](#dead-letters) of a group")
+            .parameters("after")
+            .to(TopicRoutes::deadLetters),
+        post(DEAD_LETTERS, PUBLISH, "republishes a dead letter")
+            .parameters("message")
+            .statuses(200, 404)
+            .to(TopicRoutes::republish),
+        post("/v1/broadcast", PUBLISH, "sends a message to [every node](#broadcast)")
+            .parameters("flood")
+            .statuses(200, 202, 413, 415)
+            .to(TopicRoutes::broadcast));
+  }
+
+  private static CompletionStage<Response> publish(Request request, String topic) {
+    Optional<String> key = request.header(IDEMPOTENCY_KEY).map(TopicRoutes::decode);
+    KringleTopics topics = request.node().topics();
+    return request
+        .read(
+            KringleTopics.MAX_MESSAGE_BYTES,
+            payload ->
+                key.isPresent()
+                    ? topics.publishOnce(topic, key.get(), payload)
+                    : topics.publish(topic, payload))
+        .thenApply(published -> json(202, published));
+  }
+
+  /** The server decodes headers as ISO 8859-1. */
+  private static String decode(String header) {
+    return Utf8.decode(header.getBytes(StandardCharsets.ISO_8859_1))
+        .orElseThrow(() -> badRequest(IDEMPOTENCY_KEY + " is not UTF-8"));
+  }
+
+  private static CompletionStage<Response> anycast(Request request, String topic) {
+    Parameters query = request.query();
+    AnycastOptions options =
+        new AnycastOptions(
+            query
+                .choice("order", "near, random or round-robin", ORDERS)
+                .orElse(AnycastOptions.Order.NEAR_AND_IDLE),
+            request.timeout(),
+            query.flag("idempotent"));
+    Optional<Integer> acceptors = query.count("acceptors");
+    KringleTopics topics = request.node().topics();
+    return request.read(
+        payload ->
+            acceptors.isPresent()
+                ? ok(
+                    topics
+                        .manycast(topic, payload, acceptors.get(), options)
+                        .thenApply(TopicRoutes::replies))
+                : topics.anycast(topic, payload, options).thenApply(Responses::bytes));
+  }
+
+  private static TopicJson.Manycast replies(ManycastReplies result) {
+    List<JsonBytes> replies = result.replies().stream().map(JsonBytes::of).toList();
+    return new TopicJson.Manycast(
+        result.requested(), replies, result.refused(), result.unknown(), result.exhausted());
+  }
+
+  private static CompletionStage<Response> setRetention(Request request, String topic) {
+    Parameters query = request.query();
+    int items = query.count("items").orElse(Retention.DEFAULT.items());
+    long bytes = query.number("bytes").orElse(Retention.DEFAULT.bytes());
+    Duration age =
+        query.duration("age", Retention.MIN_AGE, Retention.MAX_AGE).orElse(Retention.DEFAULT.age());
+    return ok(
+        request
+            .node()
+            .topics()
+            .setRetention(topic, validated(() -> new Retention(items, bytes, age))));
+  }
+
+  private static CompletionStage<Response> deleteSubscription(
+      Request request, String topic, String name) {
+    return noContentOr404(
+        request.node().topics().deleteSubscription(topic, name),
+        "'" + topic + "' has no durable subscription '" + name + "'");
+  }
+
+  private static CompletionStage<Response> deadLetters(
+      Request request, String topic, String group) {
+    long after = request.query().number("after").orElse(0L);
+    KringleTopics topics = request.node().topics();
+    return ok(
+        request
+            .after(topics.deadLetters(topic, group, after))
+            .thenApply(found -> found.stream().map(TopicRoutes::deadLetter).toList())
+            .thenApply(
+                letters ->
+                    new TopicJson.DeadLetterPage(topics.deadLetterTopic(topic, group), letters)));
+  }
+
+  private static TopicJson.DeadLetter deadLetter(TopicMessage message) {
+    return new TopicJson.DeadLetter(message.sequence(), JsonBytes.of(message.payload()));
+  }
+
+  private static CompletionStage<Response> republish(Request request, String topic, String group) {
+    String text =
+        request.query().text("message").orElseThrow(() -> badRequest("specify ?message=N"));
+    long number = Parameters.number("message", text, 1);
+    return okOr404(
+        request
+            .node()
+            .topics()
+            .republish(topic, group, number)
+            .thenApply(found -> found.map(done -> new TopicJson.Republished(done.sequence()))),
+        "there is no dead letter " + number);
+  }
+
+  private static CompletionStage<Response> broadcast(Request request) {
+    Optional<Integer> hops = request.query().count("flood");
+    KringleBroadcasts broadcasts = request.node().broadcasts();
+    return request.read(
+        payload ->
+            hops.isPresent()
+                ? broadcasts
+                    .flood(payload, hops.get())
+                    .thenApply(count -> json(202, new TopicJson.Flooded(count)))
+                : ok(broadcasts.broadcast(payload, request.settings().walkTimeout())));
+  }
+}

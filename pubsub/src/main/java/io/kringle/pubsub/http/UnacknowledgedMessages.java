@@ -1,0 +1,108 @@
+package io.kringle.pubsub.http;
+
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * The messages that a stream has sent and its client has not acknowledged yet, in the order of
+ * sending. Thread-safe.
+ */
+final class UnacknowledgedMessages {
+  private final int max;
+
+  /** Guarded by this. */
+  private final Map<Long, CompletableFuture<Void>> waiting = new LinkedHashMap<>();
+
+  /** Messages that were acknowledged after the caller had withdrawn them. Guarded by this. */
+  private final Set<Long> late = new LinkedHashSet<>();
+
+  /**
+   * Beyond {@code max}, the oldest message is dropped. The maximum must exceed the concurrency of
+   * the stream, so that the group has long redelivered any dropped message.
+   */
+  UnacknowledgedMessages(int max) {
+    this.max = max;
+  }
+
+  /**
+   * Adds a message before it is sent or resent.
+   *
+   * @return completes when the client acknowledges the message. The caller withdraws a message by
+   *     failing this future. If the client acknowledged the message after that, the future is
+   *     already complete and the message need not be sent.
+   */
+  synchronized CompletableFuture<Void> add(long sequence) {
+    if (late.remove(sequence)) {
+      return CompletableFuture.completedFuture(null);
+    }
+    CompletableFuture<Void> acknowledged = new CompletableFuture<>();
+    waiting.remove(sequence);
+    waiting.put(sequence, acknowledged);
+    if (waiting.size() > max) {
+      Iterator<Long> oldest = waiting.keySet().iterator();
+      oldest.next();
+      oldest.remove();
+    }
+    return acknowledged;
+  }
+
+  /** Returns the future from {@link #add}, unless it has completed. */
+  synchronized Optional<CompletableFuture<Void>> pending(long sequence) {
+    return Optional.ofNullable(waiting.get(sequence)).filter(earlier -> !earlier.isDone());
+  }
+
+  /** Acknowledges a message; returns 1, or 0 if it was not waiting. */
+  int acknowledge(long sequence) {
+    return complete(takeOne(sequence));
+  }
+
+  /** Acknowledges a message and all that were sent before it; returns how many were waiting. */
+  int acknowledgeUpTo(long sequence) {
+    return complete(takeUpTo(sequence));
+  }
+
+  private synchronized Map<Long, CompletableFuture<Void>> takeOne(long sequence) {
+    CompletableFuture<Void> taken = waiting.remove(sequence);
+    return taken == null ? Map.of() : Map.of(sequence, taken);
+  }
+
+  private synchronized Map<Long, CompletableFuture<Void>> takeUpTo(long sequence) {
+    Map<Long, CompletableFuture<Void>> taken = new LinkedHashMap<>();
+    if (waiting.containsKey(sequence)) {
+      Iterator<Map.Entry<Long, CompletableFuture<Void>>> all = waiting.entrySet().iterator();
+      boolean isLast = false;
+      while (!isLast) {
+        Map.Entry<Long, CompletableFuture<Void>> next = all.next();
+        isLast = next.getKey() == sequence;
+        taken.put(next.getKey(), next.getValue());
+        all.remove();
+      }
+    }
+    return taken;
+  }
+
+  /** Runs without the lock, since completing a future runs foreign code. */
+  private int complete(Map<Long, CompletableFuture<Void>> acknowledged) {
+    acknowledged.forEach(
+        (sequence, one) -> {
+          if (!one.complete(null)) {
+            addLate(sequence);
+          }
+        });
+    return acknowledged.size();
+  }
+
+  private synchronized void addLate(long sequence) {
+    late.add(sequence);
+    if (late.size() > max) {
+      Iterator<Long> oldest = late.iterator();
+      oldest.next();
+      oldest.remove();
+    }
+  }
+}

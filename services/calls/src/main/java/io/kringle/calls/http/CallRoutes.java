@@ -1,0 +1,63 @@
+package io.kringle.calls.http;
+
+import static io.kringle.auth.Role.PUBLISH;
+import static io.kringle.auth.Role.WORK;
+import static io.kringle.http.route.ProblemException.badRequest;
+import static io.kringle.http.route.RouteBuilder.get;
+import static io.kringle.http.route.RouteBuilder.post;
+
+import io.kringle.CallOptions;
+import io.kringle.KringleException;
+import io.kringle.KringleServices;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Responses;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.server.Response;
+import io.kringle.http.work.WorkStreams;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+
+/** The routes that call a service, and that let an HTTP client serve one. */
+public final class CallRoutes implements RouteProvider {
+  private static final int MAX_KEY_LENGTH = 256;
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        post("/v1/services/{service}/{key...}", PUBLISH, "calls a [service](#services) by key")
+            .parameters("timeout")
+            .statuses(200, 404, 413, 415, 429, 502)
+            .to(CallRoutes::call),
+        get("/v1/services/{service}", WORK, "[serves](#serving) the calls that reach this node")
+            .stream(WorkStreams.GAUGE)
+            .parameters("concurrency", "confirm", "deduplicate", "idempotent", "needs", "anywhere")
+            .statuses(200, 409)
+            .to(ClientServices::open));
+  }
+
+  private static CompletionStage<Response> call(Request request, String service, String key) {
+    Optional<String> id = request.header("Idempotency-Key");
+    if (id.filter(text -> text.isEmpty() || text.length() > MAX_KEY_LENGTH).isPresent()) {
+      throw badRequest("Idempotency-Key must have 1 to " + MAX_KEY_LENGTH + " characters");
+    }
+    CallOptions timeout = CallOptions.timeout(request.timeout());
+    CallOptions options = id.map(timeout::idempotencyKey).orElse(timeout);
+    KringleServices services = request.node().services();
+    return request
+        .read(
+            body -> services.service(service, byte[].class, byte[].class).call(key, body, options))
+        .thenApply(Responses::bytes)
+        .exceptionally(CallRoutes::failed);
+  }
+
+  /** An overloaded service is 429 and not 503, because this node may be idle. */
+  private static Response failed(Throwable thrown) {
+    return ProblemException.unwrap(thrown) instanceof KringleException failure
+            && failure.kind() == KringleException.Kind.OVERLOADED
+        ? new ProblemException(429, failure).response()
+        : Responses.failure(thrown);
+  }
+}

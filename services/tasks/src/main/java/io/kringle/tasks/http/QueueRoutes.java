@@ -1,0 +1,117 @@
+package io.kringle.tasks.http;
+
+import static io.kringle.auth.Role.ADMIN;
+import static io.kringle.auth.Role.MONITOR;
+import static io.kringle.auth.Role.PUBLISH;
+import static io.kringle.auth.Role.READ;
+import static io.kringle.http.route.ProblemException.conflicting;
+import static io.kringle.http.route.ProblemException.validated;
+import static io.kringle.http.route.Responses.noContent;
+import static io.kringle.http.route.Responses.noContentOr404;
+import static io.kringle.http.route.Responses.ok;
+import static io.kringle.http.route.RouteBuilder.delete;
+import static io.kringle.http.route.RouteBuilder.get;
+import static io.kringle.http.route.RouteBuilder.post;
+import static io.kringle.http.route.RouteBuilder.put;
+
+import io.kringle.KringleQueue;
+import io.kringle.QueueLimits;
+import io.kringle.QueueStatus;
+import io.kringle.http.model.TaskJson;
+import io.kringle.http.route.Request;
+import io.kringle.http.route.Route;
+import io.kringle.http.route.RouteProvider;
+import io.kringle.http.route.Scope;
+import io.kringle.http.server.Response;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Predicate;
+
+/** The routes that inspect, configure and delete queues. */
+public final class QueueRoutes implements RouteProvider {
+  static final String QUEUE = "/v1/queues/{queue}";
+
+  @Override
+  public List<Route> routes() {
+    return List.of(
+        get("/v1/queues", MONITOR, "lists the [queues](#queues) of the ring")
+            .scope(Scope.HANDLER)
+            .to(request -> ok(visibleQueues(request).thenApply(TaskJson.QueueList::new))),
+        get(QUEUE, READ, "returns the status of a queue, and why its tasks wait")
+            .to((request, name) -> ok(queue(request, name).status())),
+        put(QUEUE, ADMIN, "creates a queue with several partitions")
+            .parameters("partitions")
+            .statuses(204, 409)
+            .to(QueueRoutes::create),
+        put(QUEUE + "/pause", ADMIN, "pauses a queue")
+            .statuses(204)
+            .to((request, name) -> noContent(queue(request, name).pause())),
+        delete(QUEUE + "/pause", ADMIN, "resumes a queue")
+            .statuses(204)
+            .to((request, name) -> noContent(queue(request, name).resume())),
+        put(QUEUE + "/limits", ADMIN, "sets the ring-wide [concurrency and rate limits](#tasks)")
+            .parameters("running", "rate")
+            .statuses(204)
+            .to(QueueRoutes::limit),
+        post(QUEUE + "/dead:retry", PUBLISH, "retries all [dead tasks](#removing-tasks-and-queues)")
+            .longRunning()
+            .to(
+                (request, name) ->
+                    ok(queue(request, name).retryDead().thenApply(TaskJson.Retried::new))),
+        delete(QUEUE + "/dead/{task}", PUBLISH, "removes a dead task")
+            .statuses(204, 404)
+            .to(QueueRoutes::removeDead),
+        delete(QUEUE + "/dead", ADMIN, "removes all dead tasks")
+            .longRunning()
+            .to((request, name) -> removed(queue(request, name).removeDead())),
+        post(QUEUE + "/purge", ADMIN, "[removes](#removing-tasks-and-queues) all waiting tasks")
+            .longRunning()
+            .to((request, name) -> removed(queue(request, name).purge())),
+        delete(QUEUE, ADMIN, "[deletes](#removing-tasks-and-queues) a queue and its contents")
+            .statuses(204, 404)
+            .longRunning()
+            .to(QueueRoutes::deleteQueue));
+  }
+
+  static KringleQueue<byte[]> queue(Request request, String name) {
+    return request.node().tasks().queue(name, byte[].class);
+  }
+
+  /** Returns the queues within the prefixes of the caller's token. */
+  static CompletionStage<List<QueueStatus>> visibleQueues(Request request) {
+    Predicate<QueueStatus> isVisible =
+        queue -> request.caller().nameDenial(MONITOR, queue.name()).isEmpty();
+    return request
+        .node()
+        .tasks()
+        .queues()
+        .thenApply(all -> all.stream().filter(isVisible).toList());
+  }
+
+  private static CompletionStage<Response> create(Request request, String name) {
+    int partitions = request.query().count("partitions", KringleQueue.MAX_PARTITIONS).orElse(1);
+    return noContent(conflicting(queue(request, name).create(partitions)));
+  }
+
+  private static CompletionStage<Response> limit(Request request, String name) {
+    Optional<Integer> running = request.query().count("running");
+    Optional<String> rate = request.query().text("rate");
+    QueueLimits limits =
+        validated(() -> new QueueLimits(running, rate.map(QueueLimits.Rate::parse)));
+    return noContent(queue(request, name).limit(limits));
+  }
+
+  private static CompletionStage<Response> removeDead(Request request, String name, String id) {
+    return noContentOr404(
+        queue(request, name).removeDead(id), "queue '" + name + "' has no dead task " + id);
+  }
+
+  private static CompletionStage<Response> removed(CompletionStage<Long> count) {
+    return ok(count.thenApply(TaskJson.Removed::new));
+  }
+
+  private static CompletionStage<Response> deleteQueue(Request request, String name) {
+    return noContentOr404(queue(request, name).delete(), "there is no queue '" + name + "'");
+  }
+}
