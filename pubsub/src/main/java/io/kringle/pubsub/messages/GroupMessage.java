@@ -20,8 +20,8 @@ public sealed interface GroupMessage extends Message {
    * @param inFlight the unacknowledged messages
    * @param done the acknowledgements that are not known to be committed
    * @param returned the messages that the member could not handle
-   * @param attempts the maximum number of deliveries of a message
-   * @param pauseMillis the mean delay after the first failure
+   * @param attempts the maximum number of deliveries of a message; 0 for the default
+   * @param pauseMillis the mean delay after the first failure; 0 for the default
    */
   record MemberReport(
       GroupName name,

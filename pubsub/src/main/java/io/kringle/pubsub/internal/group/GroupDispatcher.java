@@ -1,7 +1,6 @@
 package io.kringle.pubsub.internal.group;
 
 import io.kringle.MissedMessages;
-import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.SubscribeOptions.Start;
 import io.kringle.pubsub.GroupName;
@@ -10,6 +9,8 @@ import io.kringle.pubsub.TopicOperations.Event;
 import io.kringle.pubsub.TopicOperations.Subscription;
 import io.kringle.pubsub.internal.RelaySubscriber;
 import io.kringle.pubsub.internal.TopicsContext;
+import io.kringle.pubsub.internal.group.GroupMembers.Member;
+import io.kringle.pubsub.internal.group.PendingMessages.Pending;
 import io.kringle.pubsub.messages.GroupMessage.Deliver;
 import io.kringle.pubsub.messages.GroupMessage.DeliverAck;
 import io.kringle.pubsub.messages.GroupMessage.MemberReport;
@@ -24,98 +25,74 @@ import io.kringle.routing.Responder;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Hands the messages of a topic to the members of a group, each to one of them: the node that leads
- * the group's ledger. It hears of the messages as a subscriber of the topic.
+ * Delivers each message of a topic to one member of a consumer group. It runs on the leader of the
+ * group's ledger, and receives the messages as a subscriber of the topic.
  *
  * <p>Invariants:
  *
  * <ul>
- *   <li>Every message above {@link GroupLedger#low} that has come and is not acknowledged is in
- *       {@code messages}, and every one that is set aside: at most {@link CommittedOffset#WINDOW}
- *       and 4 MiB, or one, and {@link CommittedOffset#MAX_ASIDE} and as much.
- *   <li>A message that failed too often is a dead letter before it counts as acknowledged.
- *   <li>A message is with one member at a time; it goes to another only when that one has given it
- *       back, left, died, been silent, or not acknowledged it in time.
- *   <li>A message is handed out for the first time in the order of the topic.
- *   <li>A new dispatcher hands out nothing until members have had time to tell what they have in
- *       hand, unless the place that it found says that no member has anything.
- *   <li>What a member says to be done is confirmed to it once it is written into the ledger; until
- *       then it says so again.
+ *   <li>A message that has failed too often is dead-lettered before it counts as acknowledged.
+ *   <li>One member holds a message at a time. The message is redelivered only after that member has
+ *       rejected it, left, died, fallen silent or timed out.
+ *   <li>First deliveries follow the order of the topic.
+ *   <li>A new dispatcher delivers nothing until the members have had time to report their messages,
+ *       unless the committed offset says that none is in flight.
+ *   <li>An acknowledgement is confirmed only after it is committed; until then the member repeats
+ *       it.
  * </ul>
  */
 final class GroupDispatcher implements RelaySubscriber {
-  private static final int MAX_BYTES = 4 << 20;
-
-  /** Until a dead letter that could not be published is tried again. */
-  private static final Duration BURY_AGAIN = Duration.ofSeconds(2);
-
   private static final Logger LOG = LoggerFactory.getLogger(GroupDispatcher.class);
+
+  /** The delay before a failed read or dead-letter publish is retried. */
+  private static final Duration RETRY_DELAY = Duration.ofSeconds(2);
+
   private final TopicsContext context;
   private final TopicOperations topics;
   private final GroupName name;
   private final GroupLedger ledger;
-  private final GroupMembers roster;
+  private final GroupMembers members;
+  private final PendingMessages pending;
   private final DeadLetterTopic deadLetters;
-  private final TreeMap<Long, Waiting> messages = new TreeMap<>();
 
-  /** Of the messages that are set aside and at hand. */
-  private int asideBytes;
-
-  /** Reports that came before the group's place was known. */
-  private List<Runnable> early = new ArrayList<>();
+  /** The reports that arrived before the group's offset was known. */
+  private final List<Runnable> early = new ArrayList<>();
 
   private @Nullable Subscription subscription;
   private boolean isOpen;
   private boolean hasEnded;
-  private long handsOutAt;
+  private long dispatchFrom;
 
   GroupDispatcher(TopicsContext context, TopicOperations topics, GroupName name) {
     this.context = context;
     this.topics = topics;
     this.name = name;
     this.ledger = new GroupLedger(context, name);
-    this.roster = new GroupMembers(context);
+    this.members = new GroupMembers(context);
+    this.pending = new PendingMessages(ledger, members);
     this.deadLetters = new DeadLetterTopic(context, topics, name);
-    this.handsOutAt = context.world().now();
+    this.dispatchFrom = context.world().now();
   }
 
-  // ---- beginning
-
-  /**
-   * Finds the group's place, or gives it one.
-   *
-   * @param startAfter where it is to begin if it is new
-   */
+  /** Resumes from the committed offset, or creates the group with the given one. */
   void begin(long startAfter) {
-    Result<Optional<CommittedOffset>> read = ledger.read();
-    if (read instanceof Result.Ok<Optional<CommittedOffset>> ok) {
-      if (ok.value().isEmpty()) {
-        ledger.create(created -> subscribe(created, startAfter, true));
-      } else {
-        Duration grace = ok.value().get().isQuiet() ? Duration.ZERO : lease();
-        handsOutAt = context.world().now() + grace.toNanos();
-        ledger.aside().headMap(ledger.low() + 1).forEach(this::remember);
-        subscribe(read, ledger.low(), false);
-      }
-    } else {
+    if (!(ledger.read() instanceof Result.Ok<Optional<CommittedOffset>> read)) {
       end();
+    } else if (read.value().isEmpty()) {
+      ledger.create(created -> subscribe(created, startAfter, true));
+    } else {
+      Duration grace = read.value().get().isQuiet() ? Duration.ZERO : lease();
+      dispatchFrom = context.world().now() + grace.toNanos();
+      ledger.aside().headMap(ledger.low() + 1).forEach(pending::restore);
+      subscribe(read, ledger.low(), false);
     }
-  }
-
-  /** It does not come again: it is read when it is to be handed out. */
-  private void remember(long sequence, int failures) {
-    Waiting waiting = new Waiting(new NumberedMessage(sequence, Bytes.EMPTY), () -> {}, null);
-    waiting.failures = failures;
-    waiting.isLoaded = false;
-    messages.put(sequence, waiting);
   }
 
   private void subscribe(Result<?> prepared, long after, boolean isNew) {
@@ -125,24 +102,24 @@ final class GroupDispatcher implements RelaySubscriber {
     }
     Start start = after == MemberReport.FROM_NOW ? new Start.Now() : new Start.After(after);
     SubscribeOptions options =
-        SubscribeOptions.DEFAULT.from(start).buffer(CommittedOffset.WINDOW, MAX_BYTES);
+        SubscribeOptions.DEFAULT
+            .from(start)
+            .buffer(CommittedOffset.WINDOW, PendingMessages.MAX_BYTES);
     topics.subscribe(name.topic(), this, options, result -> subscribed(result, isNew));
   }
 
   private void subscribed(Result<Subscription> result, boolean isNew) {
-    if (result instanceof Result.Ok<Subscription> ok) {
+    if (!(result instanceof Result.Ok<Subscription> ok)) {
+      end();
+    } else if (hasEnded) {
+      ok.value().cancel(() -> {});
+    } else {
       subscription = ok.value();
-      if (hasEnded) {
-        ok.value().cancel(() -> {});
-        return;
-      }
       if (isNew) {
         ledger.begin(ok.value().next() - 1);
       }
       ledger.reopen();
       ledger.write(false, this::opened);
-    } else {
-      end();
     }
   }
 
@@ -151,39 +128,33 @@ final class GroupDispatcher implements RelaySubscriber {
       end();
     } else if (!hasEnded) {
       isOpen = true;
-      List<Runnable> waiting = early;
-      early = new ArrayList<>();
-      waiting.forEach(Runnable::run);
-      long wait = Math.max(0, handsOutAt - context.world().now());
+      replayEarlyReports();
+      long wait = Math.max(0, dispatchFrom - context.world().now());
       context.world().after(Duration.ofNanos(wait), this::dispatch);
     }
   }
 
-  // ---- what the topic brings
+  private void replayEarlyReports() {
+    List<Runnable> reports = List.copyOf(early);
+    early.clear();
+    reports.forEach(Runnable::run);
+  }
 
   @Override
   public void received(Event event) {
-    throw new IllegalStateException("a dispatcher takes its time");
+    throw new IllegalStateException("a dispatcher acknowledges messages explicitly");
   }
 
   @Override
   public void received(Event event, Runnable done) {
-    long sequence = event.sequence();
-    if (hasEnded || ledger.isDone(sequence)) {
+    if (hasEnded || ledger.isDone(event.sequence())) {
       done.run();
     } else {
-      NumberedMessage message = new NumberedMessage(sequence, event.payload());
-      Waiting waiting = new Waiting(message, done, roster.holderOf(sequence));
-      waiting.failures = ledger.aside().getOrDefault(sequence, 0);
-      messages.put(sequence, waiting);
-      if (waiting.failures > 0) {
-        setAside(waiting);
-      }
+      pending.add(event.sequence(), event.payload(), done);
       dispatch();
     }
   }
 
-  /** Messages that the topic does not keep any more are handed to no member. */
   @Override
   public void missed(MissedMessages missed) {
     ledger.skip(missed.from(), missed.from() + missed.count() - 1);
@@ -194,51 +165,45 @@ final class GroupDispatcher implements RelaySubscriber {
     end();
   }
 
-  // ---- what members say
-
-  /** A member's report; its answer comes once what it says is written. */
+  /** Applies a member's report, and responds once the result is committed. */
   void report(MemberReport report, Responder responder) {
-    if (hasEnded) {
-      refuse(responder);
-    } else if (isOpen) {
-      take(report, responder);
-    } else if (early.size() >= context.config().limits().pending()) {
-      refuse(responder);
-    } else {
+    if (hasEnded || !isOpen && early.size() >= context.config().limits().pending()) {
+      reject(responder);
+    } else if (!isOpen) {
       early.add(() -> report(report, responder));
-    }
-  }
-
-  private void refuse(Responder responder) {
-    responder.fail(
-        Failure.of(
-            Failure.Kind.UNAVAILABLE,
-            context.self() + " does not dispatch for " + name + " now: try again"));
-  }
-
-  private void take(MemberReport report, Responder responder) {
-    if (roster.isFullFor(report)) {
+    } else if (members.isFullFor(report)) {
       responder.fail(Failure.of(Failure.Kind.OVERLOADED, name + " has too many members"));
-      return;
+    } else {
+      apply(report, members.heard(report));
+      ledger.write(false, written -> confirm(written, responder));
+      dispatch();
     }
-    GroupMembers.Member member = roster.heard(report);
-    report.done().forEach(sequence -> acknowledged(sequence, member));
-    for (long sequence : report.returned()) {
-      if (report.leaving()) {
-        giveBack(sequence, member);
-      } else {
-        failed(sequence, member);
+  }
+
+  private void reject(Responder responder) {
+    String reason = context.self() + " is not dispatching for " + name + " now; try again";
+    responder.fail(Failure.of(Failure.Kind.UNAVAILABLE, reason));
+  }
+
+  private void apply(MemberReport report, Member member) {
+    for (long sequence : report.done()) {
+      member.inFlight().remove(sequence);
+      if (ledger.done(sequence)) {
+        pending.remove(sequence);
       }
     }
-    for (long sequence : report.inFlight()) {
-      claim(sequence, member);
+    for (long sequence : report.returned()) {
+      if (report.leaving()) {
+        pending.revoke(sequence, member);
+      } else {
+        failed(member, sequence);
+      }
     }
+    report.inFlight().forEach(sequence -> pending.claim(sequence, member, context.world().now()));
     if (report.leaving()) {
-      roster.remove(member);
-      List.copyOf(member.inFlight().keySet()).forEach(sequence -> giveBack(sequence, member));
+      members.remove(member);
+      List.copyOf(member.inFlight().keySet()).forEach(sequence -> pending.revoke(sequence, member));
     }
-    ledger.write(false, written -> confirm(written, responder));
-    dispatch();
   }
 
   private void confirm(Result<Long> written, Responder responder) {
@@ -246,220 +211,141 @@ final class GroupDispatcher implements RelaySubscriber {
       responder.reply(new ReportAck(context.self()));
       dispatch();
     } else {
-      refuse(responder);
+      reject(responder);
     }
   }
 
-  private void acknowledged(long sequence, GroupMembers.Member member) {
-    member.inFlight().remove(sequence);
-    if (ledger.done(sequence)) {
-      Waiting waiting = messages.remove(sequence);
-      if (waiting != null) {
-        forget(waiting);
+  /** Counts a failed delivery, and schedules a retry with jitter while other messages proceed. */
+  private void failed(Member member, long sequence) {
+    Pending message = pending.revoke(sequence, member).orElse(null);
+    if (message != null) {
+      if (ledger.setAside(sequence, ++message.failures)) {
+        pending.setAside(message);
       }
+      long mean = member.pauseMillis(message.failures);
+      delay(message, Duration.ofMillis(mean / 2 + context.world().random().nextLong(mean + 1)));
     }
   }
 
-  /** It is acknowledged, a dead letter, or kept no more. */
-  private void forget(Waiting waiting) {
-    long sequence = waiting.message.sequence();
-    waiting.holder().ifPresent(holder -> holder.inFlight().remove(sequence));
-    asideBytes -= waiting.asideBytes;
-    waiting.asideBytes = 0;
-    waiting.done.run();
+  private void delay(Pending message, Duration delay) {
+    message.notBefore = context.world().now() + delay.toNanos();
+    context.world().after(delay, this::dispatch);
   }
 
-  /**
-   * It has in hand what the dispatcher before has handed it. What was taken from a member here is
-   * no claim of any: members that never are done with it would have it in turn, and for ever.
-   */
-  private void claim(long sequence, GroupMembers.Member member) {
-    Waiting waiting = messages.get(sequence);
-    boolean isFree = waiting == null || waiting.member == null && waiting.last == null;
-    if (isFree && !ledger.isDone(sequence) && roster.holderOf(sequence) == null) {
-      member.inFlight().put(sequence, context.world().now());
-      if (waiting != null) {
-        waiting.member = member;
-      }
-    }
+  /** Removes a lost member. Its messages count as failed, because one may have been the cause. */
+  private void remove(Member member) {
+    members.remove(member);
+    List.copyOf(member.inFlight().keySet()).forEach(sequence -> failed(member, sequence));
   }
 
-  /** It can be handed to another at once. */
-  private Optional<Waiting> giveBack(long sequence, GroupMembers.Member member) {
-    Waiting waiting = member.inFlight().remove(sequence) == null ? null : messages.get(sequence);
-    if (waiting != null) {
-      waiting.member = null;
-      waiting.last = member;
-    }
-    return Optional.ofNullable(waiting);
-  }
-
-  /** A member could not handle it, did not in time, or died: it waits, and others go on. */
-  private void failed(long sequence, GroupMembers.Member member) {
-    giveBack(sequence, member)
-        .ifPresent(
-            waiting -> {
-              waiting.failures++;
-              if (ledger.setAside(sequence, waiting.failures)) {
-                setAside(waiting);
-              }
-              rest(waiting, pause(member, waiting.failures));
-            });
-  }
-
-  /** Half of the mean to one and a half times that, so that what failed together comes apart. */
-  private Duration pause(GroupMembers.Member member, int failures) {
-    long mean = member.pauseMillis(failures);
-    return Duration.ofMillis(mean / 2 + context.world().random().nextLong(mean + 1));
-  }
-
-  private void rest(Waiting waiting, Duration pause) {
-    waiting.notBefore = context.world().now() + pause.toNanos();
-    context.world().after(pause, this::dispatch);
-  }
-
-  /** The topic's cursor goes on without it; what is too much to be kept here is read again. */
-  private void setAside(Waiting waiting) {
-    int size = waiting.message.payload().size();
-    if (waiting.asideBytes == 0 && waiting.isLoaded) {
-      if (asideBytes + size > MAX_BYTES) {
-        waiting.message = new NumberedMessage(waiting.message.sequence(), Bytes.EMPTY);
-        waiting.isLoaded = false;
-      } else {
-        waiting.asideBytes = size;
-        asideBytes += size;
-      }
-    }
-    waiting.done.run();
-  }
-
-  /** It is gone: what it has in hand may be why. */
-  private void remove(GroupMembers.Member member) {
-    roster.remove(member);
-    List.copyOf(member.inFlight().keySet()).forEach(sequence -> failed(sequence, member));
-  }
-
-  // ---- handing out
-
-  /** As long as there are messages and members with room, in the order of the topic. */
+  /** Delivers messages in the order of the topic, while members have capacity. */
   private void dispatch() {
     long now = context.world().now();
-    if (!isOpen || hasEnded || now - handsOutAt < 0 || ledger.isStale()) {
+    if (!isOpen || hasEnded || now - dispatchFrom < 0 || ledger.isStale()) {
       return;
     }
-    for (Waiting waiting : List.copyOf(messages.values())) {
-      if (!ledger.isInWindow(waiting.message.sequence())) {
+    for (Pending message : pending.all()) {
+      if (!ledger.isInWindow(message.sequence)) {
         return;
       }
-      if (waiting.isFree() && now - waiting.notBefore >= 0) {
-        Optional<GroupMembers.Member> free = roster.next(waiting.last);
-        if (free.isEmpty()) {
+      if (message.holder == null && !message.isBusy && now - message.notBefore >= 0) {
+        Optional<Member> member = members.next(message.lastHolder);
+        if (member.isEmpty()) {
           return;
         }
-        if (!waiting.isLoaded) {
-          fetch(waiting);
-        } else if (waiting.failures >= free.get().attempts()) {
-          bury(waiting);
-        } else {
-          hand(waiting, free.get());
-        }
+        dispatch(message, member.get());
       }
     }
   }
 
-  private void fetch(Waiting waiting) {
-    waiting.isBusy = true;
-    deadLetters.read(waiting.message.sequence(), found -> fetched(waiting, found));
-  }
-
-  /** A message that the topic does not keep any more is handed to no member. */
-  private void fetched(Waiting waiting, Result<Optional<Bytes>> found) {
-    waiting.isBusy = false;
-    if (hasEnded || messages.get(waiting.message.sequence()) != waiting) {
+  private void dispatch(Pending message, Member member) {
+    if (message.payload.isEmpty()) {
+      message.isBusy = true;
+      deadLetters.read(message.sequence, whenCurrent(message, payload -> loaded(message, payload)));
       return;
     }
-    if (found instanceof Result.Ok<Optional<Bytes>> ok && ok.value().isPresent()) {
-      waiting.message = new NumberedMessage(waiting.message.sequence(), ok.value().get());
-      waiting.isLoaded = true;
-      dispatch();
-    } else if (found.isOk()) {
-      settle(waiting);
-    } else {
-      rest(waiting, BURY_AGAIN);
-    }
-  }
-
-  private void settle(Waiting waiting) {
-    long sequence = waiting.message.sequence();
-    messages.remove(sequence);
-    ledger.done(sequence);
-    forget(waiting);
-    ledger.write(false, written -> dispatch());
-  }
-
-  /** Publishes it as a dead letter, and then passes it over. */
-  private void bury(Waiting waiting) {
-    waiting.isBusy = true;
-    deadLetters.add(waiting.message, buried -> buried(waiting, buried));
-  }
-
-  private void buried(Waiting waiting, Result<Optional<PublishResult>> buried) {
-    waiting.isBusy = false;
-    if (hasEnded || messages.get(waiting.message.sequence()) != waiting) {
+    NumberedMessage numbered = new NumberedMessage(message.sequence, message.payload.get());
+    if (message.failures >= member.attempts()) {
+      message.isBusy = true;
+      deadLetters.add(numbered, whenCurrent(message, published -> deadLettered(message)));
       return;
     }
-    if (buried.isOk()) {
-      LOG.warn(
-          "message {} of {} failed {} times: it is with the dead letters, '{}'",
-          waiting.message.sequence(),
-          name,
-          waiting.failures,
-          name.deadLetters());
-      settle(waiting);
-    } else {
-      rest(waiting, BURY_AGAIN);
-    }
-  }
-
-  private void hand(Waiting waiting, GroupMembers.Member member) {
-    long sequence = waiting.message.sequence();
-    waiting.member = member;
-    member.inFlight().put(sequence, context.world().now());
+    message.holder = member;
+    member.inFlight().put(message.sequence, context.world().now());
     context
         .routing()
         .ask(
             member.node(),
-            new Deliver(name, member.number(), waiting.message, false, waiting.failures + 1),
+            new Deliver(name, member.number(), numbered, false, message.failures + 1),
             AskOptions.within(lease()),
-            answer -> handed(sequence, member, answer));
+            response -> delivered(message.sequence, member, response));
   }
 
-  /** A member that cannot be reached, or does not know that it is a member, is removed. */
-  private void handed(long sequence, GroupMembers.Member member, Result<Message> answer) {
-    boolean isHeld = answer instanceof Result.Ok<Message> ok && ok.value() instanceof DeliverAck;
+  /** Returns a callback that retries after a failure, and ignores a message that has gone. */
+  private <T> Consumer<Result<T>> whenCurrent(Pending message, Consumer<T> then) {
+    return result -> {
+      message.isBusy = false;
+      if (hasEnded || !pending.contains(message)) {
+        return;
+      }
+      if (result instanceof Result.Ok<T> ok) {
+        then.accept(ok.value());
+      } else {
+        delay(message, RETRY_DELAY);
+      }
+    };
+  }
+
+  /** Skips the message if the topic no longer retains it. */
+  private void loaded(Pending message, Optional<Bytes> payload) {
+    if (payload.isPresent()) {
+      message.payload = payload;
+      dispatch();
+    } else {
+      skip(message);
+    }
+  }
+
+  private void deadLettered(Pending message) {
+    LOG.warn(
+        "message {} of {} failed {} times, and was moved to the dead-letter topic '{}'",
+        message.sequence,
+        name,
+        message.failures,
+        name.deadLetters());
+    skip(message);
+  }
+
+  private void skip(Pending message) {
+    ledger.done(message.sequence);
+    pending.remove(message.sequence);
+    ledger.write(false, written -> dispatch());
+  }
+
+  /** Removes a member that is unreachable or does not know that it is a member. */
+  private void delivered(long sequence, Member member, Result<Message> response) {
+    boolean isHeld = response instanceof Result.Ok<Message> ok && ok.value() instanceof DeliverAck;
     if (!isHeld && !hasEnded && member.inFlight().containsKey(sequence)) {
-      giveBack(sequence, member);
+      pending.revoke(sequence, member);
       remove(member);
       dispatch();
     }
   }
 
-  /** How long a member may be silent. */
+  /** Returns the maximum time for which a member may be silent. */
   private Duration lease() {
     return context.config().tree().beat().multipliedBy(4);
   }
 
-  // ---- the end
-
-  /** Looks at everything that may be overdue; false if it has ended. */
+  /** Checks all timeouts. Returns false if this dispatcher has ended. */
   boolean tick() {
     if (!hasEnded && ledger.isStale()) {
       end();
     }
     if (!hasEnded && isOpen) {
-      roster.silent(lease()).forEach(this::remove);
-      roster.overdue((member, sequence) -> failed(sequence, member));
-      if (roster.isEmpty()) {
+      members.silent(lease()).forEach(this::remove);
+      members.overdue(this::failed);
+      if (members.isEmpty()) {
         ledger.write(true, written -> {});
         end();
       } else {
@@ -469,69 +355,20 @@ final class GroupDispatcher implements RelaySubscriber {
     return !hasEnded;
   }
 
-  /** From now on no member is handed anything; members will look for the next dispatcher. */
-  void end() {
+  /** Stops dispatching. The members then look for the next dispatcher. */
+  private void end() {
     hasEnded = true;
     Subscription ending = subscription;
     subscription = null;
     if (ending != null) {
       ending.cancel(() -> {});
     }
-    messages.clear();
-    asideBytes = 0;
-    List<Runnable> waiting = early;
-    early = new ArrayList<>();
-    waiting.forEach(Runnable::run);
+    pending.clear();
+    replayEarlyReports();
   }
 
   void checkInvariants() {
     ledger.checkInvariants();
-    for (Map.Entry<Long, Waiting> each : messages.entrySet()) {
-      GroupMembers.Member member = each.getValue().member;
-      if (ledger.isDone(each.getKey())
-          || member != null && !member.inFlight().containsKey(each.getKey())) {
-        throw new IllegalStateException(
-            name + ": message " + each.getKey() + " is done, or its member does not have it");
-      }
-    }
-  }
-
-  /** A message that is not acknowledged. */
-  private static final class Waiting {
-    private final Runnable done;
-    private NumberedMessage message;
-
-    /** How often it has failed. */
-    private int failures;
-
-    /** Whether its payload is here; else it is in the topic. */
-    private boolean isLoaded = true;
-
-    /** What it counts for while it is set aside. */
-    private int asideBytes;
-
-    /** Whether it is being read, or becomes a dead letter. */
-    private boolean isBusy;
-
-    private GroupMembers.@Nullable Member member;
-
-    /** The member that gave it back; another one is preferred. */
-    private GroupMembers.@Nullable Member last;
-
-    private long notBefore;
-
-    private Waiting(NumberedMessage message, Runnable done, GroupMembers.@Nullable Member member) {
-      this.message = message;
-      this.done = done;
-      this.member = member;
-    }
-
-    private boolean isFree() {
-      return member == null && !isBusy;
-    }
-
-    private Optional<GroupMembers.Member> holder() {
-      return Optional.ofNullable(member);
-    }
+    pending.checkInvariants();
   }
 }

@@ -50,7 +50,7 @@ import org.slf4j.LoggerFactory;
 final class GroupMember implements Membership {
   private static final Logger LOG = LoggerFactory.getLogger(GroupMember.class);
   private static final int RECENT = 1_024;
-  private static final int MAX_IN_HAND = 2 * GroupOptions.MAX_CONCURRENCY;
+  private static final int MAX_IN_FLIGHT = 2 * GroupOptions.MAX_CONCURRENCY;
   private static final Duration TIMEOUT = Duration.ofSeconds(3);
   private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
@@ -61,7 +61,7 @@ final class GroupMember implements Membership {
   private final GroupOptions options;
   private final Consumer<GroupMember> gone;
 
-  private final BoundedMap<Long, Delivery> inFlight = new BoundedMap<>(MAX_IN_HAND);
+  private final BoundedMap<Long, Delivery> inFlight = new BoundedMap<>(MAX_IN_FLIGHT);
 
   /** The attempt number, from 1, and the start time of a delivery. */
   private record Delivery(int number, long since) {}

@@ -215,7 +215,11 @@ public sealed interface TaskMessage extends Message {
   record UpdateSchedule(String name, boolean ends, boolean isPaused) implements TaskMessage {}
 
   /** Reports that the request was rejected without any effect. */
-  record Rejected(Failure.Kind kind, String reason) implements TaskMessage {}
+  record Rejected(Failure.Kind kind, String reason) implements TaskMessage {
+    public static Rejected of(Failure failure) {
+      return new Rejected(failure.kind(), failure.message());
+    }
+  }
 
   /**
    * A task to be enqueued. All times are in milliseconds.
@@ -311,7 +315,7 @@ public sealed interface TaskMessage extends Message {
 
   private static void requireAtMost(int max, int count) {
     if (count < 0 || count > max) {
-      throw new IllegalArgumentException(count + " is not 0 to " + max);
+      throw new IllegalArgumentException("count must be between 0 and " + max + ", was " + count);
     }
   }
 }

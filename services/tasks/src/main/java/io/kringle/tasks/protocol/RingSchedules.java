@@ -9,7 +9,6 @@ import io.kringle.ring.Bytes;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.tasks.Schedules;
-import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.Recurrence;
 import io.kringle.tasks.internal.origin.PartitionClient;
@@ -21,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** Implements {@link Schedules} by requests to a queue's first partition, which stores them. */
 final class RingSchedules implements Schedules {
@@ -40,31 +40,22 @@ final class RingSchedules implements Schedules {
       Bytes body,
       TaskOptions options,
       Consumer<Result<ScheduleStatus>> done) {
-    Result<TaskMessage> request = request(queue, name, schedule, body, options);
-    if (request instanceof Result.Ok<TaskMessage> ok) {
-      requests.request(
-          queue,
-          0,
-          ok.value(),
-          TaskMessage.SchedulePage.class,
-          result -> done.accept(result.map(found -> status(name, found.schedules().get(0)))));
-    } else {
-      later(done, request.map(none -> status(name, NONE)));
-    }
+    send(
+        queue,
+        request(queue, name, schedule, body, options),
+        TaskMessage.SchedulePage.class,
+        page -> status(page.schedules().get(0)),
+        done);
   }
-
-  private static final TaskMessage.ScheduleInfo NONE =
-      new TaskMessage.ScheduleInfo("", "", false, 0, 0, "", 0, 0, "");
 
   private static Result<TaskMessage> request(
       String queue, String name, Schedule schedule, Bytes body, TaskOptions options) {
-    if (body.size() > TaskQueues.MAX_BODY_BYTES) {
-      return Result.failed(
-          Failure.Kind.TOO_LARGE,
-          "a task has " + body.size() + " bytes, more than " + TaskQueues.MAX_BODY_BYTES);
+    Optional<Failure> tooLarge = Producer.checkSize(body);
+    if (tooLarge.isPresent()) {
+      return Result.failed(tooLarge.get());
     }
-    boolean saysWhen = options.at().isPresent() || !options.delay().equals(Duration.ZERO);
-    if (saysWhen || options.unique().isPresent() || options.lane().isPresent()) {
+    boolean hasTime = options.at().isPresent() || !options.delay().equals(Duration.ZERO);
+    if (hasTime || options.unique().isPresent() || options.lane().isPresent()) {
       return invalid(
           "the tasks of a schedule have no time of their own, no unique key and no lane");
     }
@@ -92,13 +83,23 @@ final class RingSchedules implements Schedules {
         .orElseGet(() -> Result.ok(name));
   }
 
-  private <T> void later(Consumer<Result<T>> done, Result<T> result) {
-    node.world().after(Duration.ZERO, () -> done.accept(result));
+  /** Sends a valid request to the first partition, or reports an invalid one in a later step. */
+  private <R extends TaskMessage, T> void send(
+      String queue,
+      Result<TaskMessage> request,
+      Class<R> type,
+      Function<R, T> value,
+      Consumer<Result<T>> done) {
+    if (request instanceof Result.Ok<TaskMessage> ok) {
+      requests.request(queue, 0, ok.value(), type, result -> done.accept(result.map(value)));
+    } else if (request instanceof Result.Failed<TaskMessage> failed) {
+      node.world().after(Duration.ZERO, () -> done.accept(Result.failed(failed.failure())));
+    }
   }
 
-  private static ScheduleStatus status(String name, TaskMessage.ScheduleInfo known) {
+  private static ScheduleStatus status(TaskMessage.ScheduleInfo known) {
     return new ScheduleStatus(
-        name,
+        known.name(),
         known.times(),
         known.isPaused(),
         time(known.next()),
@@ -117,43 +118,30 @@ final class RingSchedules implements Schedules {
 
   @Override
   public void find(String queue, String name, Consumer<Result<Optional<ScheduleStatus>>> done) {
-    if (checked(queue, name) instanceof Result.Failed<String> invalid) {
-      later(done, Result.failed(invalid.failure()));
-      return;
-    }
-    requests.request(
+    send(
         queue,
-        0,
-        new TaskMessage.FindSchedule(name),
+        checked(queue, name).map(TaskMessage.FindSchedule::new),
         TaskMessage.SchedulePage.class,
-        result ->
-            done.accept(
-                result.map(
-                    found ->
-                        found.schedules().stream().findFirst().map(one -> status(name, one)))));
+        page -> page.schedules().stream().findFirst().map(RingSchedules::status),
+        done);
   }
 
   @Override
   public void list(String queue, Consumer<Result<List<ScheduleStatus>>> done) {
-    if (checked(queue, queue) instanceof Result.Failed<String> invalid) {
-      later(done, Result.failed(invalid.failure()));
-      return;
-    }
     list(queue, new ArrayList<>(), done);
   }
 
   private void list(
       String queue, List<ScheduleStatus> listed, Consumer<Result<List<ScheduleStatus>>> done) {
     String after = listed.isEmpty() ? "" : listed.get(listed.size() - 1).name();
-    requests.request(
+    send(
         queue,
-        0,
-        new TaskMessage.ListSchedules(after),
+        checked(queue, queue).map(valid -> new TaskMessage.ListSchedules(after)),
         TaskMessage.SchedulePage.class,
+        page -> page.schedules().stream().map(RingSchedules::status).toList(),
         result -> {
-          if (result instanceof Result.Ok<TaskMessage.SchedulePage> ok
-              && !ok.value().schedules().isEmpty()) {
-            ok.value().schedules().forEach(each -> listed.add(status(each.name(), each)));
+          if (result instanceof Result.Ok<List<ScheduleStatus>> ok && !ok.value().isEmpty()) {
+            listed.addAll(ok.value());
             list(queue, listed, done);
           } else {
             done.accept(result.map(last -> List.copyOf(listed)));
@@ -163,25 +151,21 @@ final class RingSchedules implements Schedules {
 
   @Override
   public void pause(String queue, String name, boolean pauses, Consumer<Result<Boolean>> done) {
-    manage(queue, name, new TaskMessage.UpdateSchedule(name, false, pauses), done);
+    update(queue, new TaskMessage.UpdateSchedule(name, false, pauses), done);
   }
 
   @Override
   public void remove(String queue, String name, Consumer<Result<Boolean>> done) {
-    manage(queue, name, new TaskMessage.UpdateSchedule(name, true, false), done);
+    update(queue, new TaskMessage.UpdateSchedule(name, true, false), done);
   }
 
-  private void manage(
-      String queue, String name, TaskMessage request, Consumer<Result<Boolean>> done) {
-    if (checked(queue, name) instanceof Result.Failed<String> invalid) {
-      later(done, Result.failed(invalid.failure()));
-      return;
-    }
-    requests.request(
+  private void update(
+      String queue, TaskMessage.UpdateSchedule request, Consumer<Result<Boolean>> done) {
+    send(
         queue,
-        0,
-        request,
+        checked(queue, request.name()).map(valid -> request),
         TaskMessage.Ack.class,
-        result -> done.accept(result.map(TaskMessage.Ack::isApplied)));
+        TaskMessage.Ack::isApplied,
+        done);
   }
 }

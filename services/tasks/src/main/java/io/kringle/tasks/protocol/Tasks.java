@@ -114,18 +114,17 @@ public final class Tasks implements TaskQueues {
 
   @Override
   public void create(String queue, int partitions, Consumer<Result<Boolean>> done) {
-    if (!Names.isName(queue)) {
-      later(done, invalid(queue));
-      return;
+    if (checkName(queue, done)) {
+      requests.request(
+          queue,
+          0,
+          new TaskMessage.CreateQueue(queue, partitions),
+          TaskMessage.CurrentLayout.class,
+          result ->
+              done.accept(
+                  result.then(
+                      current -> created(queue, partitions, current.layout().partitions()))));
     }
-    requests.request(
-        queue,
-        0,
-        new TaskMessage.CreateQueue(queue, partitions),
-        TaskMessage.CurrentLayout.class,
-        result ->
-            done.accept(
-                result.then(current -> created(queue, partitions, current.layout().partitions()))));
   }
 
   private static Result<Boolean> created(String queue, int wanted, int actual) {
@@ -140,9 +139,7 @@ public final class Tasks implements TaskQueues {
   @Override
   public void enqueue(
       String queue, Bytes body, TaskOptions options, Consumer<Result<EnqueuedTask>> done) {
-    if (!Names.isName(queue)) {
-      later(done, invalid(queue));
-    } else {
+    if (checkName(queue, done)) {
       Producer.checkSize(body)
           .ifPresentOrElse(
               tooLarge -> later(done, Result.failed(tooLarge)),
@@ -155,16 +152,18 @@ public final class Tasks implements TaskQueues {
       String queue,
       List<TaskRequest<Bytes>> tasks,
       Consumer<Result<List<Result<EnqueuedTask>>>> done) {
-    if (!Names.isName(queue)) {
-      later(done, invalid(queue));
-    } else {
+    if (checkName(queue, done)) {
       producer.addAll(queue, tasks, done);
     }
   }
 
-  private static <T> Result<T> invalid(String queue) {
-    return Result.failed(
-        Failure.Kind.INVALID, "the name of a queue " + Names.validate(queue).orElse("is a name"));
+  /** Returns whether the name is valid; otherwise fails the call in a later step. */
+  private <T> boolean checkName(String queue, Consumer<Result<T>> done) {
+    Optional<String> violation = Names.validate(queue);
+    violation.ifPresent(
+        reason ->
+            later(done, Result.failed(Failure.Kind.INVALID, "the name of a queue " + reason)));
+    return violation.isEmpty();
   }
 
   private <T> void later(Consumer<Result<T>> done, Result<T> result) {
@@ -174,7 +173,11 @@ public final class Tasks implements TaskQueues {
   @Override
   public Work work(String queue, int concurrency, Performer performer) {
     if (!Names.isName(queue) || concurrency < 1) {
-      throw new IllegalArgumentException("no work on " + queue + ", " + concurrency + " at once");
+      throw new IllegalArgumentException(
+          "a worker needs a valid queue name and a positive concurrency, was "
+              + Names.abbreviate(queue)
+              + " and "
+              + concurrency);
     }
     if (sessions == 0) {
       sessions = node.world().random().nextLong() << Integer.SIZE;
@@ -218,9 +221,10 @@ public final class Tasks implements TaskQueues {
   @Override
   public void list(
       String queue, TaskFilter kind, String after, int max, Consumer<Result<List<Status>>> done) {
-    if (!Names.isName(queue)) {
-      later(done, invalid(queue));
-    } else if (!after.isEmpty() && Partitions.ofTaskId(after) < 0) {
+    if (!checkName(queue, done)) {
+      return;
+    }
+    if (!after.isEmpty() && Partitions.ofTaskId(after) < 0) {
       later(done, Result.failed(Failure.Kind.INVALID, "no task has the id " + after));
     } else {
       new TaskLister(requests, queue, kind, max, done).start(after);
@@ -229,12 +233,12 @@ public final class Tasks implements TaskQueues {
 
   @Override
   public void cancel(String queue, String id, Consumer<Result<Boolean>> done) {
-    manage(queue, id, false, done);
+    cancelOrRetry(queue, id, false, done);
   }
 
   @Override
   public void retry(String queue, String id, Consumer<Result<Boolean>> done) {
-    manage(queue, id, true, done);
+    cancelOrRetry(queue, id, true, done);
   }
 
   @Override
@@ -251,14 +255,13 @@ public final class Tasks implements TaskQueues {
 
   @Override
   public void bulk(String queue, BulkAction action, Consumer<Result<Long>> done) {
-    if (!Names.isName(queue)) {
-      later(done, invalid(queue));
-    } else {
+    if (checkName(queue, done)) {
       new BulkCall(node, requests, queue, action, done).start();
     }
   }
 
-  private void manage(String queue, String id, boolean retries, Consumer<Result<Boolean>> done) {
+  private void cancelOrRetry(
+      String queue, String id, boolean retries, Consumer<Result<Boolean>> done) {
     ask(
         queue,
         id,
@@ -279,9 +282,10 @@ public final class Tasks implements TaskQueues {
       T none,
       Consumer<Result<T>> done) {
     int partition = Partitions.ofTaskId(id);
-    if (!Names.isName(queue)) {
-      later(done, invalid(queue));
-    } else if (partition < 0) {
+    if (!checkName(queue, done)) {
+      return;
+    }
+    if (partition < 0) {
       later(done, Result.ok(none));
     } else {
       requests.request(
@@ -295,41 +299,35 @@ public final class Tasks implements TaskQueues {
 
   @Override
   public void status(String queue, Consumer<Result<QueueStatus>> done) {
-    if (!Names.isName(queue)) {
-      later(done, invalid(queue));
-      return;
+    if (checkName(queue, done)) {
+      requests.requestAll(
+          queue,
+          new TaskMessage.CountTasks(),
+          TaskMessage.TaskCounts.class,
+          result -> done.accept(result.map(counts -> QueueStats.sum(queue, counts))));
     }
-    requests.requestAll(
-        queue,
-        new TaskMessage.CountTasks(),
-        TaskMessage.TaskCounts.class,
-        result -> done.accept(result.map(leaders -> QueueStats.sum(queue, leaders))));
   }
 
   @Override
   public void pause(String queue, boolean pauses, Consumer<Result<Boolean>> done) {
-    if (!Names.isName(queue)) {
-      later(done, invalid(queue));
-      return;
+    if (checkName(queue, done)) {
+      requests.requestAll(
+          queue,
+          new TaskMessage.SetPaused(queue, pauses),
+          TaskMessage.Ack.class,
+          result -> done.accept(result.map(acks -> true)));
     }
-    requests.requestAll(
-        queue,
-        new TaskMessage.SetPaused(queue, pauses),
-        TaskMessage.Ack.class,
-        result -> done.accept(result.map(leaders -> true)));
   }
 
   @Override
   public void limit(String queue, QueueLimits limits, Consumer<Result<Boolean>> done) {
-    if (!Names.isName(queue)) {
-      later(done, invalid(queue));
-      return;
+    if (checkName(queue, done)) {
+      requests.requestAll(
+          queue,
+          new TaskMessage.SetLimits(queue, QueueLimitsConverter.toItem(limits)),
+          TaskMessage.Ack.class,
+          result -> done.accept(result.map(acks -> true)));
     }
-    requests.requestAll(
-        queue,
-        new TaskMessage.SetLimits(queue, QueueLimitsConverter.toItem(limits)),
-        TaskMessage.Ack.class,
-        result -> done.accept(result.map(leaders -> true)));
   }
 
   @Override

@@ -2,7 +2,6 @@ package io.kringle.tasks.internal.origin;
 
 import io.kringle.EnqueuedTask;
 import io.kringle.replication.collection.CollectionContext;
-import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
@@ -138,8 +137,6 @@ final class EnqueueBatcher {
       TaskMessage.Accepted task = enqueued.tasks().get(index);
       return Result.ok(new EnqueuedTask(Partitions.externalId(partition, task.id()), task.isNew()));
     }
-    return reply instanceof TaskMessage.Rejected rejected
-        ? Result.failed(rejected.kind(), rejected.reason())
-        : Result.failed(Failure.Kind.REFUSED, "the queue answered by " + reply);
+    return PartitionClient.unexpected(reply);
   }
 }

@@ -34,12 +34,14 @@ public final class PartitionClient {
   }
 
   private static <R extends TaskMessage> Result<R> as(Class<R> type, Message reply) {
-    if (type.isInstance(reply)) {
-      return Result.ok(type.cast(reply));
-    }
+    return type.isInstance(reply) ? Result.ok(type.cast(reply)) : unexpected(reply);
+  }
+
+  /** Converts a rejection, or any other unexpected response, to a failure. */
+  static <R> Result<R> unexpected(Message reply) {
     return reply instanceof TaskMessage.Rejected rejected
         ? Result.failed(rejected.kind(), rejected.reason())
-        : Result.failed(Failure.Kind.REFUSED, "the queue answered by " + reply);
+        : Result.failed(Failure.Kind.REFUSED, "unexpected response from the queue: " + reply);
   }
 
   /** Reads the layout of a queue from its first partition. */

@@ -77,9 +77,7 @@ final class BulkJobs {
                   ? metadata.plusOpen(-metadata.open())
                   : metadata);
     }
-    refused.ifPresentOrElse(
-        reason -> reply.accept(new TaskMessage.Rejected(reason.kind(), reason.message())),
-        () -> status(reply));
+    partition.reply(refused, status(), reply);
   }
 
   /** Deletes a partition other than the first. The generation makes the request idempotent. */
@@ -99,7 +97,7 @@ final class BulkJobs {
         problem
             .<Message>map(reason -> new TaskMessage.Rejected(Failure.Kind.UNAVAILABLE, reason))
             .orElse(new TaskMessage.Ack(!partition.isDeleting()));
-    partition.items.whenDecided(() -> reply.accept(response));
+    partition.reply(response, reply);
   }
 
   private Optional<Failure> begin(long id, BulkAction action, TaskItem.Metadata metadata) {
@@ -158,9 +156,8 @@ final class BulkJobs {
     progressed.run();
   }
 
-  void status(Consumer<Message> reply) {
-    Message status = new TaskMessage.JobStatus(partition.job(), exists(), stalled());
-    partition.items.whenDecided(() -> reply.accept(status));
+  Message status() {
+    return new TaskMessage.JobStatus(partition.job(), exists(), stalled());
   }
 
   private boolean exists() {

@@ -19,19 +19,22 @@ final class DeadTaskJob implements BulkJobs.Batches {
 
   DeadTaskJob(TaskCompleter completer, TaskItem.Job job) {
     this.completer = completer;
-    this.ids = completer.deadUntil(job.cutoff());
+    this.ids = completer.dead().idsUntil(job.cutoff());
   }
 
   @Override
   public Optional<Failure> next(TaskItem.Job job) {
-    TaskCompleter.DeadBatch batch = completer.new DeadBatch();
+    CompletionBatch batch = completer.newBatch();
     int end = position;
     int count = 0;
-    while (end < Math.min(ids.size(), position + BATCH_SIZE) && batch.draft().hasCapacity()) {
+    while (end < Math.min(ids.size(), position + BATCH_SIZE) && batch.draft.hasCapacity()) {
       String id = ids.get(end++);
-      count += (job.action() == BulkAction.RETRY_DEAD ? batch.retry(id) : batch.remove(id)) ? 1 : 0;
+      count +=
+          (job.action() == BulkAction.RETRY_DEAD ? batch.retryDead(id) : batch.removeDead(id))
+              ? 1
+              : 0;
     }
-    BulkJobs.record(batch.draft(), job.advanced(count, end == ids.size()));
+    BulkJobs.record(batch.draft, job.advanced(count, end == ids.size()));
     Optional<Failure> refusal = batch.propose();
     if (refusal.isEmpty()) {
       position = end;

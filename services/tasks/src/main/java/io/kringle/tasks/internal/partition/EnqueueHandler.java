@@ -71,7 +71,7 @@ final class EnqueueHandler {
       return;
     }
     if (request.generation() < partition.metadata().layout().generation()) {
-      partition.items.whenDecided(() -> reply.accept(new TaskMessage.StaleLayout()));
+      partition.reply(new TaskMessage.StaleLayout(), reply);
       return;
     }
     partition.named(request.queue());
@@ -94,7 +94,7 @@ final class EnqueueHandler {
     int fresh = (int) accepted.stream().filter(TaskMessage.Accepted::isNew).count();
     Optional<Failure> refusal = partition.change(draft, fresh);
     if (refusal.isPresent()) {
-      reply.accept(new TaskMessage.Rejected(refusal.get().kind(), refusal.get().message()));
+      reply.accept(TaskMessage.Rejected.of(refusal.get()));
     } else {
       inFlight.put(request.session(), pending);
       partition.items.whenDecided(() -> decided(request, pending, accepted));

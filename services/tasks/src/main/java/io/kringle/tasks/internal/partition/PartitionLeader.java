@@ -10,8 +10,12 @@ import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Serves one partition of a queue for one leader term: routes requests to its components and runs
@@ -30,12 +34,14 @@ public final class PartitionLeader implements LedCollections.Led {
   private final PartitionState partition;
   private final EnqueueHandler enqueues;
 
-  private final TaskDispatcher dispatch;
+  private final TaskDispatcher dispatcher;
   private final TaskCompleter completer;
   private final Scheduler schedules;
   private final TaskQueries queries;
   private final BulkJobs jobs;
   private final ItemCollections.LeaderTerm term;
+  private final Map<Class<?>, BiConsumer<TaskMessage, Consumer<Message>>> handlers =
+      new HashMap<>();
   private boolean isTickScheduled;
   private boolean isOver;
 
@@ -53,13 +59,56 @@ public final class PartitionLeader implements LedCollections.Led {
       Consumer<PartitionLeader> evict) {
     this.term = term;
     this.partition = new PartitionState(node, collection, clocks);
-    this.dispatch = new TaskDispatcher(partition);
+    this.dispatcher = new TaskDispatcher(partition);
     this.completer = new TaskCompleter(partition);
     this.enqueues = new EnqueueHandler(partition, completer);
-    this.queries = new TaskQueries(partition, dispatch, completer);
+    this.queries = new TaskQueries(partition, dispatcher, completer);
     this.schedules = new Scheduler(partition, queries, completer);
     this.jobs = new BulkJobs(partition, completer, this::dispatch, () -> evict.accept(this));
+    registerHandlers();
     scheduleTick();
+  }
+
+  private void registerHandlers() {
+    onChange(TaskMessage.Enqueue.class, enqueues::add);
+    onChange(TaskMessage.PollRequest.class, dispatcher::onPoll);
+    onChange(TaskMessage.ReportResults.class, completer::onResults);
+    onChange(TaskMessage.CancelOrRetry.class, completer::cancelOrRetry);
+    onChange(
+        TaskMessage.SetPaused.class,
+        (set, reply) -> change(named(set.queue()).withPaused(set.isPaused()), DONE, reply));
+    onChange(
+        TaskMessage.SetLimits.class,
+        (set, reply) -> change(named(set.queue()).withLimits(set.limits()), DONE, reply));
+    on(TaskMessage.CreateQueue.class, this::create);
+    on(TaskMessage.RemoveDead.class, completer::removeDead);
+    on(TaskMessage.PutSchedule.class, schedules::put);
+    on(TaskMessage.UpdateSchedule.class, schedules::update);
+    on(TaskMessage.StartJob.class, jobs::start);
+    on(TaskMessage.DeletePartition.class, jobs::deletePartition);
+    onQuery(TaskMessage.GetJob.class, get -> jobs.status());
+    onQuery(TaskMessage.FindSchedule.class, schedules::find);
+    onQuery(TaskMessage.ListSchedules.class, schedules::list);
+    onQuery(
+        TaskMessage.FindTask.class,
+        find -> new TaskMessage.FindTaskResponse(queries.find(find.id())));
+    onQuery(TaskMessage.ListTasks.class, list -> new TaskMessage.TaskPage(queries.list(list)));
+    onQuery(TaskMessage.GetLayout.class, get -> layout());
+    onQuery(TaskMessage.CountTasks.class, count -> counts());
+  }
+
+  private <R extends TaskMessage> void on(Class<R> type, BiConsumer<R, Consumer<Message>> handler) {
+    handlers.put(type, (request, reply) -> handler.accept(type.cast(request), reply));
+  }
+
+  /** Registers a request after which tasks may be able to start. */
+  private <R extends TaskMessage> void onChange(
+      Class<R> type, BiConsumer<R, Consumer<Message>> handler) {
+    on(type, handler.andThen((request, reply) -> dispatch()));
+  }
+
+  private <R extends TaskMessage> void onQuery(Class<R> type, Function<R, Message> query) {
+    on(type, (request, reply) -> partition.reply(query.apply(request), reply));
   }
 
   @Override
@@ -77,7 +126,7 @@ public final class PartitionLeader implements LedCollections.Led {
   public boolean isIdle() {
     return !isInUse()
         && partition.metadata().open() == 0
-        && completer.dead() == 0
+        && completer.dead().size() == 0
         && partition.job().isDone()
         && partition.items.isSettled();
   }
@@ -99,23 +148,17 @@ public final class PartitionLeader implements LedCollections.Led {
     if (conflictsWithJob(request)) {
       reply.accept(partition.busy());
     } else if (request instanceof TaskMessage.ReportResults && partition.isDeleting()) {
-      partition.items.whenDecided(() -> reply.accept(new TaskMessage.ResultsAck()));
-    } else if (request instanceof TaskMessage.GetJob) {
-      jobs.status(reply);
-    } else if (request instanceof TaskMessage.StartJob start) {
-      jobs.start(start, reply);
-    } else if (request instanceof TaskMessage.DeletePartition delete) {
-      jobs.deletePartition(delete, reply);
-    } else {
-      serve(request, reply);
+      partition.reply(new TaskMessage.ResultsAck(), reply);
+    } else if (handlers.containsKey(request.getClass())) {
+      handlers.get(request.getClass()).accept(request, reply);
     }
     scheduleTick();
   }
 
   /** A deletion excludes other changes. A purge would take a retried task for an old one. */
   private boolean conflictsWithJob(TaskMessage request) {
-    if (request instanceof TaskMessage.CancelOrRetry manage) {
-      return partition.isDeleting() || (manage.retries() && partition.isRunning(BulkAction.PURGE));
+    if (request instanceof TaskMessage.CancelOrRetry change) {
+      return partition.isDeleting() || (change.retries() && partition.isRunning(BulkAction.PURGE));
     }
     return partition.isDeleting()
         && (request instanceof TaskMessage.RemoveDead
@@ -133,64 +176,27 @@ public final class PartitionLeader implements LedCollections.Led {
     }
   }
 
-  private void serve(TaskMessage request, Consumer<Message> reply) {
-    if (request instanceof TaskMessage.Enqueue enqueue) {
-      enqueues.add(enqueue, reply);
-      dispatch();
-    } else if (request instanceof TaskMessage.PollRequest take) {
-      dispatch.onPoll(take, reply);
-      dispatch();
-    } else if (request instanceof TaskMessage.ReportResults finish) {
-      completer.finish(finish, reply);
-      dispatch();
-    } else if (request instanceof TaskMessage.CancelOrRetry manage) {
-      completer.manage(manage, reply);
-      dispatch();
-    } else if (request instanceof TaskMessage.RemoveDead remove) {
-      completer.removeDead(remove, reply);
-    } else if (request instanceof TaskMessage.FindTask find) {
-      Message found = new TaskMessage.FindTaskResponse(queries.find(find.id()));
-      partition.items.whenDecided(() -> reply.accept(found));
-    } else if (request instanceof TaskMessage.ListTasks list) {
-      Message listed = new TaskMessage.TaskPage(queries.list(list));
-      partition.items.whenDecided(() -> reply.accept(listed));
-    } else if (request instanceof TaskMessage.PutSchedule put) {
-      partition.named(put.queue());
-      schedules.put(put, reply);
-    } else if (request instanceof TaskMessage.UpdateSchedule manage) {
-      schedules.update(manage, reply);
-    } else if (request instanceof TaskMessage.FindSchedule find) {
-      schedules.find(find, reply);
-    } else if (request instanceof TaskMessage.ListSchedules list) {
-      schedules.list(list, reply);
-    } else if (request instanceof TaskMessage.SetPaused pause) {
-      change(partition.metadata().named(pause.queue()).withPaused(pause.isPaused()), DONE, reply);
-    } else if (request instanceof TaskMessage.SetLimits limit) {
-      change(partition.metadata().named(limit.queue()).withLimits(limit.limits()), DONE, reply);
-
-    } else if (request instanceof TaskMessage.CreateQueue create && queue().isEmpty()) {
-      TaskItem.Layout layout = partition.metadata().layout().next(create.partitions());
+  private void create(TaskMessage.CreateQueue request, Consumer<Message> reply) {
+    if (queue().isEmpty()) {
+      TaskItem.Layout layout = partition.metadata().layout().next(request.partitions());
       change(
-          partition.metadata().named(create.queue()).withLayout(layout),
-          new TaskMessage.CurrentLayout(layout),
-          reply);
-    } else if (request instanceof TaskMessage.CreateQueue
-        || request instanceof TaskMessage.GetLayout) {
-      Message layout = new TaskMessage.CurrentLayout(partition.metadata().layout());
-      partition.items.whenDecided(() -> reply.accept(layout));
-    } else if (request instanceof TaskMessage.CountTasks) {
-      Message counts = counts();
-      partition.items.whenDecided(() -> reply.accept(counts));
+          named(request.queue()).withLayout(layout), new TaskMessage.CurrentLayout(layout), reply);
+      dispatch();
+    } else {
+      partition.reply(layout(), reply);
     }
   }
 
+  private Message layout() {
+    return new TaskMessage.CurrentLayout(partition.metadata().layout());
+  }
+
+  private TaskItem.Metadata named(String queue) {
+    return partition.metadata().named(queue);
+  }
+
   private void change(TaskItem.Metadata metadata, Message response, Consumer<Message> reply) {
-    partition
-        .change(partition.items.draft(), metadata)
-        .ifPresentOrElse(
-            refusal -> reply.accept(new TaskMessage.Rejected(refusal.kind(), refusal.message())),
-            () -> partition.items.whenDecided(() -> reply.accept(response)));
-    dispatch();
+    partition.reply(partition.change(partition.items.draft(), metadata), response, reply);
   }
 
   public TaskMessage.TaskCounts counts() {
@@ -203,17 +209,17 @@ public final class PartitionLeader implements LedCollections.Led {
   }
 
   private void dispatch() {
-    if (isOver || !dispatch.hasWorkers()) {
+    if (isOver || !dispatcher.hasWorkers()) {
       return;
     }
     boolean mayBegin = !partition.isSuspended();
-    if (mayBegin && !dispatch.dispatch(completer::expired)) {
+    if (mayBegin && !dispatcher.dispatch(completer::expired)) {
       // Polls stay open until then, or workers would poll again without a pause.
       dispatchAfter(RETRY_DELAY);
       return;
     }
-    dispatch.replyToRemaining();
-    if (mayBegin && dispatch.hasRequests()) {
+    dispatcher.replyToRemaining();
+    if (mayBegin && dispatcher.hasRequests()) {
       DispatchLimiter limiter = new DispatchLimiter(partition);
       (limiter.available() > 0 ? partition.fairQueue.untilDue() : limiter.untilRefill())
           .filter(millis -> millis >= 0 && millis < TICK_INTERVAL.toMillis())
@@ -237,14 +243,14 @@ public final class PartitionLeader implements LedCollections.Led {
   }
 
   private boolean isInUse() {
-    return dispatch.hasWorkers() || !schedules.isEmpty();
+    return dispatcher.hasWorkers() || !schedules.isEmpty();
   }
 
   /** Ticks only while the partition has workers or schedules. */
   private void scheduleTick() {
     if (!isTickScheduled && !isOver && isInUse()) {
       isTickScheduled = true;
-      Duration longest = dispatch.hasWorkers() ? TICK_INTERVAL : IDLE_TICK_INTERVAL;
+      Duration longest = dispatcher.hasWorkers() ? TICK_INTERVAL : IDLE_TICK_INTERVAL;
       // A schedule that is already due could not be committed, so retry after a delay.
       long untilDue =
           schedules
@@ -268,7 +274,7 @@ public final class PartitionLeader implements LedCollections.Led {
       schedules.tick();
     }
 
-    List<PartitionState.Attempt> lost = dispatch.tick();
+    List<PartitionState.Attempt> lost = dispatcher.tick();
     if (!lost.isEmpty()) {
       completer.lost(lost);
     }
@@ -280,6 +286,6 @@ public final class PartitionLeader implements LedCollections.Led {
   public void end() {
     isOver = true;
     jobs.end();
-    dispatch.end();
+    dispatcher.end();
   }
 }

@@ -4,6 +4,7 @@ import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
+import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.RunTimeEstimate;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /**
  * The state of a partition in one term: its items, waiting tasks and running attempts. {@link
@@ -70,9 +72,7 @@ final class PartitionState implements TenantQueue.Source {
         items.from(
             TaskItem.Claim.class, PartitionKeys.CLAIM, PartitionKeys.CLAIM, Integer.MAX_VALUE)) {
       TaskItem.Claim claim = found.item();
-      items
-          .find(TaskItem.OpenTask.class, PartitionKeys.TASK + claim.position())
-          .ifPresent(task -> begun(new Attempt(task, claim)));
+      taskAt(claim.position()).ifPresent(task -> begun(new Attempt(task, claim)));
     }
     this.metadata =
         items.find(TaskItem.Metadata.class, PartitionKeys.METADATA).orElse(TaskItem.Metadata.NONE);
@@ -228,7 +228,7 @@ final class PartitionState implements TenantQueue.Source {
   /** Returns the open task with this id, which may be a follower in a lane. */
   Optional<TaskItem.OpenTask> waiting(String id) {
     return positionOf(id)
-        .flatMap(position -> items.find(TaskItem.OpenTask.class, PartitionKeys.TASK + position))
+        .flatMap(this::taskAt)
         .or(() -> lanes.behind(id).map(CollectionView.Found::item));
   }
 
@@ -239,7 +239,30 @@ final class PartitionState implements TenantQueue.Source {
             .find(TaskItem.Pointer.class, PartitionKeys.MOVED + id)
             .map(TaskItem.Pointer::to)
             .orElse(id);
-    return items.find(TaskItem.OpenTask.class, PartitionKeys.TASK + position).map(task -> position);
+    return taskAt(position).map(task -> position);
+  }
+
+  Optional<TaskItem.OpenTask> taskAt(String position) {
+    return items.find(TaskItem.OpenTask.class, PartitionKeys.TASK + position);
+  }
+
+  Optional<TaskItem.OpenTask> deadTask(String id) {
+    return items.find(TaskItem.OpenTask.class, PartitionKeys.DEAD_TASK + id);
+  }
+
+  Optional<TaskItem.TaskOutcome> outcome(String id) {
+    return items.find(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME + id);
+  }
+
+  /** Sends a response once all changes proposed so far are committed. */
+  void reply(Message response, Consumer<Message> reply) {
+    items.whenDecided(() -> reply.accept(response));
+  }
+
+  /** Like {@link #reply(Message, Consumer)}, but reports a rejected change immediately. */
+  void reply(Optional<Failure> refusal, Message response, Consumer<Message> reply) {
+    refusal.ifPresentOrElse(
+        failure -> reply.accept(TaskMessage.Rejected.of(failure)), () -> reply(response, reply));
   }
 
   long sequence() {

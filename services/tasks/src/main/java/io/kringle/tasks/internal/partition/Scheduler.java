@@ -237,6 +237,7 @@ final class Scheduler {
 
   /** Creates or replaces a schedule. Unchanged times keep their position, so retries are safe. */
   void put(TaskMessage.PutSchedule request, Consumer<Message> reply) {
+    partition.named(request.queue());
     if (!(Recurrence.parse(request.times()) instanceof Result.Ok<Recurrence> read)) {
       reply.accept(
           new TaskMessage.Rejected(
@@ -285,7 +286,7 @@ final class Scheduler {
     Optional<Entry> known = Optional.ofNullable(byName.get(request.name()));
     Message response = new TaskMessage.Ack(known.isPresent());
     if (known.isEmpty()) {
-      partition.items.whenDecided(() -> reply.accept(response));
+      partition.reply(response, reply);
     } else if (request.ends()) {
       CollectionView.WriteBatch draft = partition.items.draft();
       draft.remove(key(request.name()));
@@ -324,26 +325,24 @@ final class Scheduler {
       Supplier<Message> response,
       Consumer<Message> reply) {
     if (refusal.isPresent()) {
-      reply.accept(new TaskMessage.Rejected(refusal.get().kind(), refusal.get().message()));
+      reply.accept(TaskMessage.Rejected.of(refusal.get()));
     } else {
       changed.run();
       partition.items.whenDecided(() -> reply.accept(response.get()));
     }
   }
 
-  void find(TaskMessage.FindSchedule request, Consumer<Message> reply) {
-    describe(Stream.ofNullable(byName.get(request.name())), reply);
+  Message find(TaskMessage.FindSchedule request) {
+    return page(Stream.ofNullable(byName.get(request.name())));
   }
 
-  void list(TaskMessage.ListSchedules request, Consumer<Message> reply) {
-    describe(byName.tailMap(request.after(), false).values().stream().limit(PAGE_SIZE), reply);
+  Message list(TaskMessage.ListSchedules request) {
+    return page(byName.tailMap(request.after(), false).values().stream().limit(PAGE_SIZE));
   }
 
-  private void describe(Stream<Entry> schedules, Consumer<Message> reply) {
-    Message response =
-        new TaskMessage.SchedulePage(
-            schedules.map(known -> info(known.item(), known.times())).toList());
-    partition.items.whenDecided(() -> reply.accept(response));
+  private Message page(Stream<Entry> schedules) {
+    return new TaskMessage.SchedulePage(
+        schedules.map(known -> info(known.item(), known.times())).toList());
   }
 
   private TaskMessage.ScheduleInfo info(TaskItem.ScheduleState item, Recurrence times) {

@@ -35,7 +35,7 @@ final class TaskQueries {
     return new TaskMessage.TaskCounts(
         partition.metadata().open(),
         partition.attempts.size(),
-        completer.dead(),
+        completer.dead().size(),
         dispatch.nodes(),
         Math.max(0, -partition.fairQueue.untilDue().orElse(0L)),
         partition.metadata().isPaused(),
@@ -93,25 +93,10 @@ final class TaskQueries {
   Optional<TaskMessage.TaskInfo> find(String id) {
     return partition
         .positionOf(id)
-        .flatMap(
-            position ->
-                partition
-                    .items
-                    .find(TaskItem.OpenTask.class, PartitionKeys.TASK + position)
-                    .map(task -> open(position, task)))
+        .flatMap(position -> partition.taskAt(position).map(task -> open(position, task)))
         .or(() -> partition.lanes.behind(id).map(found -> behind(found.item())))
-        .or(
-            () ->
-                partition
-                    .items
-                    .find(TaskItem.TaskOutcome.class, PartitionKeys.OUTCOME + id)
-                    .map(end -> ended(id, end, output(id))))
-        .or(
-            () ->
-                partition
-                    .items
-                    .find(TaskItem.OpenTask.class, PartitionKeys.DEAD_TASK + id)
-                    .map(TaskQueries::dead));
+        .or(() -> partition.outcome(id).map(outcome -> ended(id, outcome, output(id))))
+        .or(() -> partition.deadTask(id).map(TaskQueries::dead));
   }
 
   private Optional<Bytes> output(String id) {
@@ -125,7 +110,7 @@ final class TaskQueries {
     PartitionState.Attempt attempt = partition.attempts.get(task.id());
     if (attempt == null && partition.isLate(position, task)) {
       // Without a worker, the expiry is committed only when another task needs the unique key.
-      return info(task, TaskState.EXPIRED, 0, TaskCompleter.LATE).withoutBody();
+      return info(task, TaskState.EXPIRED, 0, TaskCompleter.EXPIRED_REASON).withoutBody();
     }
     return attempt == null
         ? info(task, TaskState.WAITING, task.attempt(), waitReason(position, task))

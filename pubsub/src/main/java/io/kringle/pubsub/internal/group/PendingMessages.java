@@ -1,0 +1,153 @@
+package io.kringle.pubsub.internal.group;
+
+import io.kringle.pubsub.internal.group.GroupMembers.Member;
+import io.kringle.ring.Bytes;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Tracks the unacknowledged messages of a consumer group, and the member that holds each.
+ *
+ * <p>Invariant: it has every received, unacknowledged message above {@link GroupLedger#low}, and
+ * every message that is set aside. The former are at most {@link CommittedOffset#WINDOW} messages
+ * and {@value #MAX_BYTES} bytes, or a single message. The latter are at most {@link
+ * CommittedOffset#MAX_ASIDE} messages and as many bytes.
+ */
+final class PendingMessages {
+  static final int MAX_BYTES = 4 << 20;
+
+  private final GroupLedger ledger;
+  private final GroupMembers members;
+  private final TreeMap<Long, Pending> messages = new TreeMap<>();
+
+  /** The payload bytes of the messages that are set aside and in memory. */
+  private int asideBytes;
+
+  /** An unacknowledged message. */
+  static final class Pending {
+    final long sequence;
+
+    /** Lets the topic's cursor advance past this message. */
+    private final Runnable release;
+
+    /** Empty if the payload has to be read from the topic. */
+    Optional<Bytes> payload;
+
+    int failures;
+    long notBefore;
+
+    /** Whether the message is being read or dead-lettered. */
+    boolean isBusy;
+
+    @Nullable Member holder;
+
+    /** The member that last returned the message; another member is preferred. */
+    @Nullable Member lastHolder;
+
+    private int asideBytes;
+
+    private Pending(long sequence, Optional<Bytes> payload, Runnable release, int failures) {
+      this.sequence = sequence;
+      this.payload = payload;
+      this.release = release;
+      this.failures = failures;
+    }
+  }
+
+  PendingMessages(GroupLedger ledger, GroupMembers members) {
+    this.ledger = ledger;
+    this.members = members;
+  }
+
+  /** Returns a copy of the messages, in the order of the topic. */
+  List<Pending> all() {
+    return List.copyOf(messages.values());
+  }
+
+  boolean contains(Pending message) {
+    return messages.get(message.sequence) == message;
+  }
+
+  /** Adds a failed message below the offset, which the subscription will not deliver again. */
+  void restore(long sequence, int failures) {
+    messages.put(sequence, new Pending(sequence, Optional.empty(), () -> {}, failures));
+  }
+
+  void add(long sequence, Bytes payload, Runnable release) {
+    int failures = ledger.aside().getOrDefault(sequence, 0);
+    Pending message = new Pending(sequence, Optional.of(payload), release, failures);
+    message.holder = members.holderOf(sequence);
+    messages.put(sequence, message);
+    if (failures > 0) {
+      setAside(message);
+    }
+  }
+
+  /** Removes a message that is acknowledged, dead-lettered or no longer retained. */
+  void remove(long sequence) {
+    Pending message = messages.remove(sequence);
+    if (message != null) {
+      if (message.holder != null) {
+        message.holder.inFlight().remove(sequence);
+      }
+      asideBytes -= message.asideBytes;
+      message.release.run();
+    }
+  }
+
+  /**
+   * Accepts a member's claim to a message from the previous dispatcher. A message that this
+   * dispatcher has revoked cannot be claimed, or stuck members would hold it in turn forever.
+   */
+  void claim(long sequence, Member member, long now) {
+    Pending message = messages.get(sequence);
+    boolean isFree = message == null || message.holder == null && message.lastHolder == null;
+    if (isFree && !ledger.isDone(sequence) && members.holderOf(sequence) == null) {
+      member.inFlight().put(sequence, now);
+      if (message != null) {
+        message.holder = member;
+      }
+    }
+  }
+
+  /** Takes a message back from a member. Returns empty if the member did not hold it. */
+  Optional<Pending> revoke(long sequence, Member member) {
+    Pending message = member.inFlight().remove(sequence) == null ? null : messages.get(sequence);
+    if (message != null) {
+      message.holder = null;
+      message.lastHolder = member;
+    }
+    return Optional.ofNullable(message);
+  }
+
+  /** Lets the cursor pass a failed message, and drops its payload if memory is short. */
+  void setAside(Pending message) {
+    if (message.asideBytes == 0 && message.payload.isPresent()) {
+      int size = message.payload.get().size();
+      if (asideBytes + size > MAX_BYTES) {
+        message.payload = Optional.empty();
+      } else {
+        message.asideBytes = size;
+        asideBytes += size;
+      }
+    }
+    message.release.run();
+  }
+
+  void clear() {
+    messages.clear();
+    asideBytes = 0;
+  }
+
+  void checkInvariants() {
+    for (Pending message : messages.values()) {
+      if (ledger.isDone(message.sequence)
+          || message.holder != null && !message.holder.inFlight().containsKey(message.sequence)) {
+        throw new IllegalStateException(
+            "pending message " + message.sequence + " is acknowledged, or unknown to its holder");
+      }
+    }
+  }
+}

@@ -1,0 +1,251 @@
+package io.kringle.tasks.internal.partition;
+
+import io.kringle.TaskState;
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.ring.Bytes;
+import io.kringle.ring.Failure;
+import io.kringle.tasks.internal.partition.PartitionState.Attempt;
+import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskItem.OpenTask;
+import io.kringle.tasks.messages.TaskMessage;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Collects state transitions of tasks into one log entry: success, failure, cancellation, expiry,
+ * and the retry or removal of dead tasks. Memory changes only if the leader accepts the entry.
+ */
+final class CompletionBatch {
+  private static final long INITIAL_BACKOFF_MILLIS = Duration.ofSeconds(1).toMillis();
+  private static final long MAX_BACKOFF_MILLIS = Duration.ofMinutes(10).toMillis();
+  private static final int MAX_DOUBLINGS = 10;
+
+  final CollectionView.WriteBatch draft;
+  private final PartitionState partition;
+  private final RetentionQueue outcomes;
+  private final RetentionQueue dead;
+  private final DispatchLimiter limiter;
+  private final long now;
+
+  private final Set<String> endedAttempts = new LinkedHashSet<>();
+  private final Set<String> vacatedPositions = new LinkedHashSet<>();
+  private final Map<String, OpenTask> queued = new LinkedHashMap<>();
+
+  /** The attempts whose tasks return to their positions, latest first. */
+  private final Deque<Attempt> restored = new ArrayDeque<>();
+
+  private final List<RetentionQueue.Entry> newOutcomes = new ArrayList<>();
+  private final List<RetentionQueue.Entry> newDead = new ArrayList<>();
+  private final Set<String> removedDead = new HashSet<>();
+
+  /** The change in the number of open tasks. */
+  private int open;
+
+  CompletionBatch(PartitionState partition, RetentionQueue outcomes, RetentionQueue dead) {
+    this.partition = partition;
+    this.outcomes = outcomes;
+    this.dead = dead;
+    this.draft = partition.items.draft();
+    this.limiter = new DispatchLimiter(partition);
+    this.now = partition.now();
+  }
+
+  /** Records a worker's result, unless its attempt was superseded or has ended already. */
+  void record(TaskMessage.AttemptResult result) {
+    Attempt attempt = partition.attempts.get(result.id());
+    if (attempt == null
+        || attempt.claim().token() != result.token()
+        || endedAttempts.contains(result.id())) {
+      return;
+    }
+    TaskItem.Claim claim = attempt.claim();
+    if (result.isReturned()) {
+      endAttempt(result.id());
+      limiter.refund(claim, draft);
+      restored.push(attempt);
+      return;
+    }
+    if (result.reason().isPresent()) {
+      fail(attempt, result.reason().get(), Duration.ZERO);
+    } else {
+      endAttempt(result.id());
+      leave(attempt.task(), claim.position());
+      finish(attempt.task(), TaskState.DONE, claim.token(), claim.attempt(), "", result.result());
+    }
+    partition.runTime.record(result.micros());
+  }
+
+  /**
+   * Schedules a retry with back-off, or marks the task dead after its last attempt.
+   *
+   * @param waited the time since the failure, which counts towards the back-off
+   */
+  void fail(Attempt attempt, String reason, Duration waited) {
+    TaskItem.Claim claim = attempt.claim();
+    OpenTask task = attempt.task().failed(claim.attempt(), reason);
+    endAttempt(task.id());
+    if (claim.attempt() >= task.task().attempts()) {
+      leave(task, claim.position());
+      open--;
+      PartitionKeys.unique(task.task()).ifPresent(draft::remove);
+      TaskItem.DeadMarker marker = new TaskItem.DeadMarker(now, claim.token());
+      draft.put(PartitionKeys.DEAD + task.id(), marker);
+      draft.put(PartitionKeys.DEAD_TASK + task.id(), task);
+      newDead.add(RetentionQueue.Entry.ofDead(task.id(), marker));
+      return;
+    }
+    long delay = backOffMillis(claim.attempt()) - waited.toMillis();
+    if (delay > 0) {
+      vacate(task, claim.position());
+      requeue(task, now + delay);
+    } else {
+      draft.put(PartitionKeys.TASK + claim.position(), task);
+      restored.push(new Attempt(task, claim));
+    }
+  }
+
+  private long backOffMillis(int attempt) {
+    long max =
+        Math.min(
+            MAX_BACKOFF_MILLIS, INITIAL_BACKOFF_MILLIS << Math.min(attempt - 1, MAX_DOUBLINGS));
+    return max / 2 + partition.node.world().random().nextLong(max / 2 + 1);
+  }
+
+  /** Cancels or expires a task, wherever it is. Returns false if the task is not open. */
+  boolean drop(String id, TaskState state, String reason) {
+    Optional<String> position = partition.positionOf(id);
+    Optional<OpenTask> task = position.flatMap(partition::taskAt);
+    Optional<CollectionView.Found<OpenTask>> follower = partition.lanes.behind(id);
+    Attempt running = partition.attempts.get(id);
+    if (task.isPresent()) {
+      if (running != null) {
+        endAttempt(id);
+      }
+      leave(task.get(), position.orElseThrow());
+    }
+    follower.ifPresent(found -> Lanes.remove(draft, found));
+    Optional<OpenTask> dropped = task.or(() -> follower.map(CollectionView.Found::item));
+    int started = running == null ? 0 : running.claim().attempt();
+    dropped.ifPresent(
+        found ->
+            finish(found, state, 0, Math.max(started, found.attempt()), reason, Optional.empty()));
+    return dropped.isPresent();
+  }
+
+  /** Returns the id of the task that now holds the unique key of a dead task, if any. */
+  Optional<String> conflictingTask(String deadId) {
+    return partition
+        .deadTask(deadId)
+        .flatMap(task -> PartitionKeys.unique(task.task()))
+        .flatMap(key -> partition.items.find(TaskItem.Pointer.class, key, draft))
+        .map(TaskItem.Pointer::to);
+  }
+
+  /** Enqueues a dead task again. Returns false if it is not dead, or its unique key is taken. */
+  boolean retryDead(String id) {
+    Optional<OpenTask> found = partition.deadTask(id);
+    if (found.isEmpty() || conflictingTask(id).isPresent()) {
+      return false;
+    }
+    OpenTask task = found.get().reset(now);
+    eraseDead(id);
+    open++;
+    PartitionKeys.unique(task.task()).ifPresent(key -> draft.put(key, new TaskItem.Pointer(id)));
+    if (partition.lanes.enter(draft, task)) {
+      requeue(task, now);
+    }
+    return true;
+  }
+
+  /** Removes a dead task. Returns false if there is none with this id. */
+  boolean removeDead(String id) {
+    boolean isDead =
+        partition.items.find(TaskItem.DeadMarker.class, PartitionKeys.DEAD + id).isPresent();
+    if (isDead) {
+      eraseDead(id);
+    }
+    return isDead;
+  }
+
+  private void eraseDead(String id) {
+    draft.remove(PartitionKeys.DEAD + id);
+    draft.remove(PartitionKeys.DEAD_TASK + id);
+    removedDead.add(PartitionKeys.DEAD + id);
+  }
+
+  private void endAttempt(String id) {
+    draft.remove(PartitionKeys.CLAIM + id);
+    endedAttempts.add(id);
+  }
+
+  private void vacate(OpenTask task, String position) {
+    draft.remove(PartitionKeys.TASK + position);
+    vacatedPositions.add(position);
+    if (!task.id().equals(position)) {
+      draft.remove(PartitionKeys.MOVED + task.id());
+    }
+  }
+
+  /** Removes a task from its position, and promotes the next task of its lane. */
+  private void leave(OpenTask task, String position) {
+    vacate(task, position);
+    partition.lanes.leave(draft, task).ifPresent(next -> queued.put(next.id(), next));
+  }
+
+  private void requeue(OpenTask task, long due) {
+    String position = partition.newPosition(task.task(), due);
+    draft.put(PartitionKeys.TASK + position, task);
+    draft.put(PartitionKeys.MOVED + task.id(), new TaskItem.Pointer(position));
+    queued.put(position, task);
+  }
+
+  /** Stores an outcome. Only a successful task keeps its unique key, as long as it is retained. */
+  private void finish(
+      OpenTask task,
+      TaskState state,
+      long token,
+      int attempt,
+      String reason,
+      Optional<Bytes> result) {
+    open--;
+    Optional<String> unique = PartitionKeys.unique(task.task());
+    if (state != TaskState.DONE) {
+      unique.ifPresent(draft::remove);
+      unique = Optional.empty();
+    }
+    TaskItem.TaskOutcome outcome =
+        new TaskItem.TaskOutcome(
+            state, now, token, attempt, task.task().attempts(), unique, reason, result.isPresent());
+    draft.put(PartitionKeys.OUTCOME + task.id(), outcome);
+    result.ifPresent(
+        bytes -> draft.put(PartitionKeys.OUTPUT + task.id(), new TaskItem.Output(bytes)));
+    newOutcomes.add(RetentionQueue.Entry.ofOutcome(task.id(), outcome));
+  }
+
+  /** Proposes the batch as one log entry. Returns the failure if the leader rejects it. */
+  Optional<Failure> propose() {
+    outcomes.evict(draft, newOutcomes.size(), now);
+    dead.evict(draft, newDead.size(), now);
+    Optional<Failure> refusal = draft.isEmpty() ? Optional.empty() : partition.change(draft, open);
+    if (refusal.isEmpty()) {
+      endedAttempts.forEach(partition::ended);
+      vacatedPositions.forEach(partition.fairQueue::remove);
+      queued.forEach(partition.fairQueue::add);
+      dead.removeAll(removedDead);
+      partition.requeues += queued.size() + restored.size();
+      restored.forEach(attempt -> partition.fairQueue.restore(attempt.position(), attempt.task()));
+      outcomes.apply(draft, newOutcomes);
+      dead.apply(draft, newDead);
+    }
+    return refusal;
+  }
+}

@@ -1,0 +1,88 @@
+package io.kringle.tasks.internal.partition;
+
+import io.kringle.replication.collection.CollectionView;
+import io.kringle.tasks.messages.TaskItem;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BiFunction;
+
+/**
+ * Limits the retention of one kind of finished task, either outcomes or dead tasks, to {@link
+ * #MAX_AGE} and {@value #MAX_TASKS} per partition. Evicted tasks are removed as part of later
+ * changes.
+ */
+final class RetentionQueue {
+  static final int MAX_TASKS = 10_000;
+  private static final Duration MAX_AGE = Duration.ofDays(7);
+
+  /** Oldest first. */
+  private final Deque<Entry> entries = new ArrayDeque<>();
+
+  /** The item that records a finished task, and the items that are removed with it. */
+  record Entry(String key, long at, List<String> dependents) {
+    static Entry ofOutcome(String id, TaskItem.TaskOutcome outcome) {
+      List<String> dependents = new ArrayList<>(outcome.unique().stream().toList());
+      if (outcome.hasOutput()) {
+        dependents.add(PartitionKeys.OUTPUT + id);
+      }
+      return new Entry(PartitionKeys.OUTCOME + id, outcome.at(), dependents);
+    }
+
+    static Entry ofDead(String id, TaskItem.DeadMarker marker) {
+      return new Entry(PartitionKeys.DEAD + id, marker.at(), List.of(PartitionKeys.DEAD_TASK + id));
+    }
+  }
+
+  /** Loads all items with a key prefix; {@code entry} receives each with its task's id. */
+  <T extends TaskItem> RetentionQueue(
+      CollectionView items, Class<T> type, String prefix, BiFunction<String, T, Entry> entry) {
+    items.from(type, prefix, prefix, Integer.MAX_VALUE).stream()
+        .map(found -> entry.apply(found.key().substring(1), found.item()))
+        .sorted(Comparator.comparingLong(Entry::at))
+        .forEach(entries::add);
+  }
+
+  int size() {
+    return entries.size();
+  }
+
+  /** Returns the ids of the tasks that finished at or before a time, oldest first. */
+  List<String> idsUntil(long time) {
+    return entries.stream()
+        .filter(entry -> entry.at() <= time)
+        .map(entry -> entry.key().substring(1))
+        .toList();
+  }
+
+  /** Adds to a batch the removal of the entries that are too old, or in the way of new ones. */
+  void evict(CollectionView.WriteBatch draft, int added, long now) {
+    int excess = entries.size() + added - MAX_TASKS;
+    for (Entry oldest : entries) {
+      boolean isOld = now - oldest.at() > MAX_AGE.toMillis();
+      if (excess-- <= 0 && !(isOld && draft.hasCapacity())) {
+        return;
+      }
+      draft.remove(oldest.key());
+      oldest.dependents().forEach(draft::remove);
+    }
+  }
+
+  void removeAll(Set<String> keys) {
+    if (!keys.isEmpty()) {
+      entries.removeIf(entry -> keys.contains(entry.key()));
+    }
+  }
+
+  /** Applies the evictions and additions of a batch that the leader has accepted. */
+  void apply(CollectionView.WriteBatch draft, List<Entry> added) {
+    while (!entries.isEmpty() && draft.removes(entries.getFirst().key())) {
+      entries.removeFirst();
+    }
+    entries.addAll(added);
+  }
+}
