@@ -72,10 +72,10 @@ class QueueCommandTest {
     output("task", "add", "waiting", "a");
     String later = output("task", "add", "waiting", "b", "--at", "2999-01-01T00:00:00Z").strip();
     assertThat(output("queue", "list"))
-        .contains("waiting: 2 waiting, 0 running, 0 dead, 0 nodes; no node works on the queue");
+        .contains("waiting: 2 waiting, 0 running, 0 dead, 0 nodes; the queue has no workers");
     assertThat(output("task", "list", "waiting"))
-        .contains("waiting, attempt 0 of 10: no node works on this queue")
-        .containsPattern(later + " waiting, attempt 0 of 10: it is due in [0-9]+ days");
+        .contains("waiting, attempt 0 of 10: the queue has no workers")
+        .containsPattern(later + " waiting, attempt 0 of 10: due in [0-9]+ days");
     output("queue", "pause", "waiting");
     assertThat(output("queue", "list")).contains("; the queue is paused");
     KringleQueue<byte[]> queue = node.tasks().queue("waiting", byte[].class);
@@ -210,7 +210,7 @@ class QueueCommandTest {
     assertThat(output("schedule", "list")).contains("reports: nightly: 0 3 * * * UTC");
     output("schedule", "pause", "reports", "nightly");
     assertThat(output("schedule", "list", "reports"))
-        .contains("paused", "; it waits to be resumed");
+        .contains("paused", "; the schedule is paused");
     output("schedule", "resume", "reports", "nightly");
     output("schedule", "remove", "reports", "nightly");
     assertThat(run("schedule", "remove", "reports", "nightly")).isEqualTo(Exit.NOT_FOUND);
@@ -236,7 +236,7 @@ class QueueCommandTest {
       delimiter = '|',
       value = {
         "--cron|0 0 3 * * *|is not a valid cron expression",
-        "--every|1 fortnight|every is followed by a time",
+        "--every|1 fortnight|the interval must be between",
         "--missed|1|one of cron, every and once",
       })
   void whatIsNoScheduleIsRefused(String option, String value, String reason) {

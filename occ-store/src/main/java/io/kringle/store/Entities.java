@@ -68,7 +68,8 @@ public final class Entities<T> {
       return Result.ok(new Entity<>(entry.key(), entry.version(), entry.value().map(codec::read)));
     } catch (MalformedEntityException e) {
       return Result.failed(
-          Failure.Kind.INVALID, "under " + Names.abbreviate(entry.key()) + ": " + e.getMessage());
+          Failure.Kind.INVALID,
+          "cannot read the value of " + Names.abbreviate(entry.key()) + ": " + e.getMessage());
     }
   }
 

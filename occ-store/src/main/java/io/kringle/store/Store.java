@@ -150,7 +150,9 @@ public final class Store implements KeyValues {
     return updatesInFlight < MAX_UPDATES
         ? Optional.empty()
         : Optional.of(
-            Failure.of(Failure.Kind.OVERLOADED, MAX_UPDATES + " updates are under way already"));
+            Failure.of(
+                Failure.Kind.OVERLOADED,
+                MAX_UPDATES + " updates are already in flight; retry later"));
   }
 
   /** Returns true if there is no violation; otherwise fails the call in a later step. */

@@ -30,7 +30,7 @@ final class StoreLimits {
                     + Names.abbreviate(key)
                     + " has "
                     + value.size()
-                    + " bytes, the limit is "
+                    + " bytes; the maximum is "
                     + maxValueBytes));
   }
 
@@ -49,7 +49,7 @@ final class StoreLimits {
 
   static Optional<Failure> ofScan(Optional<Scan.Position> from, int limit) {
     if (from.isEmpty()) {
-      return invalid("the cursor is none that a page has told");
+      return invalid("the cursor is not valid; pass the cursor of the previous page");
     }
     if (limit < 1 || limit > Scan.MAX_LIMIT) {
       return invalid(

@@ -151,14 +151,14 @@ final class Update {
                   + attempts
                   + " attempts to update "
                   + Names.abbreviate(key)
-                  + " met conflicts"));
+                  + " conflicted with other writes"));
     } else if (elapsed().plus(wait).compareTo(wholeTimeout()) >= 0) {
       fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
               "the update of "
                   + Names.abbreviate(key)
-                  + " met conflicts for "
+                  + " conflicted with other writes for "
                   + elapsed().toMillis()
                   + " ms"));
     } else {

@@ -16,7 +16,12 @@ public record UpdateOptions(int attempts, Duration backOff, Duration maxBackOff)
   public UpdateOptions {
     if (attempts < 1 || backOff.isNegative() || maxBackOff.compareTo(backOff) < 0) {
       throw new IllegalArgumentException(
-          "attempts " + attempts + ", back-off " + backOff + " to " + maxBackOff);
+          "invalid retry policy: "
+              + attempts
+              + " attempts, back-off "
+              + backOff
+              + " to "
+              + maxBackOff);
     }
   }
 

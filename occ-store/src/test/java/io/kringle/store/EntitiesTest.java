@@ -79,13 +79,11 @@ final class EntitiesTest {
     records.store("k", stranger.version(), stranger.value());
     Failure unreadable = failure(get());
     assertThat(unreadable.kind()).isEqualTo(Kind.INVALID);
-    assertThat(unreadable.message())
-        .contains("under 'k'")
-        .contains("are no JSON that reads as Account");
+    assertThat(unreadable.message()).contains("the value of 'k'").contains("of JSON as Account");
 
     Failure refused = failure(update(current -> Optional.of(new Account("Eve", 0))));
     assertThat(refused.kind()).isEqualTo(Kind.REFUSED);
-    assertThat(refused.message()).contains("'k'").contains("are no JSON that reads as Account");
+    assertThat(refused.message()).contains("'k'").contains("of JSON as Account");
     assertThat(records.stored("k")).isEqualTo(stranger);
   }
 }

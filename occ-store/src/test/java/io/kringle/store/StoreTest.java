@@ -127,7 +127,8 @@ final class StoreTest {
             failure(
                 fixture.<WriteOutcome>await(
                     d -> store.put("k", Bytes.of(new byte[101]), WriteCondition.NONE, d))))
-        .isEqualTo(Failure.of(Kind.TOO_LARGE, "the value for 'k' has 101 bytes, the limit is 100"));
+        .isEqualTo(
+            Failure.of(Kind.TOO_LARGE, "the value for 'k' has 101 bytes; the maximum is 100"));
     assertThat(records.stored("k").version()).isEqualTo(1);
   }
 

@@ -204,7 +204,8 @@ public interface TopicOperations {
      *     Until then, no other subscriber receives the offer
      */
     default void offered(Event event, Consumer<Result<Bytes>> decide) {
-      decide.accept(Result.failed(Failure.Kind.REFUSED, "this subscriber takes no anycasts"));
+      decide.accept(
+          Result.failed(Failure.Kind.REFUSED, "this subscriber does not accept anycasts"));
     }
   }
 

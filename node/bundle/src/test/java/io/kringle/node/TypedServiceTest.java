@@ -164,12 +164,12 @@ final class TypedServiceTest {
     CompletionStage<String> wrongRequest =
         at(caller, String.class, String.class).call("k", "no image", HOW);
     assertThat(kindOf(wrongRequest)).isEqualTo(KringleException.Kind.INVALID);
-    assertThatThrownBy(() -> join(wrongRequest)).hasMessageContaining("reads as Image");
+    assertThatThrownBy(() -> join(wrongRequest)).hasMessageContaining("of JSON as Image");
 
     CompletionStage<Thumb> wrongAnswer =
         at(caller, Image.class, Thumb.class).call("k", new Image("p", 1), HOW);
     assertThat(kindOf(wrongAnswer)).isEqualTo(KringleException.Kind.INVALID);
-    assertThatThrownBy(() -> join(wrongAnswer)).hasMessageContaining("reads as Thumb");
+    assertThatThrownBy(() -> join(wrongAnswer)).hasMessageContaining("of JSON as Thumb");
   }
 
   @Test

@@ -70,7 +70,9 @@ public final class MessageChunks {
     if (publishing >= MAX_CONCURRENT_WRITES) {
       done.accept(
           Result.failed(
-              Failure.Kind.OVERLOADED, publishing + " large messages are being published"));
+              Failure.Kind.OVERLOADED,
+              publishing
+                  + " large messages are already being published by this node; retry later"));
       return;
     }
     publishing++;
@@ -118,7 +120,7 @@ public final class MessageChunks {
   private static Result<Ledgers.Appended> notPublished(Failure reason) {
     Failure.Kind kind =
         reason.kind() == Failure.Kind.OUTCOME_UNKNOWN ? Failure.Kind.UNAVAILABLE : reason.kind();
-    return Result.failed(kind, "a piece of the message could not be kept: " + reason.message());
+    return Result.failed(kind, "could not store a chunk of the message: " + reason.message());
   }
 
   /**
@@ -201,7 +203,7 @@ public final class MessageChunks {
         || reading > MAX_CONCURRENT_READS
         || waiting.size() > readings.size()) {
       throw new IllegalStateException(
-          publishing + " large messages are published, " + reading + " read");
+          publishing + " large messages are being written and " + reading + " read");
     }
   }
 }

@@ -53,7 +53,8 @@ public final class SeenMessages<V> {
   public void add(MessageId id, V value, Duration keep, long now) {
     Entry<V> entry = new Entry<>(id, value, now - origin + keep.toNanos(), serial++);
     if (!hasCapacity(now) || entries.putIfAbsent(id, entry) != null) {
-      throw new IllegalStateException("no room for " + id + ", or it is remembered already");
+      throw new IllegalStateException(
+          "cannot add " + id + ": the table is full or has the id already");
     }
     byEnd.add(entry);
   }
@@ -81,7 +82,7 @@ public final class SeenMessages<V> {
   public void checkInvariants() {
     if (entries.size() > capacity || byEnd.size() != entries.size()) {
       throw new IllegalStateException(
-          entries.size() + " ids are remembered, " + byEnd.size() + " will be forgotten");
+          entries.size() + " ids are stored, but " + byEnd.size() + " are scheduled to expire");
     }
   }
 

@@ -133,10 +133,14 @@ public final class Broadcasts implements BroadcastOperations {
   private Optional<Failure> refusal(Bytes payload) {
     if (payload.size() > maxPayload) {
       return Optional.of(
-          Failure.of(Failure.Kind.TOO_LARGE, payload + " are more than " + maxPayload));
+          Failure.of(
+              Failure.Kind.TOO_LARGE,
+              "the message has " + payload.size() + " bytes; the maximum is " + maxPayload));
     } else if (isFull(payload)) {
       return Optional.of(
-          Failure.of(Failure.Kind.OVERLOADED, bytesWaiting + " bytes of broadcasts are under way"));
+          Failure.of(
+              Failure.Kind.OVERLOADED,
+              bytesWaiting + " bytes of broadcasts are in flight; retry later"));
     }
     return Optional.empty();
   }
@@ -156,7 +160,7 @@ public final class Broadcasts implements BroadcastOperations {
   private void onRequest(BroadcastRequest spread, Responder responder) {
     if (isFull(spread.payload())) {
       responder.fail(
-          Failure.of(Failure.Kind.OVERLOADED, ring.self() + " passes on too much already"));
+          Failure.of(Failure.Kind.OVERLOADED, ring.self() + " has too many broadcasts in flight"));
     } else {
       spread(spread, responder::reply);
     }
@@ -182,7 +186,7 @@ public final class Broadcasts implements BroadcastOperations {
     if (message instanceof Flood flooded) {
       forward(flooded, from);
     } else {
-      throw new IllegalArgumentException(message.getClass() + " is asked for, not sent");
+      throw new IllegalArgumentException(message.getClass() + " must be sent as a request");
     }
   }
 
@@ -226,7 +230,7 @@ public final class Broadcasts implements BroadcastOperations {
     try {
       told.accept(message);
     } catch (RuntimeException thrown) {
-      LOG.warn("the listener to broadcasts threw", thrown);
+      LOG.warn("a broadcast listener threw an exception", thrown);
     }
   }
 
@@ -247,7 +251,7 @@ public final class Broadcasts implements BroadcastOperations {
   public void checkInvariants() {
     known.checkInvariants();
     if (bytesWaiting < 0 || bytesWaiting > MAX_BYTES) {
-      throw new IllegalStateException(bytesWaiting + " bytes of broadcasts wait");
+      throw new IllegalStateException(bytesWaiting + " bytes of broadcasts are in flight");
     }
   }
 }

@@ -182,7 +182,7 @@ public final class Topics implements TopicOperations {
     if (!Names.isName(topic)) {
       refuse(topic, done);
     } else if (once.filter(key -> key.isEmpty() || key.length() > MAX_KEY_LENGTH).isPresent()) {
-      String violation = "a message's key has 1 to " + MAX_KEY_LENGTH + " characters";
+      String violation = "the key of a message must have 1 to " + MAX_KEY_LENGTH + " characters";
       later(() -> done.accept(Result.failed(Failure.Kind.INVALID, violation)));
     } else if (payload.size() > MAX_MESSAGE_BYTES) {
       tooLarge(payload, MAX_MESSAGE_BYTES, done);
@@ -247,7 +247,7 @@ public final class Topics implements TopicOperations {
     } else if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES) {
       tooLarge(payload, TopicsConfig.MAX_PAYLOAD_BYTES, done);
     } else if (pending >= context.config().limits().pending()) {
-      String text = pending + " anycasts are under way";
+      String text = pending + " anycasts are already in flight; retry later";
       later(() -> done.accept(Result.failed(Failure.Kind.OVERLOADED, text)));
     } else {
       pending++;
@@ -290,12 +290,15 @@ public final class Topics implements TopicOperations {
                 () ->
                     Failure.of(
                         Failure.Kind.OVERLOADED,
-                        "this node takes part in " + topics.size() + " topics already"));
+                        "this node already has the maximum of " + topics.size() + " topics"));
     later(() -> done.accept(Result.failed(failure)));
   }
 
   private <T> void tooLarge(Bytes payload, int max, Consumer<Result<T>> done) {
-    Result<T> result = Result.failed(Failure.Kind.TOO_LARGE, payload + " are more than " + max);
+    Result<T> result =
+        Result.failed(
+            Failure.Kind.TOO_LARGE,
+            "the message has " + payload.size() + " bytes; the maximum is " + max);
     later(() -> done.accept(result));
   }
 
@@ -346,7 +349,7 @@ public final class Topics implements TopicOperations {
     } else if (message instanceof FetchResponse pulled) {
       topic.caughtUp(pulled);
     } else {
-      throw new IllegalArgumentException(message.getClass() + " is asked for, not sent");
+      throw new IllegalArgumentException(message.getClass() + " must be sent as a request");
     }
   }
 
@@ -399,7 +402,7 @@ public final class Topics implements TopicOperations {
     requests.checkInvariants();
     groups.checkInvariants();
     if (pending < 0) {
-      throw new IllegalStateException(pending + " anycasts under way");
+      throw new IllegalStateException(pending + " anycasts are in flight");
     }
   }
 }

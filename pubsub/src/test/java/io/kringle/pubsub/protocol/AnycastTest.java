@@ -146,7 +146,8 @@ class AnycastTest {
     assertThat(outcome.result).isNull();
     cluster.run(0.2);
     assertThat(failure(outcome).kind()).isEqualTo(Failure.Kind.UNAVAILABLE);
-    assertThat(failure(outcome).message()).contains("knows no root of " + TOPIC);
+    assertThat(failure(outcome).message())
+        .contains("does not know the current root of topic " + TOPIC);
   }
 
   @Test

@@ -76,7 +76,7 @@ public final class IdempotentRequest {
     } else if (ok.value() instanceof IdempotencyMessage.Rejected rejected) {
       done.accept(Result.failed(rejected.kind(), rejected.reason()));
     } else {
-      done.accept(unknown("the node that handled the request was lost"));
+      done.accept(unknown("the node that was handling the request was lost"));
     }
   }
 
@@ -136,7 +136,9 @@ public final class IdempotentRequest {
                 ? new IdempotencyMessage.Response(true, answer, Failure.Kind.REFUSED, "")
                 : failed(
                     Failure.Kind.OUTCOME_UNKNOWN,
-                    "it was handled; its answer has " + answer.size() + " bytes, and is not kept"),
+                    "the request was handled, but its response of "
+                        + answer.size()
+                        + " bytes was too large to store"),
         failure -> failed(failure.kind(), failure.message()));
   }
 
@@ -161,7 +163,8 @@ public final class IdempotentRequest {
               } else if (node.world().now() < until) {
                 node.world().after(RETRY_DELAY, () -> remember(end, result));
               } else {
-                done.accept(unknown("the answer may not be remembered"));
+                done.accept(
+                    unknown("the request was handled, but its response may not have been stored"));
               }
             });
   }

@@ -141,7 +141,8 @@ public final class ResponseCollection implements LedCollections.Led {
     if (requests.size() - forgotten.size() + more > MAX_REQUESTS) {
       answer.accept(
           new IdempotencyMessage.Rejected(
-              Failure.Kind.OVERLOADED, MAX_REQUESTS + " requests with this key are being handled"));
+              Failure.Kind.OVERLOADED,
+              MAX_REQUESTS + " requests with this key are already being handled"));
       return;
     }
     UnknownFields unknown =

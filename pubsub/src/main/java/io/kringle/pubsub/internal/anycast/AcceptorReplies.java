@@ -21,7 +21,7 @@ final class AcceptorReplies {
 
   void checkInvariants() {
     if (bytes < 0 || bytes > MAX_TOTAL_BYTES) {
-      throw new IllegalStateException(bytes + " bytes of replies are kept");
+      throw new IllegalStateException(bytes + " bytes of replies are cached");
     }
   }
 
@@ -29,7 +29,7 @@ final class AcceptorReplies {
   final class Kept {
     private Result<Message> answer =
         Result.failed(
-            Failure.Kind.OUTCOME_UNKNOWN, "it was offered here before, and the reply is not kept");
+            Failure.Kind.OUTCOME_UNKNOWN, "the offer is a duplicate, and its reply was not cached");
 
     private int size;
 

@@ -263,7 +263,7 @@ public final class Anycast {
       outcome.refused(some.count());
       walk.exhausted(node);
     } else {
-      failed(Failure.of(Failure.Kind.INVALID, node + " answered something else"));
+      failed(Failure.of(Failure.Kind.INVALID, node + " sent an unexpected response"));
     }
     next();
   }

@@ -72,11 +72,11 @@ final class AnycastOffers {
     long now = context.world().now();
     Optional<Offered> known = messages.find(offer.id(), now);
     if (offer.bootId() != bootId) {
-      answer.accept(unknown("this node has started anew since"));
+      answer.accept(unknown("the node has restarted since it was probed"));
     } else if (known.isPresent()) {
       known.get().offer(offer, answer);
     } else if (messages.isPast(offer.id(), now)) {
-      answer.accept(unknown("this node was offered the message long ago"));
+      answer.accept(unknown("the offer is a late duplicate, and its outcome is no longer known"));
     } else if (messages.hasCapacity(now)) {
       Offered offered = new Offered(order(candidates));
       Duration repeated = Duration.ofMillis(Math.max(0, offer.timeoutMillis()));
@@ -230,7 +230,10 @@ final class AnycastOffers {
       try {
         candidate.subscriber().offered(new Event(offer.topic(), 0, offer.payload()), this::make);
       } catch (RuntimeException thrown) {
-        LOG.warn("a subscriber of {} threw at an anycast, which refuses it", offer.topic(), thrown);
+        LOG.warn(
+            "a subscriber of {} threw an exception for an anycast, which counts as declining it",
+            offer.topic(),
+            thrown);
         context.counters().failing++;
         make(Result.failed(Failure.Kind.REFUSED, "the subscriber threw " + thrown));
       }
@@ -250,7 +253,7 @@ final class AnycastOffers {
     /** The subscriber may have done the work or may still do it, so no other is tried. */
     private void silent() {
       round.answer.give(
-          unknown("a subscriber of " + round.offer.topic() + " on this node has not decided"));
+          unknown("a subscriber of " + round.offer.topic() + " did not accept or decline in time"));
     }
   }
 }

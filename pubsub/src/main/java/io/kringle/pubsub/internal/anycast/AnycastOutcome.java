@@ -103,7 +103,7 @@ public final class AnycastOutcome {
     if (reason != null) {
       return Result.failed(
           Failure.Kind.OUTCOME_UNKNOWN,
-          "a subscriber of " + topic + " may have taken it: " + reason.message());
+          "a subscriber of " + topic + " may have accepted the message: " + reason.message());
     }
     return Result.failed(noAcceptor());
   }
@@ -113,20 +113,21 @@ public final class AnycastOutcome {
     if (reason != null) {
       return new Failure(reason.kind(), reason.message() + asked(", "));
     } else if (late) {
-      return Failure.of(Failure.Kind.TIMEOUT, "no acceptor in time, " + refused + " refused");
+      return Failure.of(
+          Failure.Kind.TIMEOUT, "no subscriber accepted in time: " + refused + " refused");
     } else if (refused == 0 && unreached > 0) {
       return Failure.of(
           Failure.Kind.UNAVAILABLE,
-          "no subscriber could be asked: "
+          "no subscriber could be reached: "
               + unreached
-              + " nodes of the topic's tree did not answer");
+              + " nodes of the topic's tree did not respond");
     }
     return Failure.of(
         Failure.Kind.NO_ACCEPTOR, "no acceptor: " + (refused == 0 ? "0 subscribers" : asked("")));
   }
 
   private String asked(String before) {
-    String others = unreached == 0 ? "" : ", " + unreached + " nodes did not answer";
+    String others = unreached == 0 ? "" : ", " + unreached + " nodes did not respond";
     return refused == 0 && unreached == 0 ? "" : before + refused + " refused" + others;
   }
 

@@ -53,7 +53,10 @@ public final class AnycastRequests {
       responder.fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
-              context.self() + " knows no root of " + probe.topic() + " now: try again"));
+              context.self()
+                  + " does not know the current root of topic "
+                  + probe.topic()
+                  + "; try again"));
     }
   }
 

@@ -148,8 +148,7 @@ public final class RecentMessages {
 
   void checkInvariants() {
     if (size > maxMessages || bytes > maxBytes && size > 1) {
-      throw new IllegalStateException(
-          size + " messages of " + bytes + " bytes are above the bound");
+      throw new IllegalStateException(size + " messages of " + bytes + " bytes exceed the limit");
     }
     // Amortizes the full check to constant time.
     if (++checks > size) {
@@ -163,12 +162,12 @@ public final class RecentMessages {
     for (long sequence = base + 1; sequence <= base + size; sequence++) {
       Kept kept = find(sequence);
       if (kept == null || kept.message().sequence() != sequence) {
-        throw new IllegalStateException("the history does not have " + sequence);
+        throw new IllegalStateException("the buffer lacks message " + sequence);
       }
       sum += kept.size();
     }
     if (bytes != sum) {
-      throw new IllegalStateException("the bytes of the history are miscounted: " + bytes);
+      throw new IllegalStateException("the buffer's byte count is wrong: " + bytes);
     }
   }
 }

@@ -180,7 +180,7 @@ public final class Subscribers {
         ending.done.accept(
             Result.failed(
                 Failure.Kind.TIMEOUT,
-                "no way to the root of " + source.topic() + " and its messages in time"));
+                "timed out connecting to the root of topic " + source.topic()));
       }
     }
 
@@ -229,7 +229,7 @@ public final class Subscribers {
         subscriber.ended(reason);
       } catch (RuntimeException thrown) {
         context.counters().failing++;
-        LOG.warn("a subscriber of {} threw when its subscription ended", source.topic(), thrown);
+        LOG.warn("a subscriber of {} threw an exception in ended()", source.topic(), thrown);
       }
     }
 

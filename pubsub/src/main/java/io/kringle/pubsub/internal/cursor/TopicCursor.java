@@ -233,7 +233,10 @@ final class TopicCursor {
     } catch (RuntimeException thrown) {
       source.context().counters().failing++;
       LOG.warn(
-          "a subscriber of {} threw at message {}", source.topic(), message.sequence(), thrown);
+          "a subscriber of {} threw an exception for message {}",
+          source.topic(),
+          message.sequence(),
+          thrown);
       handed.run();
     }
   }
@@ -299,7 +302,11 @@ final class TopicCursor {
         subscriber.missed(missed);
       } catch (RuntimeException thrown) {
         source.context().counters().failing++;
-        LOG.warn("a subscriber of {} threw when it was told {}", source.topic(), missed, thrown);
+        LOG.warn(
+            "a subscriber of {} threw an exception when notified of {}",
+            source.topic(),
+            missed,
+            thrown);
       }
     }
   }
@@ -317,11 +324,15 @@ final class TopicCursor {
       miss(first);
       return;
     }
-    String slow = "a subscriber of " + source.topic() + " that is not done with message ";
+    String slow = "a subscriber of " + source.topic() + " is too slow: message ";
     cutOff.accept(
         Failure.of(
             Failure.Kind.OVERLOADED,
-            slow + outstanding.first(next) + " when " + source.last() + " comes is too slow"));
+            slow
+                + outstanding.first(next)
+                + " was unacknowledged when message "
+                + source.last()
+                + " arrived"));
   }
 
   private boolean isTooFarBehind(long from) {

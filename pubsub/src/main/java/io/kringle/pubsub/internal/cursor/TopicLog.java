@@ -97,7 +97,7 @@ public final class TopicLog {
     history.checkInvariants();
     if (hasBegun() && !early.isEmpty() && early.firstKey() <= last + 1) {
       throw new IllegalStateException(
-          "message " + early.firstKey() + " waits although " + last + " has been taken");
+          "message " + early.firstKey() + " is buffered although " + last + " has been accepted");
     }
   }
 }

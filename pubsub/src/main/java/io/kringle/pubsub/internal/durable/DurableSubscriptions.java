@@ -123,6 +123,6 @@ public final class DurableSubscriptions {
             + name
             + "' to '"
             + topic
-            + "' was taken over by another subscriber, or forgotten");
+            + "' was taken over by another subscriber, or deleted");
   }
 }

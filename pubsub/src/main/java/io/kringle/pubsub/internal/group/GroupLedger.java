@@ -36,7 +36,8 @@ final class GroupLedger {
   private static final Retention RETENTION = new Retention(8, 1 << 20, Retention.MAX_AGE);
 
   private static final Result<Long> STALE =
-      Result.failed(Failure.Kind.UNAVAILABLE, "another dispatcher has written its place");
+      Result.failed(
+          Failure.Kind.UNAVAILABLE, "another dispatcher has committed the group's offset");
 
   private final TopicsContext context;
   private final Id ledger;
@@ -81,7 +82,7 @@ final class GroupLedger {
     Optional<CommittedOffset> offset = last.flatMap(CommittedOffset::of);
     boolean isRead = page.filter(some -> sequence == some.last()).isPresent();
     if (!isRead || offset.isEmpty() && sequence > 0) {
-      return Result.failed(Failure.Kind.UNAVAILABLE, "the place of a group cannot be read");
+      return Result.failed(Failure.Kind.UNAVAILABLE, "cannot read the group's committed offset");
     }
     offset.ifPresent(this::restore);
     return Result.ok(offset);

@@ -118,7 +118,7 @@ final class GroupMember implements Membership {
     if (waiting != null) {
       end();
       waiting.accept(
-          Result.failed(Failure.Kind.TIMEOUT, "no dispatcher of " + name + " was found in time"));
+          Result.failed(Failure.Kind.TIMEOUT, "timed out finding the dispatcher of " + name));
     }
   }
 
@@ -214,7 +214,11 @@ final class GroupMember implements Membership {
           });
     } catch (RuntimeException thrown) {
       context.counters().failing++;
-      LOG.warn("a member of {} threw at message {}, which it gives back", name, sequence, thrown);
+      LOG.warn(
+          "a member of {} threw an exception for message {}, which will be redelivered",
+          name,
+          sequence,
+          thrown);
       settle(sequence, false);
     }
   }
@@ -363,7 +367,7 @@ final class GroupMember implements Membership {
     all.addAll(recent);
     if (new LinkedHashSet<>(all).size() != all.size() || recent.size() > RECENT) {
       throw new IllegalStateException(
-          name + ": in hand " + inFlight + ", done " + done + ", recorded " + recent);
+          name + ": in flight " + inFlight + ", done " + done + ", recorded " + recent);
     }
   }
 }

@@ -53,7 +53,8 @@ public final class SharedGroups {
     if (members.size() >= context.config().limits().subscribers()) {
       Result<Membership> full =
           Result.failed(
-              Failure.Kind.OVERLOADED, members.size() + " members of groups are on this node");
+              Failure.Kind.OVERLOADED,
+              members.size() + " group members are already on this node, the maximum");
       context.world().after(Duration.ZERO, () -> done.accept(full));
       return;
     }
@@ -70,7 +71,7 @@ public final class SharedGroups {
     if (member != null && member.name().equals(hand.name()) && member.onDeliver(hand)) {
       responder.reply(new DeliverAck(hand.message().sequence()));
     } else {
-      responder.fail(Failure.of(Failure.Kind.REFUSED, "no such member is here"));
+      responder.fail(Failure.of(Failure.Kind.REFUSED, "the group member is not on this node"));
     }
   }
 
@@ -88,7 +89,7 @@ public final class SharedGroups {
       responder.fail(
           Failure.of(
               Failure.Kind.UNAVAILABLE,
-              context.self() + " knows no dispatcher of " + report.name()));
+              context.self() + " does not know the dispatcher of " + report.name()));
     }
   }
 
@@ -99,7 +100,8 @@ public final class SharedGroups {
     } else if (dispatchers.size() >= context.config().limits().topics()) {
       responder.fail(
           Failure.of(
-              Failure.Kind.OVERLOADED, context.self() + " dispatches for enough groups already"));
+              Failure.Kind.OVERLOADED,
+              context.self() + " already dispatches for the maximum number of groups"));
     } else {
       GroupDispatcher dispatcher = new GroupDispatcher(context, topics, report.name());
       dispatchers.put(report.name(), dispatcher);

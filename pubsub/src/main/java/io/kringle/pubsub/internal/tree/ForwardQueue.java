@@ -66,7 +66,8 @@ final class ForwardQueue {
 
   void checkInvariants() {
     if (!waiting.isEmpty()) {
-      throw new IllegalStateException(topic + ": " + waiting.size() + " messages were not sent on");
+      throw new IllegalStateException(
+          topic + ": " + waiting.size() + " messages were not forwarded");
     }
   }
 }

@@ -171,7 +171,7 @@ final class ParentLink {
           topic + ": parent " + parent + ", path " + path + ", joining " + isJoining());
     }
     if (path.contains(context.self().id())) {
-      throw new IllegalStateException(topic + ": " + context.self() + " hangs below itself");
+      throw new IllegalStateException(topic + ": " + context.self() + " is its own ancestor");
     }
   }
 }

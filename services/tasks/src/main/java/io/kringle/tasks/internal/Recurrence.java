@@ -27,7 +27,11 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
     }
     int last = trimmed.lastIndexOf(' ');
     return last < 0
-        ? invalid("'" + text + "' is neither 'every 15m' nor a line of cron with a time zone")
+        ? invalid(
+            "'"
+                + text
+                + "' is neither an interval such as 'every 15m' nor a cron expression with a time"
+                + " zone")
         : cron(trimmed.substring(0, last), trimmed.substring(last + 1));
   }
 
@@ -39,7 +43,7 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
         .orElseGet(
             () ->
                 invalid(
-                    "every is followed by a time from 1s to 3650d, such as 90s or 2h, not '"
+                    "the interval must be between 1s and 3650d, such as 90s or 2h, not '"
                         + period
                         + "'"));
   }
@@ -51,7 +55,10 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
           ? invalid("'" + time + "' is after " + Once.LATEST)
           : Result.ok(new Once(at.plus(Once.ROUNDING_UP).toEpochMilli()));
     } catch (DateTimeException | ArithmeticException invalid) {
-      return invalid("once is followed by a time such as 2030-01-01T00:00:00Z, not '" + time + "'");
+      return invalid(
+          "the time must be an ISO-8601 timestamp such as 2030-01-01T00:00:00Z, not '"
+              + time
+              + "'");
     }
   }
 
@@ -60,8 +67,7 @@ public sealed interface Recurrence permits Recurrence.Every, Recurrence.Once, Cr
     try {
       known = ZoneId.of(zone);
     } catch (DateTimeException unknown) {
-      return invalid(
-          "there is no time zone '" + zone + "'; one is written as Europe/Berlin or UTC");
+      return invalid("unknown time zone '" + zone + "'; use a name such as Europe/Berlin or UTC");
     }
     try {
       return Result.ok(new CronRecurrence(CronExpression.parse(line), known));

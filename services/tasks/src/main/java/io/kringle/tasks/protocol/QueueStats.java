@@ -57,7 +57,7 @@ final class QueueStats {
             queue + "dead tasks: see 'task list --kind dead', then 'task retry' or 'task remove'");
       }
       if (counts.oldest() > OVERDUE_MILLIS && counts.nodes().isEmpty() && !counts.isPaused()) {
-        warnings.add(queue + "tasks that are due, and no node works on it");
+        warnings.add(queue + "due tasks but no workers");
       }
     }
     return new TasksStats(
@@ -88,10 +88,10 @@ final class QueueStats {
       return "no task is due yet";
     }
     if (nodes == 0) {
-      return "no node works on the queue";
+      return "the queue has no workers";
     }
     return partitions.stream().anyMatch(TaskMessage.TaskCounts::isLimited)
-        ? "as many have begun as the limits of the queue allow"
+        ? "the queue's concurrency or rate limit is reached"
         : "all workers are busy, or their nodes lack capacity";
   }
 }

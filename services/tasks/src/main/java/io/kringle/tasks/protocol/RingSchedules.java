@@ -57,7 +57,7 @@ final class RingSchedules implements Schedules {
     boolean hasTime = options.at().isPresent() || !options.delay().equals(Duration.ZERO);
     if (hasTime || options.unique().isPresent() || options.lane().isPresent()) {
       return invalid(
-          "the tasks of a schedule have no time of their own, no unique key and no lane");
+          "the tasks of a schedule cannot have a delay, a start time, a unique key or a lane");
     }
     return checked(queue, name)
         .then(good -> Recurrence.parse(schedule.times()))

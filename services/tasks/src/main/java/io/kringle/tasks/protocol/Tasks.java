@@ -225,7 +225,7 @@ public final class Tasks implements TaskQueues {
       return;
     }
     if (!after.isEmpty() && Partitions.ofTaskId(after) < 0) {
-      later(done, Result.failed(Failure.Kind.INVALID, "no task has the id " + after));
+      later(done, Result.failed(Failure.Kind.INVALID, "malformed task id: " + after));
     } else {
       new TaskLister(requests, queue, kind, max, done).start(after);
     }

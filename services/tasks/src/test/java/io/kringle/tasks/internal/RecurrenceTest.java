@@ -102,8 +102,8 @@ final class RecurrenceTest {
       delimiter = '|',
       value = {
         "0 0 3 * * * UTC | expected 5 fields",
-        "0 3 * * * Europe/Atlantis | there is no time zone 'Europe/Atlantis'",
-        "0 3 * * * | there is no time zone '*'",
+        "0 3 * * * Europe/Atlantis | unknown time zone 'Europe/Atlantis'",
+        "0 3 * * * | unknown time zone '*'",
         "61 3 * * * UTC | the minute '61' must be 0 to 59",
         "0 0 0 * * UTC | the day of the month '0' must be 1 to 31",
         "0 0 * * monday UTC | must be 0 to 7, or one of sun mon",
@@ -114,11 +114,11 @@ final class RecurrenceTest {
         "1,,2 * * * * UTC | must be *, a value or a range",
         "0 0 ? * * UTC | must be *, a value or a range",
         "@reboot UTC | the nickname must be @yearly",
-        "every 10 | every is followed by a time from 1s to 3650d",
-        "every 1ms | every is followed by a time from 1s to 3650d",
-        "daily | is neither 'every 15m' nor a line of cron",
-        "every 1ms | from 1s to 3650d, such as 90s",
-        "'' | is neither 'every 15m' nor a line of cron",
+        "every 10 | the interval must be between 1s and 3650d",
+        "every 1ms | the interval must be between 1s and 3650d",
+        "daily | is neither an interval such as 'every 15m' nor a cron expression",
+        "every 1ms | between 1s and 3650d, such as 90s",
+        "'' | is neither an interval such as 'every 15m' nor a cron expression",
       })
   void whatIsNoTimeIsExplained(String text, String reason) {
     assertThat(Recurrence.parse(text))

@@ -33,7 +33,7 @@ class BulkActionsTest {
   private static final String QUEUE = Cluster.QUEUE;
   private static final TaskOptions ONCE = TaskOptions.DEFAULT.maxAttempts(1);
 
-  private QueueFixture story = new QueueFixture(1, 4);
+  private QueueFixture fixture = new QueueFixture(1, 4);
 
   /** Holds attempts until the test ends them. */
   private final class ManualWorker implements TaskQueues.Performer {
@@ -41,22 +41,22 @@ class BulkActionsTest {
 
     @Override
     public void perform(Run run, Consumer<Outcome> done) {
-      story.runs.add(run);
+      fixture.runs.add(run);
       outcomes.add(done);
     }
 
     @Override
     public void revoked(Run run) {
-      story.revoked.add(run);
+      fixture.revoked.add(run);
     }
   }
 
   private <T> T call(Consumer<Consumer<Result<T>>> what) {
-    return story.cluster.await(story.node(0).call(what));
+    return fixture.cluster.await(fixture.node(0).call(what));
   }
 
   private TaskQueues tasks() {
-    return story.node(0).tasks;
+    return fixture.node(0).tasks;
   }
 
   private void create(int partitions) {
@@ -77,38 +77,38 @@ class BulkActionsTest {
   }
 
   private Cluster.Answer<Long> start(BulkAction action) {
-    return story.node(0).call(done -> tasks().bulk(QUEUE, action, done));
+    return fixture.node(0).call(done -> tasks().bulk(QUEUE, action, done));
   }
 
   private long bulk(BulkAction action) {
-    return story.cluster.await(start(action));
+    return fixture.cluster.await(start(action));
   }
 
   /** Runs an action while leaders change, requests are duplicated and changes are refused. */
   private long bulkUnderFaults(BulkAction action) {
-    FakeCollections.Shared collections = story.cluster.collections;
+    FakeCollections.Shared collections = fixture.cluster.collections;
     collections.duplicates = 0.5;
     collections.refusals = 0.1;
     Cluster.Answer<Long> answer = start(action);
-    for (int i = 0; i < 100 && !story.cluster.run(answer::isThere, Duration.ofMillis(7)); i++) {
+    for (int i = 0; i < 100 && !fixture.cluster.run(answer::isThere, Duration.ofMillis(7)); i++) {
       if (i % 2 == 1) {
         collections.moveSome();
-        story.cluster.run(answer::isThere, Duration.ofMillis(250));
+        fixture.cluster.run(answer::isThere, Duration.ofMillis(250));
       }
     }
     collections.refusals = 0;
-    return story.cluster.await(answer);
+    return fixture.cluster.await(answer);
   }
 
   private List<Class<?>> storedTypes() {
-    return story.cluster.collections.everything().stream()
+    return fixture.cluster.collections.everything().stream()
         .<Class<?>>map(item -> Cluster.CODEC.decode(item.array()).getClass())
         .distinct()
         .toList();
   }
 
   private List<String> bodiesRun() {
-    return story.runs.stream().map(run -> run.body().toUtf8()).toList();
+    return fixture.runs.stream().map(run -> run.body().toUtf8()).toList();
   }
 
   /** Plain, delayed and unique tasks of several tenants, one long lane and many short ones. */
@@ -126,19 +126,19 @@ class BulkActionsTest {
     long before = status().dead();
     add(count, options);
     TaskQueues.Work work =
-        story.node(1).work(64, story.performer(story.node(1), QueueFixture::fail));
+        fixture.node(1).work(64, fixture.performer(fixture.node(1), QueueFixture::fail));
     while (status().dead() < before + count) {
-      story.cluster.run(Duration.ofMillis(100));
+      fixture.cluster.run(Duration.ofMillis(100));
     }
     work.stop();
-    story.cluster.run(Duration.ofSeconds(3));
-    story.runs.clear();
+    fixture.cluster.run(Duration.ofSeconds(3));
+    fixture.runs.clear();
   }
 
   @ParameterizedTest
   @CsvSource({"1, 1", "2, 1", "3, 3", "4, 3"})
   void aPurgeRemovesEveryWaitingTaskAndNoLaterOne(long seed, int partitions) {
-    story = new QueueFixture(seed, 4);
+    fixture = new QueueFixture(seed, 4);
     create(partitions);
     add(2_500, BulkActionsTest::mixed);
 
@@ -147,10 +147,10 @@ class BulkActionsTest {
         .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, TaskItem.Session.class);
 
     assertThat(add(10, BulkActionsTest::mixed)).allMatch(EnqueuedTask::isNew);
-    story.cluster.run(Duration.ofSeconds(1)); // Late duplicates of the purge arrive.
+    fixture.cluster.run(Duration.ofSeconds(1)); // Late duplicates of the purge arrive.
     assertThat(status().waiting()).isEqualTo(10);
-    story.work(1, 1, QueueFixture::succeed);
-    story.awaitRuns(8);
+    fixture.work(1, 1, QueueFixture::succeed);
+    fixture.awaitRuns(8);
   }
 
   @Test
@@ -162,23 +162,23 @@ class BulkActionsTest {
                 .lane(i == 1 ? "b" : i % 2 == 0 ? "a" : "c")
                 .priority(i == 2 ? 0 : 1));
     ManualWorker worker = new ManualWorker();
-    story.node(1).work(2, worker);
-    story.awaitRuns(2);
+    fixture.node(1).work(2, worker);
+    fixture.awaitRuns(2);
 
     Cluster.Answer<Long> purge = start(BulkAction.PURGE);
-    story.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueFixture.LONG);
+    fixture.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueFixture.LONG);
     // The next task of its lane has priority 0, and so appears before the cursor.
     worker.outcomes.get(0).accept(new Outcome.Done(Optional.empty()));
-    story.enqueue("new", TaskOptions.DEFAULT.lane("c"));
+    fixture.enqueue("new", TaskOptions.DEFAULT.lane("c"));
     assertThat(purge.isThere()).isFalse();
 
-    assertThat(story.cluster.await(purge)).isEqualTo(2_998);
-    story.awaitRuns(3);
+    assertThat(fixture.cluster.await(purge)).isEqualTo(2_998);
+    fixture.awaitRuns(3);
     worker.outcomes.get(1).accept(new Outcome.Done(Optional.empty()));
-    story.cluster.run(Duration.ofSeconds(2));
+    fixture.cluster.run(Duration.ofSeconds(2));
     assertThat(bodiesRun()).containsExactly("0", "1", "new");
-    assertThat(story.find(story.runs.get(1).id()).state()).isEqualTo(TaskState.DONE);
-    assertThat(story.revoked).isEmpty();
+    assertThat(fixture.find(fixture.runs.get(1).id()).state()).isEqualTo(TaskState.DONE);
+    assertThat(fixture.revoked).isEmpty();
     assertThat(status().waiting()).isZero();
   }
 
@@ -187,15 +187,15 @@ class BulkActionsTest {
   void deadTasksAreRetriedOnceAndThenRemoved(int partitions) {
     create(partitions);
     makeDead(700, i -> ONCE.unique("u" + i));
-    story.work(2, 64, QueueFixture::fail);
+    fixture.work(2, 64, QueueFixture::fail);
 
     assertThat(bulkUnderFaults(BulkAction.RETRY_DEAD)).isEqualTo(700);
-    story.awaitRuns(700);
-    story.cluster.run(Duration.ofSeconds(5));
+    fixture.awaitRuns(700);
+    fixture.cluster.run(Duration.ofSeconds(5));
     assertThat(bodiesRun()).hasSize(700).doesNotHaveDuplicates();
 
-    String id = story.runs.get(0).id();
-    assertThat(story.find(id).body()).contains(story.runs.get(0).body());
+    String id = fixture.runs.get(0).id();
+    assertThat(fixture.find(id).body()).contains(fixture.runs.get(0).body());
     assertThat(this.<Boolean>call(done -> tasks().removeDead(QUEUE, id, done))).isTrue();
     assertThat(bulkUnderFaults(BulkAction.REMOVE_DEAD)).isEqualTo(699);
     assertThat(status().dead()).isZero();
@@ -210,15 +210,15 @@ class BulkActionsTest {
 
     assertThat(bulk(BulkAction.RETRY_DEAD)).isEqualTo(5);
     assertThat(status().dead()).isEqualTo(1);
-    story.work(2, 8, QueueFixture::succeed);
-    story.awaitRuns(5);
+    fixture.work(2, 8, QueueFixture::succeed);
+    fixture.awaitRuns(5);
     assertThat(bodiesRun()).containsExactly("0", "1", "2", "3", "4");
   }
 
   @ParameterizedTest
   @CsvSource({"1, 1, 4", "2, 4, 1", "3, 4, 2"})
   void aDeletedQueueLeavesOnlyTombstonesAndCanBeCreatedAgain(long seed, int before, int after) {
-    story = new QueueFixture(seed, 4);
+    fixture = new QueueFixture(seed, 4);
     create(before);
     makeDead(3, i -> ONCE);
     List<EnqueuedTask> old = add(2_500, BulkActionsTest::mixed);
@@ -234,25 +234,25 @@ class BulkActionsTest {
                     TaskOptions.DEFAULT,
                     done));
     ManualWorker worker = new ManualWorker();
-    story.node(1).work(2, worker);
-    story.awaitRuns(2);
+    fixture.node(1).work(2, worker);
+    fixture.awaitRuns(2);
     this.<Boolean>call(done -> tasks().pause(QUEUE, true, done));
 
     assertThat(bulkUnderFaults(BulkAction.DELETE)).isEqualTo(1);
-    story.cluster.run(Duration.ofSeconds(5));
-    assertThat(story.revoked).hasSize(2);
+    fixture.cluster.run(Duration.ofSeconds(5));
+    assertThat(fixture.revoked).hasSize(2);
     assertThat(storedTypes())
         .containsOnly(TaskItem.Metadata.class, TaskItem.Job.class, TaskItem.Session.class);
-    assertThat(story.cluster.nodes).allSatisfy(node -> assertThat(node.tasks.led()).isEmpty());
+    assertThat(fixture.cluster.nodes).allSatisfy(node -> assertThat(node.tasks.led()).isEmpty());
     assertThat(bulk(BulkAction.DELETE)).isZero();
 
     create(after);
-    story.runs.clear();
+    fixture.runs.clear();
     List<EnqueuedTask> fresh = add(40, i -> TaskOptions.DEFAULT.unique("u" + i));
     assertThat(fresh).allMatch(EnqueuedTask::isNew).doesNotContainAnyElementsOf(old);
-    story.awaitRuns(2);
+    fixture.awaitRuns(2);
     worker.outcomes.subList(0, 2).forEach(late -> late.accept(new Outcome.Done(Optional.empty())));
-    story.cluster.run(Duration.ofSeconds(2));
+    fixture.cluster.run(Duration.ofSeconds(2));
     QueueStatus status = status();
     assertThat(
             List.of((long) status.partitions(), status.waiting(), status.running(), status.dead()))
@@ -264,18 +264,18 @@ class BulkActionsTest {
     create(3);
     add(3_000, BulkActionsTest::mixed);
     start(BulkAction.DELETE);
-    story.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueFixture.LONG);
-    story.cluster.nodes.forEach(Cluster.Node::kill);
-    story.cluster.nodes.forEach(Cluster.Node::start);
+    fixture.cluster.run(() -> storedTypes().contains(TaskItem.Job.class), QueueFixture.LONG);
+    fixture.cluster.nodes.forEach(Cluster.Node::kill);
+    fixture.cluster.nodes.forEach(Cluster.Node::start);
     assertThat(storedTypes()).contains(TaskItem.OpenTask.class);
 
     for (int i = 0; i < 12; i++) {
-      story.cluster.collections.findAll();
-      story.cluster.run(Duration.ofMinutes(1));
-      story.node(0).call((Consumer<Result<QueueStatus>> done) -> tasks().status(QUEUE, done));
+      fixture.cluster.collections.findAll();
+      fixture.cluster.run(Duration.ofMinutes(1));
+      fixture.node(0).call((Consumer<Result<QueueStatus>> done) -> tasks().status(QUEUE, done));
     }
-    story.cluster.collections.findAll();
-    story.cluster.run(Duration.ofSeconds(1));
+    fixture.cluster.collections.findAll();
+    fixture.cluster.run(Duration.ofSeconds(1));
 
     assertThat(storedTypes()).containsOnly(TaskItem.Metadata.class, TaskItem.Job.class);
   }

@@ -17,8 +17,8 @@ class EnqueueAllTest {
   @ParameterizedTest
   @ValueSource(longs = {1, 2, 3})
   void aBatchKeepsItsOrderWhenFailedTasksAreRetried(long seed) {
-    QueueFixture story = new QueueFixture(seed, 4);
-    story.cluster.collections.refusals = 0.5;
+    QueueFixture fixture = new QueueFixture(seed, 4);
+    fixture.cluster.collections.refusals = 0.5;
     List<TaskRequest<Bytes>> left =
         IntStream.range(0, 2_000)
             .mapToObj(i -> new TaskRequest<>(Bytes.utf8("" + i), TaskOptions.DEFAULT))
@@ -26,22 +26,22 @@ class EnqueueAllTest {
     while (!left.isEmpty()) {
       List<TaskRequest<Bytes>> sent = left;
       List<Result<EnqueuedTask>> results =
-          story.cluster.await(
-              story
+          fixture.cluster.await(
+              fixture
                   .node(0)
-                  .call(done -> story.node(0).tasks.enqueueAll(Cluster.QUEUE, sent, done)));
+                  .call(done -> fixture.node(0).tasks.enqueueAll(Cluster.QUEUE, sent, done)));
       left =
           IntStream.range(0, sent.size())
               .filter(i -> !results.get(i).isOk())
               .mapToObj(sent::get)
               .toList();
     }
-    assertThat(story.cluster.collections.refused).isPositive();
-    story.cluster.collections.refusals = 0;
+    assertThat(fixture.cluster.collections.refused).isPositive();
+    fixture.cluster.collections.refusals = 0;
 
-    story.work(1, 100, QueueFixture::succeed);
-    story.awaitRuns(2_000);
-    assertThat(story.runs.stream().map(run -> run.body().toUtf8()).toList())
+    fixture.work(1, 100, QueueFixture::succeed);
+    fixture.awaitRuns(2_000);
+    assertThat(fixture.runs.stream().map(run -> run.body().toUtf8()).toList())
         .isEqualTo(IntStream.range(0, 2_000).mapToObj(i -> "" + i).toList());
   }
 }

@@ -21,21 +21,21 @@ import org.junit.jupiter.api.Test;
 
 /** The order of tasks in lanes. */
 final class LanesTest {
-  private final QueueFixture story = new QueueFixture(4, 4);
+  private final QueueFixture fixture = new QueueFixture(4, 4);
 
   private String enqueue(String body, String lane) {
-    return story.enqueue(body, TaskOptions.DEFAULT.lane(lane)).id();
+    return fixture.enqueue(body, TaskOptions.DEFAULT.lane(lane)).id();
   }
 
   private List<String> list(String after) {
-    return story
+    return fixture
         .cluster
         .await(
-            story
+            fixture
                 .node(2)
                 .<List<Status>>call(
                     done ->
-                        story.node(2).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, after, 5, done)))
+                        fixture.node(2).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, after, 5, done)))
         .stream()
         .map(Status::id)
         .toList();
@@ -48,76 +48,79 @@ final class LanesTest {
     for (int i = 0; i < 12; i++) {
       ids.add(enqueue("task " + i, "invoice 7"));
     }
-    assertThat(story.find(ids.get(3)).reason())
-        .isEqualTo("in lane 'invoice 7' it comes after " + ids.get(0));
+    assertThat(fixture.find(ids.get(3)).reason())
+        .isEqualTo("waiting in lane 'invoice 7' behind task " + ids.get(0));
     assertThat(list("")).isEqualTo(ids.subList(0, 5));
     assertThat(list(ids.get(4))).isEqualTo(ids.subList(5, 10));
-    assertThat(story.cancel(ids.get(4))).isTrue();
+    assertThat(fixture.cancel(ids.get(4))).isTrue();
     String aside = enqueue("aside", "invoice 8");
-    story.work(1, 8, run -> Optional.empty());
-    story.awaitRuns(2);
-    story.node(1).kill();
+    fixture.work(1, 8, run -> Optional.empty());
+    fixture.awaitRuns(2);
+    fixture.node(1).kill();
     Function<Run, Optional<Outcome>> outcome =
         run ->
             run.id().equals(ids.get(2)) && run.attempt() < 3
                 ? QueueFixture.fail(run)
                 : QueueFixture.succeed(run);
-    story.work(2, 8, outcome);
-    story.work(3, 8, outcome);
-    story.awaitRuns(16);
-    story.cluster.run(QueueFixture.LONG);
-    assertThat(story.runs.subList(2, story.runs.size()))
+    fixture.work(2, 8, outcome);
+    fixture.work(3, 8, outcome);
+    fixture.awaitRuns(16);
+    fixture.cluster.run(QueueFixture.LONG);
+    assertThat(fixture.runs.subList(2, fixture.runs.size()))
         .filteredOn(run -> !run.id().equals(aside))
         .extracting(run -> run.body().toUtf8().substring(5) + "/" + run.attempt())
         .containsExactly(
             "0/2", "1/1", "2/1", "2/2", "2/3", "3/1", "5/1", "6/1", "7/1", "8/1", "9/1", "10/1",
             "11/1");
     assertThat(
-            story
+            fixture
                 .cluster
                 .await(
-                    story
+                    fixture
                         .node(0)
-                        .<QueueStatus>call(done -> story.node(0).tasks.status(Cluster.QUEUE, done)))
+                        .<QueueStatus>call(
+                            done -> fixture.node(0).tasks.status(Cluster.QUEUE, done)))
                 .waiting())
         .isZero();
     enqueue("again", "invoice 7");
-    story.awaitRuns(17);
+    fixture.awaitRuns(17);
   }
 
   /** The next one has its turn when a task is dead, and that one may come back. */
   @Test
   void aDeadTaskComesLastWhenItIsRetried() {
     TaskOptions unique = TaskOptions.DEFAULT.unique("x").maxAttempts(1);
-    EnqueuedTask bad = story.enqueue("bad", unique.lane("a"));
-    assertThat(story.enqueue("the same", unique.lane("a")).isNew()).isFalse();
-    assertThat(story.enqueue("another", unique.lane("b")).isNew()).isTrue();
+    EnqueuedTask bad = fixture.enqueue("bad", unique.lane("a"));
+    assertThat(fixture.enqueue("the same", unique.lane("a")).isNew()).isFalse();
+    assertThat(fixture.enqueue("another", unique.lane("b")).isNew()).isTrue();
     String good = enqueue("good", "a");
-    story.work(1, 8, run -> run.id().equals(bad.id()) ? QueueFixture.fail(run) : Optional.empty());
-    story.awaitRuns(3);
-    story.cluster.run(Duration.ofSeconds(1));
-    assertThat(story.find(bad.id()).state()).isEqualTo(TaskState.DEAD);
-    assertThat(story.retry(bad.id())).isTrue();
-    assertThat(story.find(bad.id()).reason()).startsWith("in lane 'a' it comes after " + good);
-    assertThat(story.cancel(good)).isTrue();
-    story.awaitRuns(4);
-    assertThat(story.runs.get(3).id()).isEqualTo(bad.id());
+    fixture.work(
+        1, 8, run -> run.id().equals(bad.id()) ? QueueFixture.fail(run) : Optional.empty());
+    fixture.awaitRuns(3);
+    fixture.cluster.run(Duration.ofSeconds(1));
+    assertThat(fixture.find(bad.id()).state()).isEqualTo(TaskState.DEAD);
+    assertThat(fixture.retry(bad.id())).isTrue();
+    assertThat(fixture.find(bad.id()).reason())
+        .startsWith("waiting in lane 'a' behind task " + good);
+    assertThat(fixture.cancel(good)).isTrue();
+    fixture.awaitRuns(4);
+    assertThat(fixture.runs.get(3).id()).isEqualTo(bad.id());
   }
 
   /** The order survives leaders that come and go. */
   @Test
   void theOrderOutlivesLeaders() {
-    story.work(1, 8, QueueFixture::succeed);
+    fixture.work(1, 8, QueueFixture::succeed);
     Map<String, List<String>> added = new TreeMap<>();
     for (int i = 0; i < 80; i++) {
       String lane = i % 2 == 0 ? "even" : "odd";
       added.computeIfAbsent(lane, none -> new ArrayList<>()).add(enqueue("task", lane));
-      story.cluster.collections.moveSome();
+      fixture.cluster.collections.moveSome();
     }
-    story.awaitRuns(80);
+    fixture.awaitRuns(80);
     added.forEach(
         (lane, ids) ->
-            assertThat(story.runs)
+            assertThat(fixture.runs)
                 .extracting(Run::id)
                 .filteredOn(ids::contains)
                 .as(lane)

@@ -18,23 +18,23 @@ final class LargeTasksTest {
   private static final int COUNT = 60;
   private static final Bytes RESULT = Bytes.of(new byte[TaskQueues.MAX_RESULT_BYTES]);
 
-  private final QueueFixture story = new QueueFixture(7, 4);
+  private final QueueFixture fixture = new QueueFixture(7, 4);
 
   @BeforeEach
   void enqueue() {
     String body = "x".repeat(TaskQueues.MAX_BODY_BYTES);
     for (int i = 0; i < COUNT; i++) {
-      story.enqueue(body, TaskOptions.DEFAULT.maxAttempts(2).expireAfter("1h"));
+      fixture.enqueue(body, TaskOptions.DEFAULT.maxAttempts(2).expireAfter("1h"));
     }
   }
 
   private void work(int node, Function<Run, Optional<Outcome>> how) {
-    story.work(node, 400, how);
+    fixture.work(node, 400, how);
   }
 
   private long open() {
-    Cluster.Node node = story.node(0);
-    return story
+    Cluster.Node node = fixture.node(0);
+    return fixture
         .cluster
         .await(node.<io.kringle.QueueStatus>call(done -> node.tasks.status(Cluster.QUEUE, done)))
         .waiting();
@@ -43,36 +43,36 @@ final class LargeTasksTest {
   @Test
   void allAreRunAndHaveTheirResults() {
     work(1, run -> Optional.of(new Outcome.Done(Optional.of(RESULT))));
-    story.awaitRuns(COUNT);
-    story.cluster.run(Duration.ofSeconds(5));
-    assertThat(story.runs).hasSize(COUNT);
+    fixture.awaitRuns(COUNT);
+    fixture.cluster.run(Duration.ofSeconds(5));
+    assertThat(fixture.runs).hasSize(COUNT);
     assertThat(open()).isZero();
   }
 
   @Test
   void allFailTogetherAndAreDead() {
     work(1, QueueFixture::fail);
-    story.awaitRuns(2 * COUNT);
-    story.cluster.run(Duration.ofSeconds(5));
-    assertThat(story.runs).hasSize(2 * COUNT);
+    fixture.awaitRuns(2 * COUNT);
+    fixture.cluster.run(Duration.ofSeconds(5));
+    assertThat(fixture.runs).hasSize(2 * COUNT);
     assertThat(open()).isZero();
   }
 
   @Test
   void whatALostNodeRanIsRunElsewhere() {
     work(1, run -> Optional.empty());
-    story.awaitRuns(COUNT);
-    story.node(1).kill();
+    fixture.awaitRuns(COUNT);
+    fixture.node(1).kill();
     work(2, QueueFixture::succeed);
-    story.awaitRuns(2 * COUNT);
+    fixture.awaitRuns(2 * COUNT);
   }
 
   @Test
   void allExpireTogether() {
-    story.cluster.run(Duration.ofHours(2));
+    fixture.cluster.run(Duration.ofHours(2));
     work(1, QueueFixture::succeed);
-    story.cluster.run(Duration.ofSeconds(20));
-    assertThat(story.runs).isEmpty();
+    fixture.cluster.run(Duration.ofSeconds(20));
+    assertThat(fixture.runs).isEmpty();
     assertThat(open()).isZero();
   }
 }

@@ -21,16 +21,16 @@ final class PartitionsTest {
   private static final int PARTITIONS = 12;
   private static final Duration SLOW = Duration.ofMillis(200);
 
-  private final QueueFixture story = new QueueFixture(5, 4);
+  private final QueueFixture fixture = new QueueFixture(5, 4);
 
   private QueueStatus status() {
-    return story.cluster.await(
-        story.node(2).call(done -> story.node(2).tasks.status(Cluster.QUEUE, done)));
+    return fixture.cluster.await(
+        fixture.node(2).call(done -> fixture.node(2).tasks.status(Cluster.QUEUE, done)));
   }
 
   private void enqueue(int count) {
     for (int i = 0; i < count; i++) {
-      story.enqueue("task", TaskOptions.DEFAULT);
+      fixture.enqueue("task", TaskOptions.DEFAULT);
     }
   }
 
@@ -38,8 +38,8 @@ final class PartitionsTest {
   void aQueueThatIsSimplyUsedHasOnePartitionForGood() {
     enqueue(1);
     assertThat(status().partitions()).isEqualTo(1);
-    assertThat(story.create(1)).isEqualTo(Result.ok(true));
-    assertThat(story.create(4))
+    assertThat(fixture.create(1)).isEqualTo(Result.ok(true));
+    assertThat(fixture.create(4))
         .isEqualTo(
             Result.failed(
                 Failure.Kind.REFUSED,
@@ -49,31 +49,31 @@ final class PartitionsTest {
 
   @Test
   void statusAndListsCoverAllPartitions() {
-    story.create(PARTITIONS);
-    assertThat(story.create(PARTITIONS)).isEqualTo(Result.ok(true));
+    fixture.create(PARTITIONS);
+    assertThat(fixture.create(PARTITIONS)).isEqualTo(Result.ok(true));
     enqueue(2 * PARTITIONS);
     assertThat(status().partitions()).isEqualTo(PARTITIONS);
     assertThat(status().waiting()).isEqualTo(2 * PARTITIONS);
     List<TaskQueues.Status> listed =
-        story.cluster.await(
-            story
+        fixture.cluster.await(
+            fixture
                 .node(1)
                 .call(
                     done ->
-                        story.node(1).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, "", 100, done)));
+                        fixture.node(1).tasks.list(Cluster.QUEUE, TaskFilter.OPEN, "", 100, done)));
     assertThat(listed)
         .hasSize(2 * PARTITIONS)
-        .allMatch(task -> story.lookUp(task.id()).isPresent());
+        .allMatch(task -> fixture.lookUp(task.id()).isPresent());
   }
 
   @Test
   void noPartitionStarvesBehindOneSlowWorker() {
-    story.create(PARTITIONS);
+    fixture.create(PARTITIONS);
     enqueue(10 * PARTITIONS);
-    story.workSlowly(1, 1, SLOW);
-    story.awaitRuns(5 * PARTITIONS);
+    fixture.workSlowly(1, 1, SLOW);
+    fixture.awaitRuns(5 * PARTITIONS);
     for (int round = 0; round < 5; round++) {
-      assertThat(story.runs.subList(round * PARTITIONS, (round + 1) * PARTITIONS))
+      assertThat(fixture.runs.subList(round * PARTITIONS, (round + 1) * PARTITIONS))
           .map(run -> Partitions.ofTaskId(run.id()))
           .doesNotHaveDuplicates();
     }
@@ -81,40 +81,41 @@ final class PartitionsTest {
 
   @Test
   void anIdleWorkerThatPrecededTheQueueServesEveryPartitionAtOnce() {
-    story.work(1, 1, QueueFixture::succeed);
-    story.cluster.run(Duration.ofSeconds(1));
-    story.create(PARTITIONS);
-    story.cluster.run(Duration.ofSeconds(1));
+    fixture.work(1, 1, QueueFixture::succeed);
+    fixture.cluster.run(Duration.ofSeconds(1));
+    fixture.create(PARTITIONS);
+    fixture.cluster.run(Duration.ofSeconds(1));
     for (int i = 1; i <= PARTITIONS; i++) {
       enqueue(1);
-      story.cluster.run(Duration.ofMillis(30));
-      assertThat(story.runs).hasSize(i);
+      fixture.cluster.run(Duration.ofMillis(30));
+      assertThat(fixture.runs).hasSize(i);
     }
   }
 
   @Test
   void producersThatDoNotKnowTheLayoutKeepKeysUniqueAndLanesInOrder() {
-    story.create(PARTITIONS);
+    fixture.create(PARTITIONS);
     List<String> bodies = IntStream.range(0, 600).mapToObj(Integer::toString).toList();
-    bodies.forEach(body -> story.node(3).enqueue(body, TaskOptions.DEFAULT.lane("lane")));
-    story.work(1, 8, QueueFixture::succeed);
-    story.awaitRuns(600);
-    assertThat(story.bodies()).isEqualTo(bodies);
+    bodies.forEach(body -> fixture.node(3).enqueue(body, TaskOptions.DEFAULT.lane("lane")));
+    fixture.work(1, 8, QueueFixture::succeed);
+    fixture.awaitRuns(600);
+    assertThat(fixture.bodies()).isEqualTo(bodies);
 
     List<EnqueuedTask> same =
-        story.cluster.nodes.stream()
-            .map(node -> story.cluster.await(node.enqueue("x", TaskOptions.DEFAULT.unique("key"))))
+        fixture.cluster.nodes.stream()
+            .map(
+                node -> fixture.cluster.await(node.enqueue("x", TaskOptions.DEFAULT.unique("key"))))
             .toList();
     assertThat(same).filteredOn(EnqueuedTask::isNew).hasSize(1);
   }
 
   @Test
   void limitsApplyToEachPartition() {
-    story.create(3);
-    story.limit(QueueLimits.NONE.withRate(4, Duration.ofMinutes(5)));
+    fixture.create(3);
+    fixture.limit(QueueLimits.NONE.withRate(4, Duration.ofMinutes(5)));
     enqueue(30);
-    story.workSlowly(1, 2, SLOW);
-    story.cluster.run(Duration.ofMinutes(1));
-    assertThat(story.runs).hasSize(3 * 4);
+    fixture.workSlowly(1, 2, SLOW);
+    fixture.cluster.run(Duration.ofMinutes(1));
+    assertThat(fixture.runs).hasSize(3 * 4);
   }
 }

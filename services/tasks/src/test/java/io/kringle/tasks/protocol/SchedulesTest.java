@@ -133,7 +133,7 @@ final class SchedulesTest {
     cluster.run(MINUTE.minusSeconds(1));
     assertThat(runs).isEmpty();
     cluster.run(MINUTE);
-    assertThat(put(once).reason()).isEqualTo("its last time is over");
+    assertThat(put(once).reason()).isEqualTo("the schedule has no further occurrences");
 
     setClocks(MINUTE.multipliedBy(-2));
     for (boolean pauses : List.of(true, false)) {
@@ -251,7 +251,7 @@ final class SchedulesTest {
       cluster.run(Duration.ofSeconds(2));
       cluster.collections.moveSome();
     }
-    assertThat(find().reason()).startsWith("the next time waits until task ");
+    assertThat(find().reason()).startsWith("the next occurrence is delayed until task ");
 
     work();
     cluster.run(Duration.ofSeconds(20));
@@ -300,7 +300,7 @@ final class SchedulesTest {
   @Test
   void aTimeThatNeverComesIsRefused() {
     assertThat(tryPut(Schedule.cron("0 3 31 2 *", "UTC")).fold(ok -> "", Failure::message))
-        .contains("never comes");
+        .contains("no future occurrence");
   }
 
   @Test
@@ -385,7 +385,7 @@ final class SchedulesTest {
     cluster.run(MINUTE);
     assertThat(status())
         .returns(250L, QueueStatus::waiting)
-        .returns("no node works on the queue", QueueStatus::reason);
+        .returns("the queue has no workers", QueueStatus::reason);
     assertThat(status().oldest()).isGreaterThan(Duration.ofSeconds(50));
     pause(true);
     work();
@@ -433,11 +433,11 @@ final class SchedulesTest {
 
   @Test
   void aScheduleSaysWhyItAddsNoTask() {
-    assertThat(reason()).startsWith("it is due in ");
+    assertThat(reason()).startsWith("due in ");
     cluster.run(MINUTE.multipliedBy(3));
     assertThat(reason())
-        .startsWith("times are left out until task ")
-        .endsWith("no node works on this queue");
+        .startsWith("occurrences are skipped until task ")
+        .endsWith("the queue has no workers");
   }
 
   private String reason() {

@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class WorkersTest {
   private static final Duration TAKES = Duration.ofSeconds(3);
 
-  private final QueueFixture story = new QueueFixture(5, 4);
+  private final QueueFixture fixture = new QueueFixture(5, 4);
   private int running;
   private int max;
 
@@ -30,7 +30,7 @@ final class WorkersTest {
     return new TaskQueues.Performer() {
       @Override
       public void perform(Run run, Consumer<Outcome> done) {
-        story.runs.add(run);
+        fixture.runs.add(run);
         max = Math.max(max, ++running);
         node.world.after(
             TAKES,
@@ -42,7 +42,7 @@ final class WorkersTest {
 
       @Override
       public void revoked(Run run) {
-        story.revoked.add(run);
+        fixture.revoked.add(run);
       }
     };
   }
@@ -50,7 +50,7 @@ final class WorkersTest {
   private List<EnqueuedTask> enqueue(int count, TaskOptions options) {
     List<EnqueuedTask> tasks = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      tasks.add(story.enqueue("task " + i, options));
+      tasks.add(fixture.enqueue("task " + i, options));
     }
     return tasks;
   }
@@ -59,76 +59,76 @@ final class WorkersTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 4, 9})
   void aNodeRunsNoMoreAtATimeThanItWants(int concurrency) {
-    story.node(1).work(concurrency, slow(story.node(1)));
-    story.cluster.run(Duration.ofSeconds(2));
+    fixture.node(1).work(concurrency, slow(fixture.node(1)));
+    fixture.cluster.run(Duration.ofSeconds(2));
     List<EnqueuedTask> tasks = enqueue(20, TaskOptions.DEFAULT.timeout("4s").maxAttempts(1));
-    story.cluster.run(TAKES.multipliedBy(20 / concurrency + 2).plusSeconds(10));
+    fixture.cluster.run(TAKES.multipliedBy(20 / concurrency + 2).plusSeconds(10));
     assertThat(max).isEqualTo(concurrency);
-    assertThat(story.runs).hasSize(20);
+    assertThat(fixture.runs).hasSize(20);
     assertThat(tasks)
-        .allMatch(task -> story.find(task.id()).state() == TaskState.DONE)
-        .allMatch(task -> story.find(task.id()).attempt() == 1);
+        .allMatch(task -> fixture.find(task.id()).state() == TaskState.DONE)
+        .allMatch(task -> fixture.find(task.id()).attempt() == 1);
   }
 
   /** What one node has no room for, another one with room gets soon. */
   @Test
   void tasksDoNotWaitAtANodeWithoutRoom() {
-    story.node(1).work(1, slow(story.node(1)));
+    fixture.node(1).work(1, slow(fixture.node(1)));
     enqueue(9, TaskOptions.DEFAULT);
-    story.cluster.run(Duration.ofMillis(500));
-    story.node(2).work(8, slow(story.node(2)));
-    story.cluster.run(Duration.ofSeconds(1));
+    fixture.cluster.run(Duration.ofMillis(500));
+    fixture.node(2).work(8, slow(fixture.node(2)));
+    fixture.cluster.run(Duration.ofSeconds(1));
     assertThat(running).isEqualTo(9);
   }
 
   @Test
   void aNodeThatWorksTwiceOnAQueueIsNotTakenForANewOne() {
-    story.node(1).work(1, slow(story.node(1)));
-    story.node(1).work(1, slow(story.node(1)));
+    fixture.node(1).work(1, slow(fixture.node(1)));
+    fixture.node(1).work(1, slow(fixture.node(1)));
     enqueue(10, TaskOptions.DEFAULT);
-    story.cluster.run(TAKES.multipliedBy(6));
-    assertThat(story.runs).hasSize(10).allMatch(run -> run.attempt() == 1);
-    assertThat(story.revoked).isEmpty();
+    fixture.cluster.run(TAKES.multipliedBy(6));
+    assertThat(fixture.runs).hasSize(10).allMatch(run -> run.attempt() == 1);
+    assertThat(fixture.revoked).isEmpty();
   }
 
   @Test
   void whatANodeRanBeforeItStartedAgainIsFreeAtOnce() {
-    story.work(1, 2, run -> Optional.empty());
-    story.enqueue("a", TaskOptions.DEFAULT);
-    story.awaitRuns(1);
-    story.node(1).kill();
-    story.node(1).start();
-    long started = story.cluster.simulation.now();
-    story.work(1, 2, QueueFixture::succeed);
-    story.awaitRuns(2);
-    assertThat(Duration.ofNanos(story.cluster.simulation.now() - started))
+    fixture.work(1, 2, run -> Optional.empty());
+    fixture.enqueue("a", TaskOptions.DEFAULT);
+    fixture.awaitRuns(1);
+    fixture.node(1).kill();
+    fixture.node(1).start();
+    long started = fixture.cluster.simulation.now();
+    fixture.work(1, 2, QueueFixture::succeed);
+    fixture.awaitRuns(2);
+    assertThat(Duration.ofNanos(fixture.cluster.simulation.now() - started))
         .isLessThan(Duration.ofSeconds(2));
   }
 
   @Test
   void aNodeWithoutRoomIsKnownToWork() {
-    story.node(1).work(1, slow(story.node(1)));
+    fixture.node(1).work(1, slow(fixture.node(1)));
     List<EnqueuedTask> tasks = enqueue(20, TaskOptions.DEFAULT);
-    story.cluster.run(Duration.ofSeconds(20));
+    fixture.cluster.run(Duration.ofSeconds(20));
     assertThat(tasks)
-        .map(task -> story.find(task.id()).reason())
-        .noneMatch(reason -> reason.contains("no node works"));
+        .map(task -> fixture.find(task.id()).reason())
+        .noneMatch(reason -> reason.contains("no workers"));
   }
 
   @Test
   void aNodeMayHaveRoomForThousands() {
-    story.work(1, 10_000, QueueFixture::succeed);
+    fixture.work(1, 10_000, QueueFixture::succeed);
     enqueue(50, TaskOptions.DEFAULT);
-    story.cluster.run(Duration.ofSeconds(5));
-    assertThat(story.runs).hasSize(50);
+    fixture.cluster.run(Duration.ofSeconds(5));
+    assertThat(fixture.runs).hasSize(50);
   }
 
   @Test
   void aCancelledAttemptIsCounted() {
-    story.work(1, 2, run -> Optional.empty());
-    EnqueuedTask task = story.enqueue("a", TaskOptions.DEFAULT);
-    story.awaitRuns(1);
-    assertThat(story.cancel(task.id())).isTrue();
-    assertThat(story.find(task.id()).attempt()).isEqualTo(1);
+    fixture.work(1, 2, run -> Optional.empty());
+    EnqueuedTask task = fixture.enqueue("a", TaskOptions.DEFAULT);
+    fixture.awaitRuns(1);
+    assertThat(fixture.cancel(task.id())).isTrue();
+    assertThat(fixture.find(task.id()).attempt()).isEqualTo(1);
   }
 }

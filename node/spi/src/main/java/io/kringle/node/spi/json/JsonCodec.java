@@ -71,7 +71,7 @@ public final class JsonCodec<T> {
     try {
       T value = values.readValue(json.array());
       if (value == null) {
-        throw new IOException("it is null");
+        throw new IOException("the JSON is null");
       }
       return value;
     } catch (IOException e) {
@@ -138,7 +138,8 @@ public final class JsonCodec<T> {
 
   private MalformedEntityException malformed(Bytes json, IOException e) {
     return new MalformedEntityException(
-        json + " are no JSON that reads as " + type.getSimpleName() + ": " + firstLine(e), e);
+        "cannot deserialize " + json + " of JSON as " + type.getSimpleName() + ": " + firstLine(e),
+        e);
   }
 
   /** Rejects JSON that {@link #read} would reject for any type. */
@@ -147,7 +148,7 @@ public final class JsonCodec<T> {
     try {
       byte[] json = writer.writeValueAsBytes(value);
       if (Arrays.equals(json, NULL)) {
-        throw new IOException("it is written as null");
+        throw new IOException("the value serializes to null");
       }
       if (json.length > DefaultMapper.MAX_TOKEN_LENGTH) {
         checkReadLimits(json);

@@ -194,7 +194,7 @@ final class JsonCodecTest {
   void whatIsNoSuchJsonFailsAndSaysWhatItWasReadAs(String text) {
     assertThatThrownBy(() -> people.read(json(text)))
         .isInstanceOf(MalformedEntityException.class)
-        .hasMessageContaining("are no JSON that reads as Person: ");
+        .hasMessageContaining("of JSON as Person: ");
     assertThatThrownBy(() -> people.merge(json(text), new Person("Ada", 1, null, null)))
         .isInstanceOf(MalformedEntityException.class);
   }

@@ -90,7 +90,10 @@ public final class Producer {
         : Optional.of(
             Failure.of(
                 Failure.Kind.TOO_LARGE,
-                "a task has " + body.size() + " bytes, more than " + TaskQueues.MAX_BODY_BYTES));
+                "the task has "
+                    + body.size()
+                    + " bytes; the maximum is "
+                    + TaskQueues.MAX_BODY_BYTES));
   }
 
   /** Fails the call if its tasks would exceed the maximum. */
@@ -99,7 +102,9 @@ public final class Producer {
       return true;
     }
     Result<T> overloaded =
-        Result.failed(Failure.Kind.OVERLOADED, MAX_IN_FLIGHT + " tasks are being enqueued here");
+        Result.failed(
+            Failure.Kind.OVERLOADED,
+            MAX_IN_FLIGHT + " tasks are already being enqueued by this node; retry later");
     node.world().after(Duration.ZERO, () -> done.accept(overloaded));
     return false;
   }

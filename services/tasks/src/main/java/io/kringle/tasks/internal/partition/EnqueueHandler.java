@@ -63,7 +63,8 @@ final class EnqueueHandler {
               .<Message>map(last -> new TaskMessage.Enqueued(last.accepted()))
               .orElseGet(
                   () ->
-                      new TaskMessage.Rejected(Failure.Kind.CLOSED, "this question was answered")));
+                      new TaskMessage.Rejected(
+                          Failure.Kind.CLOSED, "the request is a late duplicate")));
       return;
     }
     if (partition.isDeleting()) {

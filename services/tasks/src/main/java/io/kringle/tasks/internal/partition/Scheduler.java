@@ -241,7 +241,7 @@ final class Scheduler {
     if (!(Recurrence.parse(request.times()) instanceof Result.Ok<Recurrence> read)) {
       reply.accept(
           new TaskMessage.Rejected(
-              Failure.Kind.INVALID, "there are no times '" + request.times() + "'"));
+              Failure.Kind.INVALID, "invalid schedule '" + request.times() + "'"));
       return;
     }
     Recurrence times = read.value();
@@ -251,7 +251,8 @@ final class Scheduler {
     if (same.isEmpty() && times.next(now(times)) == 0) {
       reply.accept(
           new TaskMessage.Rejected(
-              Failure.Kind.INVALID, "the time '" + request.times() + "' never comes, or is over"));
+              Failure.Kind.INVALID,
+              "the schedule '" + request.times() + "' has no future occurrence"));
       return;
     }
 

@@ -118,12 +118,12 @@ final class TaskQueries {
             task,
             TaskState.RUNNING,
             attempt.claim().attempt(),
-            "it runs at node " + attempt.claim().node().brief());
+            "running on node " + attempt.claim().node().brief());
   }
 
   private TaskMessage.TaskInfo behind(TaskItem.OpenTask task) {
     String first = partition.externalId(partition.lanes.first(task));
-    String reason = "in lane '" + task.task().lane() + "' it comes after " + first;
+    String reason = "waiting in lane '" + task.task().lane() + "' behind task " + first;
     return info(task, TaskState.WAITING, task.attempt(), reason);
   }
 
@@ -143,10 +143,10 @@ final class TaskQueries {
     long untilDue = partition.untilDue(position);
     String waits =
         untilDue > 0
-            ? "it is due in " + brief(Duration.ofMillis(untilDue))
+            ? "due in " + brief(Duration.ofMillis(untilDue))
             : partition.metadata().isPaused()
                 ? "the queue is paused"
-                : dispatch.hasWorkers() ? notRunningReason() : "no node works on this queue";
+                : dispatch.hasWorkers() ? notRunningReason() : "the queue has no workers";
     return task.lastFailure().isEmpty()
         ? waits
         : waits + "; the last attempt failed: " + task.lastFailure();
@@ -155,7 +155,9 @@ final class TaskQueries {
   /** Returns the reason why a schedule is not enqueuing a task now. */
   String waitReason(TaskItem.ScheduleState schedule, long untilNext) {
     if (schedule.isPaused() || schedule.next() == 0) {
-      return schedule.isPaused() ? "it waits to be resumed" : "its last time is over";
+      return schedule.isPaused()
+          ? "the schedule is paused"
+          : "the schedule has no further occurrences";
     }
     String last = schedule.lastTask();
     return partition
@@ -164,12 +166,14 @@ final class TaskQueries {
         .flatMap(open -> find(last))
         .map(
             task ->
-                "%s until task %s has its outcome: %s"
+                "%s until task %s finishes: %s"
                     .formatted(
-                        untilNext <= 0 ? "the next time waits" : "times are left out",
+                        untilNext <= 0
+                            ? "the next occurrence is delayed"
+                            : "occurrences are skipped",
                         partition.externalId(last),
                         task.reason()))
-        .orElseGet(() -> "it is due in " + brief(Duration.ofMillis(Math.max(0, untilNext))));
+        .orElseGet(() -> "due in " + brief(Duration.ofMillis(Math.max(0, untilNext))));
   }
 
   private boolean isLimited() {
@@ -178,7 +182,7 @@ final class TaskQueries {
 
   private String notRunningReason() {
     return isLimited()
-        ? "as many have begun as the limits of the queue allow"
+        ? "the queue's concurrency or rate limit is reached"
         : "all workers are busy, or their nodes lack capacity";
   }
 

@@ -53,7 +53,9 @@ final class Attempt {
   /** Fails the attempt, and ignores whatever its handler does afterwards. */
   private void timeUp() {
     work.performer.revoked(run);
-    end(new TaskQueues.Outcome.Failed("it took longer than " + run.timeout().toMillis() + " ms"));
+    end(
+        new TaskQueues.Outcome.Failed(
+            "the attempt timed out after " + run.timeout().toMillis() + " ms"));
   }
 
   private void end(TaskQueues.Outcome outcome) {
