@@ -15,10 +15,10 @@ final class ScanCursor {
 
   private ScanCursor() {}
 
-  static String write(Scan.Position place) {
-    byte[] key = place.key().getBytes(StandardCharsets.UTF_8);
+  static String write(Scan.Position position) {
+    byte[] key = position.key().getBytes(StandardCharsets.UTF_8);
     byte[] all =
-        ByteBuffer.allocate(Id.BYTES + key.length).put(place.id().toBytes()).put(key).array();
+        ByteBuffer.allocate(Id.BYTES + key.length).put(position.id().toBytes()).put(key).array();
     return Base64.getUrlEncoder().withoutPadding().encodeToString(all);
   }
 

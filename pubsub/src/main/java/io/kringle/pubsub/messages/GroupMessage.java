@@ -45,11 +45,11 @@ public sealed interface GroupMessage extends Message {
 
     public MemberReport {
       Ranges.within("startAfter", startAfter, FROM_NOW, Ranges.MAX_NUMBER);
-      Ranges.within("room", concurrency, 0, GroupOptions.MAX_CONCURRENCY);
-      Ranges.millis("acknowledgeWithinMillis", ackTimeoutMillis);
-      inFlight = numbers("inHand", inFlight);
+      Ranges.within("concurrency", concurrency, 0, GroupOptions.MAX_CONCURRENCY);
+      Ranges.millis("ackTimeoutMillis", ackTimeoutMillis);
+      inFlight = numbers("inFlight", inFlight);
       done = numbers("done", done);
-      returned = numbers("givenBack", returned);
+      returned = numbers("returned", returned);
       Ranges.within("attempts", attempts, 0, GroupOptions.MAX_ATTEMPTS);
       Ranges.millis("pauseMillis", pauseMillis);
     }

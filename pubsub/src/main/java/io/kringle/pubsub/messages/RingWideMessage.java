@@ -23,7 +23,7 @@ public sealed interface RingWideMessage extends Message {
       implements RingWideMessage {
     public BroadcastRequest {
       Ranges.count("hops", hops);
-      Ranges.within("withinMillis", timeoutMillis, 0, BroadcastOperations.MAX_TIMEOUT.toMillis());
+      Ranges.within("timeoutMillis", timeoutMillis, 0, BroadcastOperations.MAX_TIMEOUT.toMillis());
     }
   }
 

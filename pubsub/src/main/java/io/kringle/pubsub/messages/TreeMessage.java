@@ -174,7 +174,7 @@ public sealed interface TreeMessage extends Message {
       implements TreeMessage {
     public ProbeResponse {
       checkSubscribers("subscribers", subscribers);
-      Ranges.count("inHand", inFlight);
+      Ranges.count("inFlight", inFlight);
       Ranges.millis("rootMillis", rootMillis);
       children = List.copyOf(children);
     }
@@ -203,7 +203,7 @@ public sealed interface TreeMessage extends Message {
     public Offer {
       Names.check(topic);
       Ranges.count("number", number);
-      Ranges.within("withinMillis", timeoutMillis, 0, AnycastOptions.MAX_TIMEOUT.toMillis());
+      Ranges.within("timeoutMillis", timeoutMillis, 0, AnycastOptions.MAX_TIMEOUT.toMillis());
     }
   }
 

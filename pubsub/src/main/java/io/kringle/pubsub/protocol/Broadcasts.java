@@ -60,10 +60,10 @@ public final class Broadcasts implements BroadcastOperations {
   private Optional<Consumer<Received>> listener = Optional.empty();
   private long numbers;
   private long bytesWaiting;
-  private long heard;
-  private long passedOn;
+  private long received;
+  private long forwarded;
   private long repeated;
-  private long turnedAway;
+  private long dropped;
 
   /** Creates the protocol and registers it with the router. */
   public Broadcasts(World world, RingView ring, Routing routing, int maxPayload) {
@@ -78,8 +78,8 @@ public final class Broadcasts implements BroadcastOperations {
   }
 
   @Override
-  public void listen(Consumer<Received> told) {
-    listener = Optional.of(told);
+  public void listen(Consumer<Received> handler) {
+    listener = Optional.of(handler);
   }
 
   @Override
@@ -178,7 +178,7 @@ public final class Broadcasts implements BroadcastOperations {
           bytesWaiting -= size;
           done.accept(reached);
         };
-    passedOn += new BroadcastRelay(world, ring, routing, spread, isNew, ended).begin(neighbours());
+    forwarded += new BroadcastRelay(world, ring, routing, spread, isNew, ended).begin(neighbours());
   }
 
   /** Handles a message sent directly to this node. */
@@ -205,7 +205,7 @@ public final class Broadcasts implements BroadcastOperations {
         sent++;
       }
     }
-    passedOn += sent;
+    forwarded += sent;
     return sent;
   }
 
@@ -216,19 +216,19 @@ public final class Broadcasts implements BroadcastOperations {
       repeated++;
       return false;
     } else if (!known.hasCapacity(now)) {
-      turnedAway++;
+      dropped++;
       return false;
     }
     Duration max = within.compareTo(MAX_TIMEOUT) < 0 ? within : MAX_TIMEOUT;
     known.add(id, true, max.plus(LATE_COPY_WINDOW), now);
-    heard++;
-    listener.ifPresent(told -> later(() -> tell(told, message)));
+    received++;
+    listener.ifPresent(handler -> later(() -> notifyListener(handler, message)));
     return true;
   }
 
-  private static void tell(Consumer<Received> told, Received message) {
+  private static void notifyListener(Consumer<Received> handler, Received message) {
     try {
-      told.accept(message);
+      handler.accept(message);
     } catch (RuntimeException thrown) {
       LOG.warn("a broadcast listener threw an exception", thrown);
     }
@@ -244,7 +244,7 @@ public final class Broadcasts implements BroadcastOperations {
   }
 
   public BroadcastStats stats() {
-    return new BroadcastStats(heard, passedOn, repeated, turnedAway);
+    return new BroadcastStats(received, forwarded, repeated, dropped);
   }
 
   /** Throws {@link IllegalStateException} if an invariant is violated. Called between steps. */

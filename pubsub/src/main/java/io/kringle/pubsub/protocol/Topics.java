@@ -187,13 +187,13 @@ public final class Topics implements TopicOperations {
     } else if (payload.size() > MAX_MESSAGE_BYTES) {
       tooLarge(payload, MAX_MESSAGE_BYTES, done);
     } else {
-      Consumer<Result<Ledgers.Appended>> told =
+      Consumer<Result<Ledgers.Appended>> onAppended =
           appended -> acknowledgements.add(() -> done.accept(appended.map(Topics::published)));
       if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES || Manifest.hasMagic(payload)) {
-        context.chunks().append(topic, once, payload, told);
+        context.chunks().append(topic, once, payload, onAppended);
       } else {
         Duration timeout = context.config().timeouts().publish();
-        context.ledgers().append(Id.ofKey(topic), once, payload, timeout, told);
+        context.ledgers().append(Id.ofKey(topic), once, payload, timeout, onAppended);
       }
     }
   }
@@ -284,8 +284,8 @@ public final class Topics implements TopicOperations {
   private <T> void refuse(String name, Consumer<Result<T>> done) {
     Failure failure =
         Names.validate(name)
-            .map(why -> "the name " + Names.abbreviate(name) + " " + why)
-            .map(why -> Failure.of(Failure.Kind.INVALID, why))
+            .map(reason -> "the name " + Names.abbreviate(name) + " " + reason)
+            .map(reason -> Failure.of(Failure.Kind.INVALID, reason))
             .orElseGet(
                 () ->
                     Failure.of(

@@ -42,7 +42,7 @@ public final class ResponseCollection implements LedCollections.Led {
   private final Map<String, IdempotencyMessage.RequestRecord> requests = new LinkedHashMap<>();
 
   /** The time of the last heartbeat for each request in progress. */
-  private final Map<String, Long> heardAt = new HashMap<>();
+  private final Map<String, Long> lastSeen = new HashMap<>();
 
   private final Map<String, List<Consumer<Message>>> waiting = new HashMap<>();
 
@@ -61,7 +61,7 @@ public final class ResponseCollection implements LedCollections.Led {
     requests.forEach(
         (request, known) -> {
           if (!known.isOver()) {
-            heardAt.put(request, node.world().now());
+            lastSeen.put(request, node.world().now());
           }
         });
   }
@@ -79,7 +79,7 @@ public final class ResponseCollection implements LedCollections.Led {
   /** Returns whether all state in memory is also in the items. */
   @Override
   public boolean isIdle() {
-    return heardAt.isEmpty() && waiting.isEmpty() && items.isSettled();
+    return lastSeen.isEmpty() && waiting.isEmpty() && items.isSettled();
   }
 
   /** An expired reply counts for a while longer, until a checkpoint has passed its deadline. */
@@ -107,7 +107,7 @@ public final class ResponseCollection implements LedCollections.Led {
     } else if (known.isOver()) {
       replyStored(begin.request(), answer);
     } else if (known.token() == begin.token()) {
-      heardAt.put(begin.request(), node.world().now());
+      lastSeen.put(begin.request(), node.world().now());
       items.whenDecided(() -> answer.accept(new IdempotencyMessage.Granted()));
     } else if (isLost(begin.request())) {
       if (begin.isIdempotent()) {
@@ -122,7 +122,7 @@ public final class ResponseCollection implements LedCollections.Led {
 
   private boolean isLost(String request) {
     long now = node.world().now();
-    return now - heardAt.getOrDefault(request, now) > CollectionContext.LEASE.toNanos();
+    return now - lastSeen.getOrDefault(request, now) > CollectionContext.LEASE.toNanos();
   }
 
   private boolean isOld(String request, IdempotencyMessage.RequestRecord known) {
@@ -160,7 +160,7 @@ public final class ResponseCollection implements LedCollections.Led {
     } else {
       forget(forgotten);
       requests.put(begin.request(), taken);
-      heardAt.put(begin.request(), node.world().now());
+      lastSeen.put(begin.request(), node.world().now());
       items.whenDecided(() -> answer.accept(new IdempotencyMessage.Granted()));
     }
   }
@@ -204,7 +204,7 @@ public final class ResponseCollection implements LedCollections.Led {
 
   private void forget(Set<String> forgotten) {
     forgotten.forEach(requests::remove);
-    forgotten.forEach(heardAt::remove);
+    forgotten.forEach(lastSeen::remove);
   }
 
   private void replyStored(String request, Consumer<Message> answer) {
@@ -268,7 +268,7 @@ public final class ResponseCollection implements LedCollections.Led {
     }
     requests.remove(end.request());
     requests.put(end.request(), over);
-    heardAt.remove(end.request());
+    lastSeen.remove(end.request());
     Message noted = new IdempotencyMessage.Completed(end.response());
     Message toOthers = end.isWithdrawn() ? new IdempotencyMessage.InProgress() : noted;
     List<Consumer<Message>> others =

@@ -166,9 +166,9 @@ final class AnycastOffers {
     private void give(Result<Message> answer) {
       given = true;
       kept.keep(answer);
-      List<Consumer<Result<Message>>> told = List.copyOf(waiting);
+      List<Consumer<Result<Message>>> callbacks = List.copyOf(waiting);
       waiting.clear();
-      told.forEach(each -> each.accept(answer));
+      callbacks.forEach(each -> each.accept(answer));
     }
   }
 
@@ -197,7 +197,7 @@ final class AnycastOffers {
       }
     }
 
-    /** Tries no further subscriber once the origin has been told of a timeout. */
+    /** Tries no further subscriber once the origin has been callbacks of a timeout. */
     private void decided(Result<Bytes> decision) {
       if (decision instanceof Result.Ok<Bytes> accepted) {
         answer.give(Result.ok(new Accepted(offer.topic(), accepted.value(), refused)));

@@ -137,7 +137,7 @@ public final class AnycastOutcome {
     if (reason != null && replies.isEmpty() && unknown == 0 && refused == 0) {
       return Result.failed(reason);
     }
-    boolean askedAll = ranOut && unreached == 0 && reason == null;
-    return Result.ok(new ManycastResult(wanted, replies, refused, unknown, askedAll));
+    boolean exhausted = ranOut && unreached == 0 && reason == null;
+    return Result.ok(new ManycastResult(wanted, replies, refused, unknown, exhausted));
   }
 }

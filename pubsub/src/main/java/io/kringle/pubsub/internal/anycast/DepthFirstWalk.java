@@ -66,10 +66,10 @@ final class DepthFirstWalk implements TreeWalk {
     for (Visit branch : branches) {
       weight = Math.min(Integer.MAX_VALUE - branch.weight, weight) + branch.weight;
     }
-    int place = choice.of(turn, weight, isFirst);
+    int slot = choice.of(turn, weight, isFirst);
     int branch = 0;
-    while (branch < branches.size() - 1 && place >= branches.get(branch).weight) {
-      place -= branches.get(branch++).weight;
+    while (branch < branches.size() - 1 && slot >= branches.get(branch).weight) {
+      slot -= branches.get(branch++).weight;
     }
     return branch;
   }

@@ -25,13 +25,13 @@ final class DeliveryWindow {
         || size() < options.bufferMessages() && (long) bytes + more <= options.bufferBytes();
   }
 
-  void add(PendingDelivery handed) {
-    bytes += handed.bytes();
+  void add(PendingDelivery delivery) {
+    bytes += delivery.bytes();
     if (first == null) {
-      first = handed;
+      first = delivery;
     } else {
       Deque<PendingDelivery> all = others == null ? new ArrayDeque<>(2) : others;
-      all.add(handed);
+      all.add(delivery);
       others = all;
     }
   }

@@ -32,12 +32,12 @@ final class OpenPage {
 
   /** Returns the message with this sequence number, or closes the page if it is exhausted. */
   Optional<NumberedMessage> find(long next) {
-    long place = items.isEmpty() ? 0 : next - items.get(0).sequence();
-    if (place >= items.size()) {
+    long index = items.isEmpty() ? 0 : next - items.get(0).sequence();
+    if (index >= items.size()) {
       close();
       return Optional.empty();
     }
-    Ledgers.Item item = items.get((int) place);
+    Ledgers.Item item = items.get((int) index);
     return Optional.of(new NumberedMessage(item.sequence(), item.payload()));
   }
 

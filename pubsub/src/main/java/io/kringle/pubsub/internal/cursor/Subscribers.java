@@ -196,9 +196,9 @@ public final class Subscribers {
       DurableSubscription taking = durable;
       Start from = options.from();
       if (taking == null) {
-        cursor.seek(from, last, () -> placed(now));
+        cursor.seek(from, last, () -> positioned(now));
       } else {
-        Runnable take = () -> taking.take(() -> placed(now));
+        Runnable take = () -> taking.take(() -> positioned(now));
         taking.find(offset -> cursor.seek(startAt(offset), last, take));
       }
     }
@@ -208,7 +208,7 @@ public final class Subscribers {
       return isToBe || offset.isEmpty() ? options.from() : new Start.After(offset.get());
     }
 
-    private void placed(Waiting now) {
+    private void positioned(Waiting now) {
       now.stop();
       waiting = null;
       later(() -> confirm(now.done));

@@ -51,7 +51,7 @@ final class TopicCursor {
   private final Consumer<Failure> cutOff;
   private final DeliveryWindow outstanding = new DeliveryWindow();
   private final OpenPage page;
-  private final Reassembler assembly;
+  private final Reassembler reassembler;
 
   /** The sequence number of the next message to deliver. */
   private long next;
@@ -83,35 +83,35 @@ final class TopicCursor {
     this.settled = settled;
     this.cutOff = cutOff;
     this.page = new OpenPage(source.context().pages());
-    this.assembly = new Reassembler(source, subscriber instanceof RelaySubscriber);
+    this.reassembler = new Reassembler(source, subscriber instanceof RelaySubscriber);
   }
 
   /**
    * Determines the start position, retrying indefinitely.
    *
    * @param last all messages after this sequence number will reach this node
-   * @param placed called when the position is known, unless the cursor is closed first
+   * @param positioned called when the position is known, unless the cursor is closed first
    */
-  void seek(Start from, long last, Runnable placed) {
+  void seek(Start from, long last, Runnable positioned) {
     if (from instanceof Start.Now) {
       next = last + 1;
-      placed.run();
+      positioned.run();
     } else if (from instanceof Start.After after) {
-      placeAfter(Optional.of(after.sequence()), placed);
+      seekAfter(Optional.of(after.sequence()), positioned);
     } else if (from instanceof Start.Resume after) {
-      placeAfter(Optional.of(after.sequence()), placed);
+      seekAfter(Optional.of(after.sequence()), positioned);
     } else {
-      placeAfter(Optional.empty(), placed);
+      seekAfter(Optional.empty(), positioned);
     }
   }
 
-  private void placeAfter(Optional<Long> given, Runnable placed) {
+  private void seekAfter(Optional<Long> given, Runnable positioned) {
     if (!isClosed) {
-      source.read(given.orElse(0L), page -> placeBy(page, given, placed));
+      source.read(given.orElse(0L), page -> seekInPage(page, given, positioned));
     }
   }
 
-  private void placeBy(Result<Ledgers.Page> result, Optional<Long> given, Runnable placed) {
+  private void seekInPage(Result<Ledgers.Page> result, Optional<Long> given, Runnable positioned) {
     if (isClosed) {
       return;
     }
@@ -120,9 +120,9 @@ final class TopicCursor {
       next = given.map(after -> Math.min(after, first.last()) + 1).orElse(first.first());
       take(first);
       page.keep();
-      placed.run();
+      positioned.run();
     } else {
-      source.context().world().after(RETRY_DELAY, () -> placeAfter(given, placed));
+      source.context().world().after(RETRY_DELAY, () -> seekAfter(given, positioned));
     }
   }
 
@@ -144,7 +144,7 @@ final class TopicCursor {
     isOpen = false;
     isClosed = true;
     page.close();
-    assembly.drop();
+    reassembler.drop();
     outstanding.clear();
   }
 
@@ -176,7 +176,8 @@ final class TopicCursor {
     boolean proceeds = isOpen;
     while (proceeds) {
       Optional<NumberedMessage> message = find();
-      boolean hasCapacity = outstanding.hasCapacity(options, message.map(assembly::size).orElse(0));
+      boolean hasCapacity =
+          outstanding.hasCapacity(options, message.map(reassembler::size).orElse(0));
       if (hasCapacity) {
         notifyMissed();
       }
@@ -191,7 +192,7 @@ final class TopicCursor {
   }
 
   private Optional<NumberedMessage> find() {
-    Optional<NumberedMessage> large = assembly.find(next);
+    Optional<NumberedMessage> large = reassembler.find(next);
     if (large.isPresent()) {
       return large;
     }
@@ -205,9 +206,10 @@ final class TopicCursor {
 
   /** Returns false for a manifest, and starts to reassemble its message. */
   private boolean isWhole(NumberedMessage message) {
-    boolean isManifest = assembly.isManifest(message);
+    boolean isManifest = reassembler.isManifest(message);
     if (isManifest) {
-      assembly.begin(message, this::advance, () -> chunkIsGone(message.sequence()), this::advance);
+      reassembler.begin(
+          message, this::advance, () -> chunkIsGone(message.sequence()), this::advance);
     }
     return !isManifest;
   }
@@ -223,13 +225,13 @@ final class TopicCursor {
   private void deliver(NumberedMessage message) {
     next = message.sequence() + 1;
     source.context().counters().delivered++;
-    assembly.drop();
-    PendingDelivery handed =
+    reassembler.drop();
+    PendingDelivery delivery =
         new PendingDelivery(this, message.sequence(), message.payload().size());
-    outstanding.add(handed);
+    outstanding.add(delivery);
     try {
       Event event = new Event(source.topic(), message.sequence(), message.payload());
-      subscriber.received(event, handed);
+      subscriber.received(event, delivery);
     } catch (RuntimeException thrown) {
       source.context().counters().failing++;
       LOG.warn(
@@ -237,7 +239,7 @@ final class TopicCursor {
           source.topic(),
           message.sequence(),
           thrown);
-      handed.run();
+      delivery.run();
     }
   }
 
@@ -314,7 +316,7 @@ final class TopicCursor {
   /** Applies the slow-subscriber policy, unless the cursor is only waiting for a read. */
   private void boundWaiting() {
     long first = next;
-    while (!isReading && !assembly.isInFlight() && isTooFarBehind(first)) {
+    while (!isReading && !reassembler.isInFlight() && isTooFarBehind(first)) {
       first = Math.max(first + 1, source.base() + 1);
     }
     if (first == next) {

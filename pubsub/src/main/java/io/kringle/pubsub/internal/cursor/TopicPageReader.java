@@ -42,19 +42,19 @@ public final class TopicPageReader {
   private void found(Result<Ledgers.Page> read) {
     if (read instanceof Result.Ok<Ledgers.Page> ok) {
       left.addAll(ok.value().items());
-      goOn();
+      readNext();
     } else {
       done.accept(read.map(none -> List.of()));
     }
   }
 
-  private void goOn() {
+  private void readNext() {
     while (!left.isEmpty() && bytes < MAX_BYTES) {
       Ledgers.Item item = left.remove();
       if (Manifest.isManifest(item.payload())) {
         context
             .chunks()
-            .read(topic, Manifest.decode(item.payload()), whole -> putTogether(item, whole));
+            .read(topic, Manifest.decode(item.payload()), whole -> onReassembled(item, whole));
         return;
       }
       add(item.sequence(), item.payload());
@@ -63,10 +63,10 @@ public final class TopicPageReader {
   }
 
   /** Skips a message whose chunks are no longer retained. */
-  private void putTogether(Ledgers.Item item, Result<Optional<Bytes>> whole) {
+  private void onReassembled(Ledgers.Item item, Result<Optional<Bytes>> whole) {
     if (whole instanceof Result.Ok<Optional<Bytes>> ok) {
       ok.value().ifPresent(payload -> add(item.sequence(), payload));
-      goOn();
+      readNext();
     } else {
       done.accept(whole.map(none -> List.of()));
     }

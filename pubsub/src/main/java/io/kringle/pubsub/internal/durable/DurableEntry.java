@@ -25,7 +25,7 @@ public record DurableEntry(long term, long offset, Peer holder) {
 
   public DurableEntry {
     Ranges.number("term", term);
-    Ranges.within("place", offset, DELETED, Ranges.MAX_NUMBER);
+    Ranges.within("offset", offset, DELETED, Ranges.MAX_NUMBER);
   }
 
   public Bytes encode() {

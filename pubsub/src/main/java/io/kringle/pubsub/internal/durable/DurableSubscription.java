@@ -149,7 +149,7 @@ public final class DurableSubscription {
     seen = sequence;
     committed = at;
     durables.hold(this);
-    found.holder().ifPresent(peer -> durables.tell(peer, new TakenOver(topic, name, term)));
+    found.holder().ifPresent(peer -> durables.notifyHolder(peer, new TakenOver(topic, name, term)));
     timer = context.world().after(TICK, this::tick);
   }
 

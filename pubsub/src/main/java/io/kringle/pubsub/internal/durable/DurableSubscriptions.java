@@ -55,18 +55,18 @@ public final class DurableSubscriptions {
   }
 
   /** Notifies a node, possibly this one, of a takeover. */
-  void tell(Peer peer, TakenOver news) {
+  void notifyHolder(Peer peer, TakenOver notice) {
     if (context.isSelf(peer.id())) {
-      takenOver(news);
+      takenOver(notice);
     } else {
-      context.world().send(peer, news);
+      context.world().send(peer, notice);
     }
   }
 
-  public void takenOver(TakenOver news) {
-    DurableSubscription here = held.get(ledger(news.topic(), news.name()));
+  public void takenOver(TakenOver notice) {
+    DurableSubscription here = held.get(ledger(notice.topic(), notice.name()));
     if (here != null) {
-      here.takenOver(news.term());
+      here.takenOver(notice.term());
     }
   }
 
@@ -107,8 +107,8 @@ public final class DurableSubscriptions {
             timeout,
             appended -> {
               if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
-                TakenOver news = new TakenOver(topic, name, ok.value().sequence());
-                state.holder().ifPresent(peer -> tell(peer, news));
+                TakenOver notice = new TakenOver(topic, name, ok.value().sequence());
+                state.holder().ifPresent(peer -> notifyHolder(peer, notice));
                 // If this fails, only one small entry remains.
                 context.ledgers().retain(ledger, NOTHING, timeout, kept -> {});
               }

@@ -181,15 +181,15 @@ final class GroupLedger {
   }
 
   /** Commits the current state, and calls back in this step or a later one. */
-  void write(boolean isQuiet, Consumer<Result<Long>> told) {
+  void write(boolean isQuiet, Consumer<Result<Long>> callback) {
     if (isStale) {
-      told.accept(STALE);
+      callback.accept(STALE);
     } else if (isDirty || isWriting || isQuiet) {
       isDirty = true;
-      waiting.add(told);
+      waiting.add(callback);
       append(isQuiet);
     } else {
-      told.accept(Result.ok(sequence));
+      callback.accept(Result.ok(sequence));
     }
   }
 
@@ -199,7 +199,7 @@ final class GroupLedger {
     }
     isWriting = true;
     isDirty = false;
-    List<Consumer<Result<Long>>> told = waiting;
+    List<Consumer<Result<Long>>> callbacks = waiting;
     waiting = new ArrayList<>();
     CommittedOffset offset = new CommittedOffset(low, List.copyOf(done), aside, isQuiet);
     context
@@ -209,11 +209,13 @@ final class GroupLedger {
             sequence + 1,
             offset.toBytes(),
             context.config().timeouts().publish(),
-            result -> appended(offset, result, told));
+            result -> appended(offset, result, callbacks));
   }
 
   private void appended(
-      CommittedOffset offset, Result<Ledgers.Appended> result, List<Consumer<Result<Long>>> told) {
+      CommittedOffset offset,
+      Result<Ledgers.Appended> result,
+      List<Consumer<Result<Long>>> callbacks) {
     if (result.isOk()) {
       sequence++;
       written = Math.max(written, offset.low());
@@ -223,7 +225,7 @@ final class GroupLedger {
     }
     context.world().after(MIN_WRITE_INTERVAL, this::again);
     Result<Long> outcome = isStale ? STALE : result.map(Ledgers.Appended::sequence);
-    told.forEach(each -> each.accept(outcome));
+    callbacks.forEach(each -> each.accept(outcome));
   }
 
   /**
@@ -243,9 +245,9 @@ final class GroupLedger {
   private void again() {
     isWriting = false;
     if (isStale) {
-      List<Consumer<Result<Long>>> told = waiting;
+      List<Consumer<Result<Long>>> callbacks = waiting;
       waiting = new ArrayList<>();
-      told.forEach(each -> each.accept(STALE));
+      callbacks.forEach(each -> each.accept(STALE));
     } else if (!waiting.isEmpty()) {
       append(false);
     }

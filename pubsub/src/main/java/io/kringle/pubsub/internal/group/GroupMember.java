@@ -141,10 +141,10 @@ final class GroupMember implements Membership {
    * Accepts a message unless the member is leaving; returns whether it has or had the message. A
    * delivery also confirms the membership, because the response to a report may be late or lost.
    */
-  boolean onDeliver(GroupMessage.Deliver hand) {
-    NumberedMessage message = hand.message();
+  boolean onDeliver(GroupMessage.Deliver request) {
+    NumberedMessage message = request.message();
     long sequence = message.sequence();
-    boolean isKnown = isHandling(hand) || done.contains(sequence) || recent.contains(sequence);
+    boolean isKnown = isHandling(request) || done.contains(sequence) || recent.contains(sequence);
     if (isKnown) {
       again(sequence);
     } else if (isLeaving || hasEnded) {
@@ -154,16 +154,16 @@ final class GroupMember implements Membership {
       returned.remove(sequence);
       reportedFailures.remove(sequence);
       inFlight.putNewest(
-          sequence, new Delivery(Math.max(1, hand.delivery()), context.world().now()));
+          sequence, new Delivery(Math.max(1, request.delivery()), context.world().now()));
       context.world().after(Duration.ZERO, () -> handle(message));
     }
     return true;
   }
 
-  private boolean isHandling(GroupMessage.Deliver hand) {
-    Delivery last = inFlight.get(hand.message().sequence());
+  private boolean isHandling(GroupMessage.Deliver request) {
+    Delivery last = inFlight.get(request.message().sequence());
     return last != null
-        && (hand.delivery() <= last.number()
+        && (request.delivery() <= last.number()
             || context.world().now() - last.since() < options.ackTimeout().toNanos());
   }
 
@@ -354,10 +354,10 @@ final class GroupMember implements Membership {
   }
 
   private void notifyLeft() {
-    Runnable told = left;
+    Runnable callback = left;
     left = null;
-    if (told != null) {
-      told.run();
+    if (callback != null) {
+      callback.run();
     }
   }
 

@@ -54,7 +54,7 @@ final class GroupMembers {
     member.attempts = report.attempts() == 0 ? defaults.maxAttempts() : report.attempts();
     member.pauseMillis =
         report.pauseMillis() == 0 ? defaults.retryDelay().toMillis() : report.pauseMillis();
-    member.heardAt = context.world().now();
+    member.lastSeen = context.world().now();
     return member;
   }
 
@@ -92,7 +92,7 @@ final class GroupMembers {
   List<Member> silent(Duration lease) {
     List<Member> silent = new ArrayList<>();
     for (Member member : members.values()) {
-      boolean isLate = context.world().now() - member.heardAt > lease.toNanos();
+      boolean isLate = context.world().now() - member.lastSeen > lease.toNanos();
       if (isLate || context.ring().isFailed(member.node().id())) {
         silent.add(member);
       }
@@ -123,7 +123,7 @@ final class GroupMembers {
     private long ackTimeoutNanos;
     private int attempts;
     private long pauseMillis;
-    private long heardAt;
+    private long lastSeen;
 
     private Member(Key key) {
       this.key = key;

@@ -42,10 +42,10 @@ public final class SharedGroups {
     this.context = context;
     this.topics = topics;
     this.numbers = context.world().random().nextLong() >>> 2;
-    context.routing().onDeliver(MemberReport.class, this::reported);
+    context.routing().onDeliver(MemberReport.class, this::onReport);
     context
         .routing()
-        .onDeliver(Deliver.class, (delivery, hand, responder) -> handed(hand, responder));
+        .onDeliver(Deliver.class, (delivery, request, responder) -> onDeliver(request, responder));
   }
 
   public void join(
@@ -66,16 +66,16 @@ public final class SharedGroups {
     member.begin();
   }
 
-  private void handed(Deliver hand, Responder responder) {
-    GroupMember member = members.get(hand.member());
-    if (member != null && member.name().equals(hand.name()) && member.onDeliver(hand)) {
-      responder.reply(new DeliverAck(hand.message().sequence()));
+  private void onDeliver(Deliver request, Responder responder) {
+    GroupMember member = members.get(request.member());
+    if (member != null && member.name().equals(request.name()) && member.onDeliver(request)) {
+      responder.reply(new DeliverAck(request.message().sequence()));
     } else {
       responder.fail(Failure.of(Failure.Kind.REFUSED, "the group member is not on this node"));
     }
   }
 
-  private void reported(Delivery delivery, MemberReport report, Responder responder) {
+  private void onReport(Delivery delivery, MemberReport report, Responder responder) {
     Id ledger = report.name().ledger();
     if (context.ledgers().leads(ledger)) {
       dispatch(report, responder);

@@ -58,7 +58,7 @@ public final class Children {
     Child child = children.computeIfAbsent(peer.id(), id -> new Child(peer));
     child.peer = peer;
     child.below = Math.max(0, below);
-    child.heardAt = context.world().now();
+    child.lastSeen = context.world().now();
     child.strikes = 0;
   }
 
@@ -80,7 +80,8 @@ public final class Children {
     long now = context.world().now();
     children
         .values()
-        .removeIf(child -> now - child.heardAt > limit || context.ring().isFailed(child.peer.id()));
+        .removeIf(
+            child -> now - child.lastSeen > limit || context.ring().isFailed(child.peer.id()));
   }
 
   List<TreeMessage.Branch> branches() {
@@ -98,7 +99,7 @@ public final class Children {
   private static final class Child {
     private Peer peer;
     private int below;
-    private long heardAt;
+    private long lastSeen;
     private int strikes;
 
     private Child(Peer peer) {

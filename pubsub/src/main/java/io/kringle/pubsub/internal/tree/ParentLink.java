@@ -41,11 +41,11 @@ final class ParentLink {
   /** The depth of the latest invitation accepted for the current join. */
   private int depth;
 
-  private long heardAt;
+  private long lastSeen;
   private long refreshAt;
 
   /** The subscriber count last reported to the parent. */
-  private int told;
+  private int reportedBelow;
 
   ParentLink(TopicsContext context, String topic, Id key, IntSupplier below) {
     this.context = context;
@@ -69,8 +69,8 @@ final class ParentLink {
   }
 
   private JoinTree request() {
-    told = below.getAsInt();
-    return new JoinTree(topic, context.self(), told, attempts > JOINS_ON_THE_WAY);
+    reportedBelow = below.getAsInt();
+    return new JoinTree(topic, context.self(), reportedBelow, attempts > JOINS_ON_THE_WAY);
   }
 
   /** Handles an invitation from a child of a full parent. The first one of each depth wins. */
@@ -107,7 +107,7 @@ final class ParentLink {
     }
     stopJoining();
     parent = by;
-    heardAt = context.world().now();
+    lastSeen = context.world().now();
     boolean changed = !path.equals(itsPath);
     path = itsPath;
     return changed;
@@ -122,17 +122,17 @@ final class ParentLink {
 
   void heard(Peer from) {
     if (isParent(from)) {
-      heardAt = context.world().now();
+      lastSeen = context.world().now();
     }
   }
 
   void refreshIfDue() {
     long now = context.world().now();
-    boolean isNews = below.getAsInt() != told;
+    boolean isNews = below.getAsInt() != reportedBelow;
     if (parent != null && (isNews || now - refreshAt >= 0)) {
       refreshAt = now + context.config().tree().refresh().toNanos();
-      told = below.getAsInt();
-      context.world().send(parent, new Refresh(topic, told));
+      reportedBelow = below.getAsInt();
+      context.world().send(parent, new Refresh(topic, reportedBelow));
     }
   }
 
@@ -140,7 +140,7 @@ final class ParentLink {
   boolean isLost() {
     return parent != null
         && (context.ring().isFailed(parent.id())
-            || context.world().now() - heardAt
+            || context.world().now() - lastSeen
                 > SILENT_REFRESHES * context.config().tree().refresh().toNanos());
   }
 

@@ -86,12 +86,12 @@ final class UnknownProperties extends DeserializationProblemHandler {
         }
       }
     } else if (known.isArray() && after.isArray()) {
-      Map<JsonNode, Deque<Integer>> places = new HashMap<>();
+      Map<JsonNode, Deque<Integer>> indexes = new HashMap<>();
       for (int i = 0; i < known.size(); i++) {
-        places.computeIfAbsent(known.get(i), none -> new ArrayDeque<>()).add(i);
+        indexes.computeIfAbsent(known.get(i), none -> new ArrayDeque<>()).add(i);
       }
       for (JsonNode element : after) {
-        Optional.ofNullable(places.get(element))
+        Optional.ofNullable(indexes.get(element))
             .map(Deque::poll)
             .ifPresent(i -> copy(whole.path(i), known.get(i), element));
       }

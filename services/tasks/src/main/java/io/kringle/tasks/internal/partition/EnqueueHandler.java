@@ -82,7 +82,7 @@ final class EnqueueHandler {
   private void take(
       TaskMessage.Enqueue request, String key, UnknownFields unknown, Consumer<Message> reply) {
     long now = partition.now();
-    request.tasks().forEach(this::expireRival);
+    request.tasks().forEach(this::expireKeyHolder);
     CollectionView.WriteBatch draft = partition.items.draft();
     draft.markAddsData();
     Map<String, TaskItem.OpenTask> waiting = new LinkedHashMap<>();
@@ -106,7 +106,7 @@ final class EnqueueHandler {
   }
 
   /** Releases the unique key of an expired task, even if the queue has no workers. */
-  private void expireRival(TaskMessage.NewTask task) {
+  private void expireKeyHolder(TaskMessage.NewTask task) {
     PartitionKeys.unique(task)
         .flatMap(key -> partition.items.find(TaskItem.Pointer.class, key))
         .map(TaskItem.Pointer::to)
@@ -115,7 +115,7 @@ final class EnqueueHandler {
             id ->
                 partition
                     .waiting(id)
-                    .filter(rival -> partition.isLate(partition.positionOf(id).orElse(id), rival))
+                    .filter(holder -> partition.isLate(partition.positionOf(id).orElse(id), holder))
                     .isPresent())
         .ifPresent(id -> completer.expired(List.of(id)));
   }

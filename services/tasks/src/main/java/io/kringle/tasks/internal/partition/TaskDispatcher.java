@@ -47,7 +47,7 @@ final class TaskDispatcher {
   private static final class Worker {
     final Id node;
     final long session;
-    long heardAt;
+    long lastSeen;
 
     /** The worker's unanswered poll. */
     Optional<PendingPoll> poll = Optional.empty();
@@ -86,7 +86,7 @@ final class TaskDispatcher {
     boolean isBefore(Worker other) {
       return other.node.equals(node)
           && other.session >>> Integer.SIZE != session >>> Integer.SIZE
-          && other.heardAt > heardAt;
+          && other.lastSeen > lastSeen;
     }
   }
 
@@ -99,7 +99,7 @@ final class TaskDispatcher {
 
   private Worker worker(Id node, long session) {
     Worker worker = workers.computeIfAbsent(session, none -> new Worker(node, session));
-    worker.heardAt = partition.node.world().now();
+    worker.lastSeen = partition.node.world().now();
     return worker;
   }
 
@@ -115,7 +115,7 @@ final class TaskDispatcher {
                 request.waits(),
                 new HashSet<>(request.holding()),
                 reply,
-                worker.heardAt + hold.toNanos()));
+                worker.lastSeen + hold.toNanos()));
     if (worker.promised == 0) {
       resendMissing(worker);
     }
@@ -310,7 +310,7 @@ final class TaskDispatcher {
 
   /** Returns whether the worker's lease has expired or its node has restarted. */
   private boolean isGone(Worker worker, long now) {
-    return now - worker.heardAt > CollectionContext.LEASE.toNanos()
+    return now - worker.lastSeen > CollectionContext.LEASE.toNanos()
         || workers.values().stream().anyMatch(worker::isBefore);
   }
 
