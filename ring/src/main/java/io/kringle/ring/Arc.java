@@ -41,12 +41,10 @@ public record Arc(Id from, Id to) {
     return from.equals(to);
   }
 
-  /** Whether some id lies on both arcs. */
   public boolean overlaps(Arc other) {
     return contains(other.from) || other.contains(from);
   }
 
-  /** Whether every id of {@code other} lies on this arc. */
   public boolean covers(Arc other) {
     if (isCircle()) {
       return true;

@@ -13,7 +13,6 @@ public final class Bytes {
     this.array = array;
   }
 
-  /** Wraps {@code array}, which must not change from now on. */
   public static Bytes of(byte[] array) {
     return new Bytes(array);
   }

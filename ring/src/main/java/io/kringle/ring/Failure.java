@@ -8,7 +8,6 @@ package io.kringle.ring;
  */
 public record Failure(Kind kind, String message) {
 
-  /** The kinds of failure. */
   public enum Kind {
     /** No response arrived in time; the request may or may not have been handled. */
     TIMEOUT,

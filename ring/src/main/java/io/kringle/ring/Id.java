@@ -13,7 +13,6 @@ import java.util.random.RandomGenerator;
  * so that operations allocate nothing but their result.
  */
 public final class Id implements Comparable<Id> {
-  /** Length of an id in bytes. */
   public static final int BYTES = 20;
 
   /** Bits per hexadecimal digit. */
@@ -42,14 +41,13 @@ public final class Id implements Comparable<Id> {
   }
 
   /**
-   * The id of a key: SHA-1 of its UTF-8 form (FIPS 180-4), as in Pastry. SHA-1 spreads keys here,
-   * it protects nothing.
+   * Returns the SHA-1 (FIPS 180-4) of a key's UTF-8 form, as in Pastry: for distribution, not
+   * security.
    */
   public static Id ofKey(String key) {
     return hash(key.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** SHA-1 of {@code bytes}. */
   public static Id hash(byte[] bytes) {
     try {
       return fromBytes(((MessageDigest) SHA_1.clone()).digest(bytes), 0);
@@ -76,11 +74,7 @@ public final class Id implements Comparable<Id> {
     return new Id(high, middle, low);
   }
 
-  /**
-   * Reads 20 bytes, most significant first.
-   *
-   * @throws IndexOutOfBoundsException if fewer than 20 bytes are left at {@code offset}
-   */
+  /** Reads 20 bytes at {@code offset}, most significant first. */
   public static Id fromBytes(byte[] bytes, int offset) {
     return new Id(
         word(bytes, offset, 8), word(bytes, offset + 8, 8), (int) word(bytes, offset + 16, 4));
@@ -116,7 +110,6 @@ public final class Id implements Comparable<Id> {
     return high;
   }
 
-  /** The 64 bits in the middle. */
   public long middle() {
     return middle;
   }
@@ -179,7 +172,6 @@ public final class Id implements Comparable<Id> {
     return (high >>> 1) * 0x1p-63;
   }
 
-  /** The next id clockwise. */
   public Id next() {
     return plus(new Id(0, 0, 1));
   }

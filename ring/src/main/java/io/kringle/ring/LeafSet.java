@@ -98,12 +98,10 @@ public final class LeafSet {
     return self;
   }
 
-  /** The nearest peers clockwise, nearest first. */
   public List<Peer> clockwise() {
     return clockwise;
   }
 
-  /** The nearest peers counter-clockwise, nearest first. */
   public List<Peer> counterClockwise() {
     return counterClockwise;
   }
@@ -136,7 +134,6 @@ public final class LeafSet {
     return Optional.empty();
   }
 
-  /** Whether {@code id} is one of the leaves, or the node itself. */
   public boolean contains(Id id) {
     return find(id).isPresent();
   }
@@ -292,7 +289,7 @@ public final class LeafSet {
   /** Returns the leaves on either side of a leaf, excluding the node itself. */
   public List<Peer> neighboursOf(Id leaf) {
     int at = countBefore(leaf);
-    Peer before = circle.get((at == 0 ? circle.size() : at) - 1);
+    Peer before = circle.get(Math.floorMod(at - 1, circle.size()));
     Peer after = circle.get((at + 1) % circle.size());
     return Stream.of(before, after)
         .filter(peer -> !peer.equals(self) && !peer.id().equals(leaf))
@@ -324,7 +321,7 @@ public final class LeafSet {
   }
 
   /**
-   * The {@code count} closest to {@code key} among the leaves and the node itself, closest first.
+   * Returns the {@code count} closest to {@code key} among the leaves and this node, closest first.
    */
   public List<Peer> closest(Id key, int count) {
     List<Peer> all = new ArrayList<>(peers);
@@ -341,7 +338,6 @@ public final class LeafSet {
         .reduce((one, other) -> key.isCloserTo(other.id(), one.id()) ? other : one);
   }
 
-  /** The arc that the node owns. */
   public Arc arc() {
     return arc;
   }

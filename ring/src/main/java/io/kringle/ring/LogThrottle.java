@@ -11,21 +11,15 @@ public final class LogThrottle {
   private long loggedAt;
   private long suppressed;
 
-  /**
-   * Creates a throttle that passes its first line.
-   *
-   * @param interval the minimum time between two lines
-   * @param out receives the lines that pass
-   */
+  /** Creates a throttle that passes at most one line per {@code interval} to {@code out}. */
   public LogThrottle(Duration interval, Consumer<String> out) {
     this.intervalNanos = interval.toNanos();
     this.out = out;
   }
 
   /**
-   * Passes or drops a line. The next line that passes ends with the number of dropped ones.
-   *
-   * @param nowNanos the time of a monotonic clock
+   * Passes or drops a line, by a monotonic clock. The next line that passes counts the dropped
+   * ones.
    */
   public void log(long nowNanos, String line) {
     if (hasLogged && nowNanos - loggedAt < intervalNanos) {

@@ -1,7 +1,6 @@
 package io.kringle.ring;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
@@ -12,7 +11,7 @@ public final class Periodic implements Timer {
   private final World world;
   private final Supplier<Duration> period;
   private final Runnable task;
-  private Optional<Timer> next = Optional.empty();
+  private Timer next = Timer.NONE;
 
   private Periodic(World world, Supplier<Duration> period, Runnable task) {
     this.world = world;
@@ -34,19 +33,16 @@ public final class Periodic implements Timer {
   }
 
   private void schedule(Duration delay) {
-    next =
-        Optional.of(
-            world.after(
-                delay,
-                () -> {
-                  schedule(period.get());
-                  task.run();
-                }));
+    next = world.after(delay, this::run);
+  }
+
+  private void run() {
+    schedule(period.get());
+    task.run();
   }
 
   @Override
   public void cancel() {
-    next.ifPresent(Timer::cancel);
-    next = Optional.empty();
+    next.cancel();
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
  * Range checks for the constructors of records, mainly messages. A decoded message with an invalid
  * value is malformed, and its connection is closed; a locally created one fails at the faulty call.
  *
- * <p>Each check returns the value, or throws an {@link IllegalArgumentException} that names it.
+ * <p>A failed check throws an {@link IllegalArgumentException} that names the value.
  */
 public final class Ranges {
   /**
@@ -33,6 +33,16 @@ public final class Ranges {
     return within(name, value, 0, Integer.MAX_VALUE);
   }
 
+  public static void notNegative(String name, long value) {
+    atLeast(name, 0, value);
+  }
+
+  public static void atLeast(String name, long min, long value) {
+    if (value < min) {
+      throw new IllegalArgumentException(name + " must be at least " + min + ", was " + value);
+    }
+  }
+
   public static int within(String name, int value, int min, int max) {
     return (int) within(name, (long) value, min, max);
   }
@@ -43,6 +53,12 @@ public final class Ranges {
           name + " must be between " + min + " and " + max + ", was " + value);
     }
     return value;
+  }
+
+  public static void atMost(String name, long max, long value) {
+    if (value > max) {
+      throw new IllegalArgumentException(name + " must be at most " + max + ", was " + value);
+    }
   }
 
   /** Returns an immutable copy of a list with at most {@code max} elements, none of them null. */

@@ -11,7 +11,6 @@ public interface RingView {
   /** Whether the node has joined its ring and may serve its arc. */
   boolean isActive();
 
-  /** The nearest peers, as of this step. */
   LeafSet leafSet();
 
   /** The node with this id, if it is a leaf or a remembered peer. */

@@ -39,7 +39,6 @@ public final class Schema {
     return this;
   }
 
-  /** Whether messages of this type only travel within others. */
   public boolean isCarried(Class<?> type) {
     return carried.contains(type);
   }

@@ -46,11 +46,11 @@ public final class SettingRules {
   }
 
   public static void requireNotNegative(String setting, long value) {
-    require(value >= 0, setting, "must be at least 0", value);
+    Ranges.notNegative(setting, value);
   }
 
   public static void requirePositive(String setting, long value) {
-    require(value >= 1, setting, "must be at least 1", value);
+    Ranges.atLeast(setting, 1, value);
   }
 
   /**

@@ -2,6 +2,8 @@ package io.kringle.ring;
 
 /** A handle for cancelling a scheduled task. */
 public interface Timer {
+  /** A placeholder for a timer that is not set. */
+  Timer NONE = () -> {};
 
   /** Prevents the task from running, unless it has already run. Idempotent. */
   void cancel();

@@ -25,7 +25,6 @@ public interface World {
    */
   long wallClock();
 
-  /** The node's only random generator. */
   RandomGenerator random();
 
   /**

@@ -14,10 +14,7 @@ public record AskOptions(Duration timeout, Duration tryTimeout) {
       new AskOptions(Duration.ofSeconds(5), Duration.ofSeconds(1));
 
   public AskOptions {
-    if (timeout.isNegative()
-        || timeout.isZero()
-        || tryTimeout.isNegative()
-        || tryTimeout.isZero()) {
+    if (timeout.compareTo(Duration.ZERO) <= 0 || tryTimeout.compareTo(Duration.ZERO) <= 0) {
       throw new IllegalArgumentException(
           "timeouts must be positive: " + timeout + ", " + tryTimeout);
     }

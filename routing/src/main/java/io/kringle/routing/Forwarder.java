@@ -176,7 +176,7 @@ final class Forwarder {
   private void detour(RoutedMessage routed, Peer peer, boolean mayHaveBeenLost) {
     routed.await(null);
     // A request to one peer has no other route; its origin retries.
-    if (routed.isOver() || routed.kind() == Kind.DIRECT || !mayRetry(routed)) {
+    if (routed.isOver() || routed.kind == Kind.DIRECT || !mayRetry(routed)) {
       return;
     }
     counters.rerouted++;
@@ -205,7 +205,7 @@ final class Forwarder {
     }
   }
 
-  /** Whether a node was not found dead, and has not come back as another incarnation. */
+  /** Whether a node was neither found dead nor replaced by a new incarnation. */
   private boolean mayLive(Peer peer) {
     return !ring.isFailed(peer.id()) && ring.find(peer.id()).map(peer::equals).orElse(true);
   }
@@ -276,7 +276,7 @@ final class Forwarder {
   }
 
   private void send(RoutedMessage routed, Peer next) {
-    if (routed.hops() >= MAX_HOPS) {
+    if (routed.hops >= MAX_HOPS) {
       counters.lost++;
       localDelivery.refuse(
           routed, Failure.Kind.UNAVAILABLE, "no owner was found within " + MAX_HOPS + " hops");

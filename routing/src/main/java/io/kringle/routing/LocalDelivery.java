@@ -73,9 +73,9 @@ final class LocalDelivery {
 
   /** Passes a message to its handler, unless it is a duplicate. */
   void deliver(RoutedMessage routed) {
-    boolean isRemembered = routed.kind() != Kind.DIRECT || !upcalls.isSentOnce(routed);
+    boolean isRemembered = routed.kind != Kind.DIRECT || !upcalls.isSentOnce(routed);
     boolean isCopy =
-        isRemembered ? isRepeated(routed) : !sentOnce.add(routed.origin().id(), routed.request());
+        isRemembered ? isRepeated(routed) : !sentOnce.add(routed.origin.id(), routed.request);
     if (isCopy) {
       return;
     }
@@ -92,7 +92,7 @@ final class LocalDelivery {
       responder.fail(
           Failure.of(
               Failure.Kind.NO_SERVICE,
-              "message number " + Upcalls.number(routed.body()) + " has no handler here"));
+              "message number " + Upcalls.number(routed.body) + " has no handler here"));
       return;
     }
     counters.delivered++;
@@ -100,12 +100,12 @@ final class LocalDelivery {
   }
 
   private Responder begin(RoutedMessage routed) {
-    if (routed.kind() == Kind.ROUTE) {
+    if (routed.kind == Kind.ROUTE) {
       replies.passed(name(routed));
       return NO_CALLER;
     }
     replies.begin(
-        name(routed), new ReplyCache.Running(routed.key(), routed.origin(), routed.request()));
+        name(routed), new ReplyCache.Running(routed.key(), routed.origin, routed.request));
     return new OriginResponder(routed, true);
   }
 
@@ -137,7 +137,7 @@ final class LocalDelivery {
     if (state == ReplyCache.State.NEW) {
       return false;
     }
-    if (routed.kind() != Kind.ROUTE) {
+    if (routed.kind != Kind.ROUTE) {
       if (state == ReplyCache.State.ANSWERED) {
         counters.repliesFromCache++;
         send(routed, replies.answer(name));
@@ -147,8 +147,8 @@ final class LocalDelivery {
             Result.failed(
                 Failure.Kind.OUTCOME_UNKNOWN,
                 "the request was handled, but its response is no longer cached"));
-      } else if (routed.kind() == Kind.ASK) {
-        sendInProgress(routed.origin(), routed.request());
+      } else if (routed.kind == Kind.ASK) {
+        sendInProgress(routed.origin, routed.request);
       }
     }
     return true;
@@ -176,13 +176,13 @@ final class LocalDelivery {
 
   /** Fails a request in transit; it counts as never handled. */
   void refuse(RoutedMessage routed, Failure.Kind kind, String text) {
-    if (routed.kind() != Kind.ROUTE) {
+    if (routed.kind != Kind.ROUTE) {
       send(routed, Result.failed(kind, brief(text)));
     }
   }
 
   static Delivery delivery(RoutedMessage routed) {
-    return new Delivery(routed.key(), routed.origin(), routed.hops());
+    return new Delivery(routed.key(), routed.origin, routed.hops);
   }
 
   static String text(RuntimeException exception) {
@@ -195,28 +195,28 @@ final class LocalDelivery {
   }
 
   private static ReplyCache.MessageKey name(RoutedMessage routed) {
-    return new ReplyCache.MessageKey(routed.origin().id(), routed.request());
+    return new ReplyCache.MessageKey(routed.origin.id(), routed.request);
   }
 
   /** Needs no timer: if the reply is lost, the origin retries. */
   private void send(RoutedMessage routed, Result<Bytes> answer) {
-    if (routed.origin().id().equals(self)) {
-      localReplies.answered(routed.request(), answer);
+    if (routed.origin.id().equals(self)) {
+      localReplies.answered(routed.request, answer);
       return;
     }
     long acked = settled(routed);
-    long request = routed.request();
+    long request = routed.request;
     world.send(
-        routed.origin(),
+        routed.origin,
         answer.fold(
             body -> new Reply(request, acked, body),
             failure -> new Refusal(request, acked, failure.kind(), failure.message())));
   }
 
   private long settled(RoutedMessage routed) {
-    boolean straight = routed.from().id().equals(routed.origin().id());
-    return straight && acknowledgements.settle(routed.from(), routed.sequence())
-        ? routed.sequence()
+    boolean straight = routed.from.id().equals(routed.origin.id());
+    return straight && acknowledgements.settle(routed.from, routed.sequence)
+        ? routed.sequence
         : RoutedMessage.NO_HOP;
   }
 

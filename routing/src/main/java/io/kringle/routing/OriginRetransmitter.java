@@ -37,8 +37,8 @@ final class OriginRetransmitter {
 
   /** Returns a copy of a message that starts waiting here to its origin. */
   void share(RoutedMessage routed) {
-    if (routed.kind() == Kind.ROUTE && !routed.origin().equals(self)) {
-      world.send(routed.origin(), new Stuck(routed.request(), routed.key(), routed.body()));
+    if (routed.kind == Kind.ROUTE && !routed.origin.equals(self)) {
+      world.send(routed.origin, new Stuck(routed.request, routed.key(), routed.body));
     }
   }
 

@@ -54,7 +54,7 @@ final class PendingRequests {
       Consumer<RoutedMessage> send,
       Consumer<Result<Message>> done) {
     PendingRequest ask = new PendingRequest(routed, options, send, done);
-    requests.put(routed.request(), ask);
+    requests.put(routed.request, ask);
     ask.tryNow();
   }
 
@@ -75,7 +75,7 @@ final class PendingRequests {
   /** Directs further attempts to the node whose handler has the request. */
   void inProgress(long request, Peer holder) {
     PendingRequest ask = requests.get(request);
-    if (ask != null && ask.routed.kind() == Kind.ASK) {
+    if (ask != null && ask.routed.kind == Kind.ASK) {
       ask.routed.hold(holder);
     }
   }
@@ -99,7 +99,7 @@ final class PendingRequests {
         requests.values().stream().filter(ask -> ask.isOnlyFor(peer.id())).toList();
     Result<Message> failure = Result.failed(Failure.Kind.UNAVAILABLE, peer + ": " + reason);
     for (PendingRequest ask : failed) {
-      if (requests.remove(ask.routed.request(), ask)) {
+      if (requests.remove(ask.routed.request, ask)) {
         ask.end(failure);
       }
     }
@@ -142,7 +142,7 @@ final class PendingRequests {
         routed = routed.again();
         tryNow();
       } else {
-        requests.remove(routed.request());
+        requests.remove(routed.request);
         end(
             Result.failed(
                 Failure.Kind.TIMEOUT,
@@ -157,7 +157,7 @@ final class PendingRequests {
     }
 
     boolean isOnlyFor(Id peer) {
-      return routed.kind() == Kind.DIRECT && routed.key().equals(peer);
+      return routed.kind == Kind.DIRECT && routed.key().equals(peer);
     }
   }
 }

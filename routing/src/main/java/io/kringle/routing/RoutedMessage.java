@@ -16,13 +16,18 @@ final class RoutedMessage {
   /** The sequence number of a message that originates here; no hop has it. */
   static final long NO_HOP = 0;
 
-  private final Kind kind;
-  private final Peer origin;
-  private final long request;
-  private final Bytes body;
-  private final int hops;
-  private final Peer from;
-  private final long sequence;
+  final Kind kind;
+  final Peer origin;
+  final long request;
+  final Bytes body;
+  final int hops;
+
+  /** The node that sent the message here; this node for a local message. */
+  final Peer from;
+
+  /** The hop that brought the message here, or {@link #NO_HOP}. */
+  final long sequence;
+
   private Id key;
   private @Nullable Message message;
   private List<Id> avoided = List.of();
@@ -101,39 +106,8 @@ final class RoutedMessage {
     return next;
   }
 
-  Kind kind() {
-    return kind;
-  }
-
   Id key() {
     return key;
-  }
-
-  Peer origin() {
-    return origin;
-  }
-
-  long request() {
-    return request;
-  }
-
-  Bytes body() {
-    return body;
-  }
-
-  /** How many hops it has behind it. */
-  int hops() {
-    return hops;
-  }
-
-  /** The node that sent it here; this node if it began here. */
-  Peer from() {
-    return from;
-  }
-
-  /** The hop that brought it here, or {@link #NO_HOP}. */
-  long sequence() {
-    return sequence;
   }
 
   /** Returns the application message, if it was decoded here. */

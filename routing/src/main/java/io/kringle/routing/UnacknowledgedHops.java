@@ -59,12 +59,12 @@ final class UnacknowledgedHops {
     Hop hop =
         new Hop(
             sequence,
-            routed.kind(),
+            routed.kind,
             routed.key(),
-            routed.origin(),
-            routed.request(),
-            routed.hops() + 1,
-            routed.body());
+            routed.origin,
+            routed.request,
+            routed.hops + 1,
+            routed.body);
     if (!world.send(to, hop)) {
       return false;
     }

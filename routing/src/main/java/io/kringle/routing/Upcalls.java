@@ -65,7 +65,7 @@ final class Upcalls {
     if (decoded != null) {
       return decoded.getClass();
     }
-    Class<?> known = types.get(number(routed.body()));
+    Class<?> known = types.get(number(routed.body));
     if (known != null) {
       return known;
     }
@@ -83,10 +83,10 @@ final class Upcalls {
   Message message(RoutedMessage routed) {
     Message message = routed.message();
     if (message == null) {
-      message = codec.decode(routed.body().array());
+      message = codec.decode(routed.body.array());
       routed.decoded(message);
       if (!(message instanceof UnknownMessage)) {
-        types.putIfAbsent(number(routed.body()), message.getClass());
+        types.putIfAbsent(number(routed.body), message.getClass());
       }
     }
     return message;

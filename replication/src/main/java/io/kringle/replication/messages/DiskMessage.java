@@ -2,6 +2,7 @@ package io.kringle.replication.messages;
 
 import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Added;
+import io.kringle.ring.Ranges;
 import java.util.List;
 
 /** A message about a node's disk, rather than about an arc. */
@@ -33,7 +34,7 @@ public sealed interface DiskMessage extends ReplicationMessage {
   record RestartNotice(long bootId, long start, boolean lossAccepted, boolean doubted)
       implements DiskMessage {
     public RestartNotice {
-      FieldRanges.notNegative("a sequence number", start);
+      Ranges.notNegative("a sequence number", start);
     }
   }
 
@@ -53,8 +54,8 @@ public sealed interface DiskMessage extends ReplicationMessage {
     public static final int MAX_SPARING = 1_024;
 
     public RestartReply {
-      FieldRanges.notNegative("a sequence number", sequence);
-      FieldRanges.atMost(MAX_SPARING, "the number of arcs", sparing.size());
+      Ranges.notNegative("a sequence number", sequence);
+      Ranges.atMost("the number of arcs", MAX_SPARING, sparing.size());
       sparing = List.copyOf(sparing);
     }
   }
@@ -65,7 +66,7 @@ public sealed interface DiskMessage extends ReplicationMessage {
     static final int MAX_REPORTS = 64;
 
     public DiskReports {
-      FieldRanges.atMost(MAX_REPORTS, "the number of members", members.size());
+      Ranges.atMost("the number of members", MAX_REPORTS, members.size());
       members = List.copyOf(members);
     }
   }

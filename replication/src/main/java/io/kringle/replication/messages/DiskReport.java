@@ -4,13 +4,14 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 
 /** The highest {@link ArcStorage#sequence} that a member has reported, with its latest boot id. */
 public record DiskReport(Id id, long incarnation, long bootId, long sequence) {
   public DiskReport {
-    FieldRanges.notNegative("a sequence number", sequence);
+    Ranges.notNegative("a sequence number", sequence);
   }
 
   /**

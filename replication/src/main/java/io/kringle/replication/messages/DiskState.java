@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.replication.ArcStorage;
+import io.kringle.ring.Ranges;
 
 /**
  * The progress of a node's storage, which accompanies every promise.
@@ -11,7 +12,7 @@ import io.kringle.replication.ArcStorage;
  */
 public record DiskState(long bootId, long start, long sequence) {
   public DiskState {
-    FieldRanges.notNegative("a sequence number", start);
-    FieldRanges.atLeast(start, "a sequence number", sequence);
+    Ranges.notNegative("a sequence number", start);
+    Ranges.atLeast("a sequence number", start, sequence);
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.ring.Added;
+import io.kringle.ring.Ranges;
 import java.util.Optional;
 
 /** A message for electing a leader, or for detecting its failure. */
@@ -23,8 +24,8 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       implements ElectionMessage, Promise {
     public RequestVote {
       FieldRanges.sameLineage(generation, term);
-      FieldRanges.notNegative("the last index", lastIndex);
-      FieldRanges.notNegative("the last term", lastTerm);
+      Ranges.notNegative("the last index", lastIndex);
+      Ranges.notNegative("the last term", lastTerm);
     }
 
     /** Creates a request without a disk state, which is added when it is sent. */
@@ -58,7 +59,7 @@ public sealed interface ElectionMessage extends ReplicationMessage {
       implements ElectionMessage, Promise {
     public VoteReply {
       FieldRanges.sameLineage(generation, term);
-      FieldRanges.notNegative("the requested term", asked);
+      Ranges.notNegative("the requested term", asked);
     }
 
     /** Creates a reply without a disk state, which is added when it is sent. */

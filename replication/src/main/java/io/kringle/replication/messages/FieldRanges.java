@@ -4,6 +4,7 @@ import io.kringle.Names;
 import io.kringle.replication.Records;
 import io.kringle.replication.Write;
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Ranges;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -21,29 +22,13 @@ public final class FieldRanges {
 
   private FieldRanges() {}
 
-  static void notNegative(String what, long value) {
-    atLeast(0, what, value);
-  }
-
-  static void atLeast(long min, String what, long value) {
-    if (value < min) {
-      throw new IllegalArgumentException(what + " must be at least " + min + ", was " + value);
-    }
-  }
-
-  static void atMost(long max, String what, long value) {
-    if (value > max) {
-      throw new IllegalArgumentException(what + " must be at most " + max + ", was " + value);
-    }
-  }
-
   /**
    * Checks that generation and term have the same lineage: a recovery restarts both at one number
    * ({@link RecoveryFence}), and neither reaches the next lineage. Generation 0 means no replica.
    */
   static void sameLineage(long generation, long term) {
-    notNegative("a generation", generation);
-    notNegative("a term", term);
+    Ranges.notNegative("a generation", generation);
+    Ranges.notNegative("a term", term);
     if (generation != 0 && RecoveryFence.lineage(generation) != RecoveryFence.lineage(term)) {
       throw new IllegalArgumentException(
           "term " + term + " has a different lineage than generation " + generation);
@@ -53,16 +38,16 @@ public final class FieldRanges {
   /** Checks that no past split has a higher generation or term than its arc. */
   static List<PastSplit> splits(long generation, long term, List<PastSplit> splits) {
     for (PastSplit split : splits) {
-      atMost(generation, "the generation of a split", split.half().generation());
-      atMost(term, "the term of a split", split.term());
+      Ranges.atMost("the generation of a split", generation, split.half().generation());
+      Ranges.atMost("the term of a split", term, split.term());
     }
     return List.copyOf(splits);
   }
 
   /** Checks a batch of items; a reader searches back no further for the start of a batch. */
   static void items(List<OpId> ops, List<Bytes> payloads) {
-    atLeast(1, "the number of items", ops.size());
-    atMost(Records.MAX_BATCH, "the number of items", ops.size());
+    Ranges.atLeast("the number of items", 1, ops.size());
+    Ranges.atMost("the number of items", Records.MAX_BATCH, ops.size());
     if (ops.size() != payloads.size()) {
       throw new IllegalArgumentException(
           ops.size() + " operation ids do not match " + payloads.size() + " payloads");

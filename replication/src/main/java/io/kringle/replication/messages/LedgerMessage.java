@@ -24,8 +24,8 @@ public sealed interface LedgerMessage extends ClientMessage {
     public static final long ANYWHERE = 0;
 
     public Add {
-      FieldRanges.notNegative("an item number", at);
-      FieldRanges.notNegative("an index", born);
+      Ranges.notNegative("an item number", at);
+      Ranges.notNegative("an index", born);
       ops = List.copyOf(ops);
       payloads = List.copyOf(payloads);
       FieldRanges.items(ops, payloads);
@@ -41,8 +41,8 @@ public sealed interface LedgerMessage extends ClientMessage {
   record Added(long sequence, int audience, long applied) implements LedgerMessage, MutationReply {
     public Added {
       Ranges.number("an item number", sequence);
-      FieldRanges.notNegative("a subscriber count", audience);
-      FieldRanges.notNegative("an index", applied);
+      Ranges.notNegative("a subscriber count", audience);
+      Ranges.notNegative("an index", applied);
     }
 
     public Added to(int listeners) {
@@ -52,7 +52,7 @@ public sealed interface LedgerMessage extends ClientMessage {
 
   record ReadLedger(Id ledger, long after) implements LedgerMessage, SentOnce {
     public ReadLedger {
-      FieldRanges.notNegative("an item number", after);
+      Ranges.notNegative("an item number", after);
     }
   }
 
@@ -70,7 +70,7 @@ public sealed interface LedgerMessage extends ClientMessage {
   /** The reply to {@link ReadLedger}. */
   record LedgerPage(long first, long last, List<Bytes> payloads) implements LedgerMessage, Reply {
     public LedgerPage {
-      FieldRanges.atLeast(1, "the number of the oldest item", first);
+      Ranges.atLeast("the number of the oldest item", 1, first);
       Ranges.number("the number of the oldest item", first);
       Ranges.number("an item number", last);
       payloads = List.copyOf(payloads);

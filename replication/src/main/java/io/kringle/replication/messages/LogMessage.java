@@ -2,6 +2,7 @@ package io.kringle.replication.messages;
 
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
+import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 
@@ -32,13 +33,13 @@ public sealed interface LogMessage extends ReplicationMessage {
       implements LogMessage, Promise {
     public Append {
       FieldRanges.sameLineage(generation, term);
-      FieldRanges.notNegative("an index", previous);
-      FieldRanges.notNegative("a term", previousTerm);
-      FieldRanges.notNegative("a commit index", commit);
-      FieldRanges.notNegative("a round", round);
-      FieldRanges.notNegative("a time", time);
-      FieldRanges.notNegative("a needed index", needed);
-      FieldRanges.notNegative("a lease", lease);
+      Ranges.notNegative("an index", previous);
+      Ranges.notNegative("a term", previousTerm);
+      Ranges.notNegative("a commit index", commit);
+      Ranges.notNegative("a round", round);
+      Ranges.notNegative("a time", time);
+      Ranges.notNegative("a needed index", needed);
+      Ranges.notNegative("a lease", lease);
       entries = List.copyOf(entries);
     }
 
@@ -116,9 +117,9 @@ public sealed interface LogMessage extends ReplicationMessage {
       implements LogMessage, Promise {
     public AppendReply {
       FieldRanges.sameLineage(generation, term);
-      FieldRanges.atLeast(NOTHING, "an index", index);
-      FieldRanges.notNegative("a commit index", commit);
-      FieldRanges.notNegative("a round", round);
+      Ranges.atLeast("an index", NOTHING, index);
+      Ranges.notNegative("a commit index", commit);
+      Ranges.notNegative("a round", round);
     }
 
     /** Creates the reply of a member that cannot merge, without a disk state. */

@@ -4,6 +4,7 @@ import io.kringle.replication.ReplicationConfig;
 import io.kringle.ring.Added;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 
@@ -42,8 +43,8 @@ public sealed interface MemberMessage extends ReplicationMessage {
       implements MemberMessage {
     public Away {
       FieldRanges.sameLineage(generation, term);
-      FieldRanges.notNegative("millis", millis);
-      FieldRanges.atMost(ReplicationConfig.Stop.MAX_KEEP_PLACE.toMillis(), "millis", millis);
+      Ranges.notNegative("millis", millis);
+      Ranges.atMost("millis", ReplicationConfig.Stop.MAX_KEEP_PLACE.toMillis(), millis);
     }
   }
 

@@ -2,6 +2,7 @@ package io.kringle.replication.messages;
 
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Ranges;
 
 /**
  * Describes a completed merge of two adjacent arcs, for members that missed it.
@@ -17,7 +18,7 @@ public record PastMerge(
     long left, long right, long index, long term, long number, Configuration whole)
     implements Message {
   public PastMerge {
-    FieldRanges.notNegative("an index", index);
+    Ranges.notNegative("an index", index);
     FieldRanges.sameLineage(whole.generation(), term);
   }
 

@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.ring.Message;
+import io.kringle.ring.Ranges;
 
 /**
  * Describes a completed split of an arc, for members that missed it.
@@ -10,7 +11,7 @@ import io.kringle.ring.Message;
  */
 public record PastSplit(long index, long term, Configuration half) implements Message {
   public PastSplit {
-    FieldRanges.notNegative("an index", index);
+    Ranges.notNegative("an index", index);
     FieldRanges.sameLineage(half.generation(), term);
   }
 

@@ -9,6 +9,7 @@ import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Ranges;
 import io.kringle.routing.SentOnce;
 import io.kringle.spi.MediaType;
 import java.util.List;
@@ -41,7 +42,7 @@ public sealed interface RecordMessage extends ClientMessage {
   /** Reads keys on any arcs that the receiver leads. */
   record ReadAll(List<String> keys) implements RecordMessage, SentOnce {
     public ReadAll {
-      FieldRanges.atMost(Records.MAX_BATCH, "the number of keys", keys.size());
+      Ranges.atMost("the number of keys", Records.MAX_BATCH, keys.size());
       keys = List.copyOf(keys);
     }
   }
@@ -58,7 +59,7 @@ public sealed interface RecordMessage extends ClientMessage {
       implements RecordMessage, SentOnce {
     public ScanRequest {
       FieldRanges.require(FieldRanges.validatePrefix(prefix));
-      FieldRanges.atLeast(1, "a limit", limit);
+      Ranges.atLeast("a limit", 1, limit);
     }
   }
 
@@ -77,9 +78,9 @@ public sealed interface RecordMessage extends ClientMessage {
     public WriteRequest {
       FieldRanges.require(FieldRanges.validateKey(write.key()));
       FieldRanges.require(FieldRanges.validateTtl(write.timeToLive()));
-      FieldRanges.notNegative("an index", born);
-      FieldRanges.notNegative("a counter", endedBefore);
-      FieldRanges.atMost(op.counter(), "the counter of ended operations", endedBefore);
+      Ranges.notNegative("an index", born);
+      Ranges.notNegative("a counter", endedBefore);
+      Ranges.atMost("the counter of ended operations", op.counter(), endedBefore);
     }
 
     @Override
@@ -101,7 +102,7 @@ public sealed interface RecordMessage extends ClientMessage {
   /** Writes keys on any arcs that the receiver leads; each write is independent. */
   record WriteAll(List<WriteRequest> writes) implements RecordMessage, SentOnce {
     public WriteAll {
-      FieldRanges.atMost(Records.MAX_BATCH, "the number of writes", writes.size());
+      Ranges.atMost("the number of writes", Records.MAX_BATCH, writes.size());
       writes = List.copyOf(writes);
     }
   }
@@ -110,7 +111,7 @@ public sealed interface RecordMessage extends ClientMessage {
   public record ReadReply(long version, Optional<Bytes> value, @Added Optional<String> contentType)
       implements RecordMessage, Reply {
     public ReadReply {
-      FieldRanges.notNegative("a version", version);
+      Ranges.notNegative("a version", version);
       MediaType.check(contentType);
     }
 
@@ -140,7 +141,7 @@ public sealed interface RecordMessage extends ClientMessage {
     /** The record of the key at a position of the request, counted from 0. */
     public record At(int position, ReadReply found) implements Message {
       public At {
-        FieldRanges.notNegative("a position", position);
+        Ranges.notNegative("a position", position);
       }
     }
 
@@ -172,7 +173,7 @@ public sealed interface RecordMessage extends ClientMessage {
   /** The outcome of a committed write, with the current log index. */
   record WriteReply(WriteOutcome outcome, long applied) implements RecordMessage, MutationReply {
     public WriteReply {
-      FieldRanges.notNegative("an index", applied);
+      Ranges.notNegative("an index", applied);
     }
   }
 
@@ -189,7 +190,7 @@ public sealed interface RecordMessage extends ClientMessage {
    */
   record Forgotten(long applied) implements RecordMessage, MutationReply {
     public Forgotten {
-      FieldRanges.notNegative("an index", applied);
+      Ranges.notNegative("an index", applied);
     }
   }
 }

@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.ring.Id;
+import io.kringle.ring.Ranges;
 import java.util.List;
 
 /** A message of the forced recovery of an arc without a majority. */
@@ -38,10 +39,10 @@ public sealed interface RecoveryMessage extends ReplicationMessage {
       boolean complete,
       boolean broken) {
     public ReplicaInfo {
-      FieldRanges.notNegative("a generation", generation);
-      FieldRanges.notNegative("a term", term);
-      FieldRanges.notNegative("the last index", lastIndex);
-      FieldRanges.notNegative("the last term", lastTerm);
+      Ranges.notNegative("a generation", generation);
+      Ranges.notNegative("a term", term);
+      Ranges.notNegative("the last index", lastIndex);
+      Ranges.notNegative("the last term", lastTerm);
     }
   }
 

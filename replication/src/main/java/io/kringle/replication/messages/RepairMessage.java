@@ -1,6 +1,7 @@
 package io.kringle.replication.messages;
 
 import io.kringle.ring.Id;
+import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 
@@ -34,7 +35,7 @@ public sealed interface RepairMessage extends ReplicationMessage {
       implements RepairMessage {
     public RepairRequest {
       FieldRanges.sameLineage(generation, term);
-      FieldRanges.notNegative("an applied index", applied);
+      Ranges.notNegative("an applied index", applied);
     }
   }
 
@@ -57,7 +58,7 @@ public sealed interface RepairMessage extends ReplicationMessage {
       implements RepairMessage {
     public RepairReply {
       FieldRanges.sameLineage(generation, term);
-      FieldRanges.notNegative("an applied index", applied);
+      Ranges.notNegative("an applied index", applied);
       records = List.copyOf(records);
     }
   }

@@ -4,6 +4,7 @@ import io.kringle.replication.ArcStorage;
 import io.kringle.ring.Added;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
+import io.kringle.ring.Ranges;
 import java.util.List;
 import java.util.Optional;
 
@@ -31,9 +32,9 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
     public InstallSnapshot {
       FieldRanges.sameLineage(generation, term);
       FieldRanges.sameLineage(configuration.generation(), term);
-      FieldRanges.notNegative("an index", index);
-      FieldRanges.notNegative("a term", indexTerm);
-      FieldRanges.notNegative("a time", time);
+      Ranges.notNegative("an index", index);
+      Ranges.notNegative("a term", indexTerm);
+      Ranges.notNegative("a time", time);
       splits = FieldRanges.splits(configuration.generation(), term, splits);
     }
   }
@@ -56,8 +57,8 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       implements SnapshotMessage {
     public Chunk {
       FieldRanges.sameLineage(generation, term);
-      FieldRanges.notNegative("an index", index);
-      FieldRanges.notNegative("a term", indexTerm);
+      Ranges.notNegative("an index", index);
+      Ranges.notNegative("a term", indexTerm);
       records = List.copyOf(records);
     }
   }
@@ -90,8 +91,8 @@ public sealed interface SnapshotMessage extends ReplicationMessage {
       implements SnapshotMessage, Promise {
     public SnapshotStatus {
       FieldRanges.sameLineage(generation, term);
-      FieldRanges.notNegative("an index", index);
-      FieldRanges.notNegative("a term", indexTerm);
+      Ranges.notNegative("an index", index);
+      Ranges.notNegative("a term", indexTerm);
     }
 
     /** Creates a status without a disk state, which is added when it is sent. */

@@ -5,6 +5,7 @@ import io.kringle.ring.Arc;
 import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
+import io.kringle.ring.Ranges;
 import io.kringle.spi.MediaType;
 import java.util.List;
 import java.util.Optional;
@@ -32,8 +33,8 @@ public sealed interface WatchMessage extends ClientMessage {
       implements WatchMessage {
     public WatchRequest {
       FieldRanges.require(FieldRanges.validatePrefix(text));
-      FieldRanges.atLeast(FROM_NOW, "an index", after);
-      FieldRanges.notNegative("an index", target);
+      Ranges.atLeast("an index", FROM_NOW, after);
+      Ranges.notNegative("an index", target);
     }
 
     /** The value of {@code after} that requests only future changes. */
@@ -64,7 +65,7 @@ public sealed interface WatchMessage extends ClientMessage {
   record WatchReply(Id end, Id arcEnd, long upTo, boolean all, boolean reset, List<Change> changes)
       implements WatchMessage, Reply {
     public WatchReply {
-      FieldRanges.notNegative("an index", upTo);
+      Ranges.notNegative("an index", upTo);
       changes = List.copyOf(changes);
     }
   }
@@ -78,7 +79,7 @@ public sealed interface WatchMessage extends ClientMessage {
       @Added Optional<String> contentType)
       implements Message {
     public Change {
-      FieldRanges.notNegative("a version", version);
+      Ranges.notNegative("a version", version);
       MediaType.check(contentType);
     }
   }

@@ -156,11 +156,7 @@ final class Certificates {
             .generateCertificate(new ByteArrayInputStream(bytes));
   }
 
-  /**
-   * Reads all certificates of a text.
-   *
-   * @throws IllegalArgumentException if there is none, or one is malformed
-   */
+  /** Parses all certificates; throws an {@link IllegalArgumentException} if none or malformed. */
   static List<X509Certificate> ofPem(String pem) {
     List<X509Certificate> found =
         Pem.read(pem).stream()
@@ -200,8 +196,12 @@ final class Certificates {
   }
 
   private static Id idOf(byte[] bytes) {
+    return Id.fromBytes(sha256().digest(bytes), 0);
+  }
+
+  static MessageDigest sha256() {
     try {
-      return Id.fromBytes(MessageDigest.getInstance("SHA-256").digest(bytes), 0);
+      return MessageDigest.getInstance("SHA-256");
     } catch (GeneralSecurityException impossible) {
       throw new IllegalStateException("SHA-256 is not available", impossible);
     }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class PeerAuthenticator {
 
-  /** Which connections a node makes and accepts. */
+  /** The security mode: which connections a node makes and accepts. */
   public enum Mode {
     /** Dials without encryption; accepts both, and any identity. */
     OPEN,
@@ -45,7 +45,6 @@ public final class PeerAuthenticator {
      */
     PUBLIC;
 
-    /** Whether peers have to prove their id. */
     public boolean requiresProof() {
       return this == REQUIRE || this == PUBLIC;
     }

@@ -88,17 +88,12 @@ public record ProofOfWork(int bits) {
   private static final class Hashes {
     private static final int HASH_BYTES = 32;
 
-    private final MessageDigest sha256;
+    private final MessageDigest sha256 = Certificates.sha256();
     private final ByteBuffer input = ByteBuffer.allocate(SigningKey.PUBLIC_BYTES + Long.BYTES);
     private final byte[] hash = new byte[HASH_BYTES];
     private final ByteBuffer hashOfHash = ByteBuffer.allocate(HASH_BYTES);
 
     Hashes(PublicKey key) {
-      try {
-        sha256 = MessageDigest.getInstance("SHA-256");
-      } catch (GeneralSecurityException impossible) {
-        throw new IllegalStateException("SHA-256 is not available", impossible);
-      }
       input.put(SigningKey.bytes(key));
     }
 

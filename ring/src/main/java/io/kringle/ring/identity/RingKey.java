@@ -138,7 +138,6 @@ public final class RingKey {
    */
   public record Admitted(Id id, String name, BigInteger serial, Instant until, String pem) {}
 
-  /** Signs the certificate of a node. */
   public Admitted admit(Admission admission, Instant now) {
     Id id = admission.keptId().orElseGet(() -> Id.random(new SecureRandom()));
     Instant until = now.plus(admission.validity());

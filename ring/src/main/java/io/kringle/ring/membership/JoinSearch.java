@@ -12,7 +12,6 @@ import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -42,7 +41,7 @@ final class JoinSearch {
   private final Map<Endpoint, CutOff> cutOff = new LinkedHashMap<>();
 
   private final Deque<Endpoint> waiting = new ArrayDeque<>();
-  private Optional<Timer> timer = Optional.empty();
+  private Timer timer = Timer.NONE;
   private int rounds;
   private int outstanding;
   private boolean isReached;
@@ -105,8 +104,8 @@ final class JoinSearch {
   }
 
   private void setTimer(Duration delay, Runnable task) {
-    timer.ifPresent(Timer::cancel);
-    timer = Optional.of(world.after(delay, task));
+    timer.cancel();
+    timer = world.after(delay, task);
   }
 
   /** Records a refusal by a contact point that has accepted this node's connection. */
@@ -163,8 +162,7 @@ final class JoinSearch {
 
   /** Stops sending, and ignores outstanding requests. {@link #start} may be called again. */
   void stop() {
-    timer.ifPresent(Timer::cancel);
-    timer = Optional.empty();
+    timer.cancel();
     waiting.clear();
     outstanding = 0;
   }

@@ -54,7 +54,7 @@ final class PartitionSearch {
   /** The times of the leaf losses within {@link #LOSS_WINDOW}; at most a leaf set's worth. */
   private final Deque<Long> losses = new ArrayDeque<>();
 
-  private Optional<Timer> timer = Optional.empty();
+  private Timer timer = Timer.NONE;
   private boolean running;
 
   PartitionSearch(
@@ -82,7 +82,7 @@ final class PartitionSearch {
 
   void stop() {
     running = false;
-    timer.ifPresent(Timer::cancel);
+    timer.cancel();
   }
 
   /** Records the loss of a leaf. Many recent losses suggest a partition. */
@@ -128,11 +128,9 @@ final class PartitionSearch {
   }
 
   private void schedule() {
-    timer.ifPresent(Timer::cancel);
+    timer.cancel();
     long half = interval.toNanos() / 2;
-    timer =
-        Optional.of(
-            world.after(Duration.ofNanos(half + world.random().nextLong(half)), this::search));
+    timer = world.after(Duration.ofNanos(half + world.random().nextLong(half)), this::search);
   }
 
   private void search() {

@@ -30,7 +30,7 @@ import java.util.Optional;
 public final class RememberedPeers {
   public static final int CAPACITY = 256;
 
-  /** A peer is forgotten after this many hours in which other peers were reached and it was not. */
+  /** The hours without contact after which a peer expires. */
   public static final int FORGOTTEN_AFTER = 14 * 24;
 
   private static final int HALF_LIFE = 64;

@@ -40,7 +40,7 @@ final class ReturnAnnouncer {
   private final Map<Peer, Long> unannounced = new LinkedHashMap<>();
 
   private Optional<Timer> watch = Optional.empty();
-  private Optional<Timer> retry = Optional.empty();
+  private Timer retry = Timer.NONE;
   private long due;
 
   private record Loss(Peer peer, long at) {}
@@ -66,9 +66,8 @@ final class ReturnAnnouncer {
 
   void stop() {
     watch.ifPresent(Timer::cancel);
-    retry.ifPresent(Timer::cancel);
+    retry.cancel();
     watch = Optional.empty();
-    retry = Optional.empty();
     unannounced.clear();
     recentLosses.clear();
   }
@@ -107,7 +106,7 @@ final class ReturnAnnouncer {
         unannounced.putIfAbsent(peer, world.now());
       }
     }
-    retry.ifPresent(Timer::cancel);
+    retry.cancel();
     announce();
   }
 
@@ -115,9 +114,6 @@ final class ReturnAnnouncer {
     long longest = config.probe().rememberDead().toNanos();
     unannounced.values().removeIf(since -> world.now() - since > longest);
     new ArrayList<>(unannounced.keySet()).forEach(peer -> traffic.send(peer, probe.get()));
-    retry =
-        unannounced.isEmpty()
-            ? Optional.empty()
-            : Optional.of(world.after(RETRY_INTERVAL, this::announce));
+    retry = unannounced.isEmpty() ? Timer.NONE : world.after(RETRY_INTERVAL, this::announce);
   }
 }

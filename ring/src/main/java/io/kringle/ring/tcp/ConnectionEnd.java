@@ -10,16 +10,11 @@ sealed interface ConnectionEnd {
 
   /** Whether a retry would end in the same way. */
   default boolean isPermanent() {
-    return true;
+    return this instanceof Refused || this instanceof OtherRing || this instanceof Duplicate;
   }
 
   /** The connection was closed, lost, or refused temporarily. */
-  record Broken(String reason) implements ConnectionEnd {
-    @Override
-    public boolean isPermanent() {
-      return false;
-    }
-  }
+  record Broken(String reason) implements ConnectionEnd {}
 
   /** One side refused the other permanently. */
   record Refused(String reason) implements ConnectionEnd {}
@@ -28,12 +23,7 @@ sealed interface ConnectionEnd {
    * The handshake with an unauthenticated peer failed. The node logs the reason, and otherwise
    * treats this like no response.
    */
-  record Untrusted(String reason) implements ConnectionEnd {
-    @Override
-    public boolean isPermanent() {
-      return false;
-    }
-  }
+  record Untrusted(String reason) implements ConnectionEnd {}
 
   /** The dialled node refused, as it belongs to another ring. */
   record OtherRing(io.kringle.ring.OtherRing ring, String reason) implements ConnectionEnd {}
@@ -42,20 +32,10 @@ sealed interface ConnectionEnd {
   record Duplicate(String reason) implements ConnectionEnd {}
 
   /** This node has dialled itself. */
-  record Self(String reason) implements ConnectionEnd {
-    @Override
-    public boolean isPermanent() {
-      return false;
-    }
-  }
+  record Self(String reason) implements ConnectionEnd {}
 
   /** The dialled node refused, as it cannot reach this node at its advertised address. */
-  record Unreachable(Greeting.Unreachable verdict, String reason) implements ConnectionEnd {
-    @Override
-    public boolean isPermanent() {
-      return false;
-    }
-  }
+  record Unreachable(Greeting.Unreachable verdict, String reason) implements ConnectionEnd {}
 
   /** Converts the peer's refusal. */
   static ConnectionEnd refusedBy(Greeting greeting) {

@@ -11,7 +11,6 @@ import java.util.Optional;
  */
 interface ConnectionListener {
 
-  /** Another node has dialled this one. */
   void accepted(Connection connection);
 
   /**
@@ -30,7 +29,6 @@ interface ConnectionListener {
   /** The peer has sent its {@link io.kringle.ring.wire.GoAway}. */
   void goAwayReceived(Connection connection);
 
-  /** A connection has ended, or a dial has failed. */
   void closed(Connection connection);
 
   /** Handles any message but a GoAway. */

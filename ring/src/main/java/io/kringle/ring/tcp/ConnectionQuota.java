@@ -59,7 +59,6 @@ final class ConnectionQuota {
     return Optional.ofNullable(pinned.get(id));
   }
 
-  /** Whether an address may begin one more handshake. */
   boolean mayBeginHandshake(InetAddress from) {
     return isExempt(from) || rate.mayBegin(from, System.nanoTime());
   }
@@ -140,11 +139,7 @@ final class ConnectionQuota {
   }
 
   private int count(Predicate<Connection> which) {
-    int count = 0;
-    for (Connection connection : connections) {
-      count += which.test(connection) ? 1 : 0;
-    }
-    return count;
+    return (int) connections.stream().filter(which).count();
   }
 
   /** Closes the longest idle connection, if any has been idle for a ping interval. */

@@ -24,13 +24,11 @@ final class AddedComponents {
         helper("putCount", void.class, int.class, WireOutput.class, UnknownFields.class), 0, known);
   }
 
-  /** (WireOutput, Object)void. */
   static MethodHandle writer(Format format) {
     return helper("put", void.class, Format.Writer.class, WireOutput.class, Object.class)
         .bindTo(format.boxedWriter());
   }
 
-  /** (WireOutput, UnknownFields)void. */
   static MethodHandle unknownWriter() {
     return helper("putUnknown", void.class, WireOutput.class, UnknownFields.class);
   }

@@ -57,7 +57,6 @@ record Format(MethodHandle writer, MethodHandle reader, Optional<Object> zero) {
     }
   }
 
-  /** The format of a reference type. */
   static <T> Format of(Class<T> type, Writer<T> writer, Reader<T> reader, Optional<Object> zero) {
     return new Format(
         WRITE.bindTo(writer).asType(MethodType.methodType(void.class, WireOutput.class, type)),

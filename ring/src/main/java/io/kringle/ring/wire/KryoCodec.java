@@ -46,9 +46,7 @@ public final class KryoCodec implements Codec {
     schema
         .types()
         .forEach(
-            (number, type) ->
-                RecordNumbers.register(
-                    kryo, number, type, new RecordSerializer(RecordShape.of(type))));
+            (number, type) -> RecordNumbers.register(kryo, number, type, RecordShape.of(type)));
     this.schema = schema;
     this.maxBytes = maxBytes;
     this.out = new WireOutput(kryo, maxBytes);

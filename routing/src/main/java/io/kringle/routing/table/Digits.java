@@ -22,7 +22,7 @@ public final class Digits {
     return id.bits(index * BITS, BITS);
   }
 
-  /** How many leading digits two ids share: {@value #COUNT} if they are equal. */
+  /** Counts the leading digits that two ids share: {@value #COUNT} if they are equal. */
   public static int shared(Id one, Id other) {
     return one.sharedBits(other) / BITS;
   }

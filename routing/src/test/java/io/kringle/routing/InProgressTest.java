@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** A request is with one handler as long as that one's node lives, however long it takes. */
-class UnderwayTest {
+class InProgressTest {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final AskOptions PATIENT = AskOptions.within(Duration.ofMinutes(5));
 
@@ -23,7 +23,7 @@ class UnderwayTest {
   private final List<Responder> waiting = new ArrayList<>();
   private final Node owner;
 
-  UnderwayTest() {
+  InProgressTest() {
     ring.nodes.forEach(this::handleSlowly);
     ring.nodes.forEach(node -> node.ring.leave(newcomer.peer));
     owner =
