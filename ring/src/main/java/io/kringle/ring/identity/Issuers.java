@@ -96,8 +96,9 @@ final class Issuers {
         node.getNotAfter().toInstant());
   }
 
-  private static Unproven unproven(X509Certificate node, String why) {
-    return new Unproven("the certificate of '%s' %s".formatted(Certificates.subject(node), why));
+  private static Unproven unproven(X509Certificate node, String problem) {
+    return new Unproven(
+        "the certificate of '%s' %s".formatted(Certificates.subject(node), problem));
   }
 
   private X509Certificate validate(List<X509Certificate> path, Instant now)

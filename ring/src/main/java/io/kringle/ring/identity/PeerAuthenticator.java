@@ -176,8 +176,8 @@ public final class PeerAuthenticator {
   }
 
   /** Adds the revocations that an issuer of this ring has signed, and returns the new ones. */
-  public List<Revocation> revoke(Collection<Revocation> told) {
-    return revocations.add(told, credentials().issuers());
+  public List<Revocation> revoke(Collection<Revocation> received) {
+    return revocations.add(received, credentials().issuers());
   }
 
   /** Whether {@link #revoke} has accepted this revocation, or an equivalent one. */

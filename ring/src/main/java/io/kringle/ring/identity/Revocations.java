@@ -23,8 +23,8 @@ final class Revocations {
   private final Map<X509Certificate, Map<String, Revocation>> bySigner = new ConcurrentHashMap<>();
 
   /** Adds the revocations that one of {@code issuers} has signed; returns the new ones. */
-  List<Revocation> add(Collection<Revocation> told, Issuers issuers) {
-    return told.stream()
+  List<Revocation> add(Collection<Revocation> received, Issuers issuers) {
+    return received.stream()
         .filter(each -> !contains(each))
         .filter(each -> each.signer(issuers).filter(signer -> add(signer, each)).isPresent())
         .toList();

@@ -31,7 +31,7 @@ final class FailedPeers {
   }
 
   /** Forgets a peer that was heard from, unless the failed peer is another incarnation. */
-  void lives(Peer peer) {
+  void onAlive(Peer peer) {
     if (contains(peer)) {
       byId.remove(peer.id());
     }

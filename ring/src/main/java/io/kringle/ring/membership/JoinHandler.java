@@ -76,7 +76,7 @@ final class JoinHandler {
   }
 
   /** Refuses the joining node that claims the id of a peer that has responded. */
-  void lives(Peer holder) {
+  void onAlive(Peer holder) {
     RingMessage.JoinRequest request = contested.remove(holder);
     if (request != null) {
       refuseTaken(request.joiner(), holder);
@@ -84,7 +84,7 @@ final class JoinHandler {
   }
 
   /** Resumes the join request that claims the id of a peer that was found dead. */
-  void died(Peer holder, Id ringId) {
+  void onDead(Peer holder, Id ringId) {
     RingMessage.JoinRequest request = contested.remove(holder);
     if (request != null) {
       handle(request, ringId);

@@ -71,10 +71,10 @@ final class LeafUpdater {
    */
   private void markAlive(Peer from, boolean active, boolean unannounced, List<Peer> leaves) {
     traffic.heard(from);
-    failedPeers.lives(from);
+    failedPeers.onAlive(from);
     remembered.reached(from);
     returnAnnouncer.heard(from);
-    joinHandler.lives(from);
+    joinHandler.onAlive(from);
     leafSet.each(listener -> listener.met(from));
     boolean isActive = membership.isActive();
     boolean between = leafSet.leaves().covers(from.id());
@@ -95,7 +95,7 @@ final class LeafUpdater {
   /** Handles a heartbeat from a node that considers this node its predecessor. */
   void onHeartbeat(Peer from, RingMessage.Heartbeat beat) {
     traffic.heard(from);
-    failedPeers.lives(from);
+    failedPeers.onAlive(from);
     returnAnnouncer.heard(from);
     gossip.agree(from, beat.shared());
   }
@@ -115,7 +115,7 @@ final class LeafUpdater {
   /** Handles a peer that answered no probe; {@code alive} if another message came from it. */
   void unanswered(Peer peer, boolean alive, String reason) {
     if (alive) {
-      joinHandler.lives(peer);
+      joinHandler.onAlive(peer);
     } else {
       boolean neighbour =
           peer.equals(leafSet.leaves().successor()) || peer.equals(leafSet.leaves().predecessor());
@@ -155,6 +155,6 @@ final class LeafUpdater {
       partitionSearch.lost();
     }
     leafSet.each(listener -> listener.lost(peer));
-    membership.ringId().ifPresent(id -> joinHandler.died(peer, id));
+    membership.ringId().ifPresent(id -> joinHandler.onDead(peer, id));
   }
 }

@@ -252,24 +252,24 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   /** Records that either side has rejected the handshake. */
-  void handshakeFailed(ConnectionEnd why) {
-    String reason = why.reason();
+  void handshakeFailed(ConnectionEnd cause) {
+    String reason = cause.reason();
     String line = "handshake with " + remoteAddress() + " failed: " + reason;
     // A permanent refusal is usually a configuration error.
-    if (why.isPermanent() || why instanceof ConnectionEnd.Untrusted) {
+    if (cause.isPermanent() || cause instanceof ConnectionEnd.Untrusted) {
       context.warnings().log(System.nanoTime(), line);
     } else {
       log.debug(line);
     }
     context.counters().refused(reason);
     context.inbound().connectionRejected(remoteAddress(), reason);
-    markEnded(why);
+    markEnded(cause);
   }
 
   /** Stops reading. The channel closes by itself, or at the handshake timeout. */
-  void markEnded(ConnectionEnd why) {
+  void markEnded(ConnectionEnd cause) {
     phase = Phase.FAILED;
-    end = why;
+    end = cause;
   }
 
   private String remoteAddress() {
@@ -371,14 +371,14 @@ final class Connection extends ByteToMessageDecoder {
   }
 
   private ByteBuf goAwayFrame() {
-    byte[] farewell = context.codec().encode(new GoAway());
-    return Unpooled.buffer().writeInt(farewell.length).writeBytes(farewell);
+    byte[] goAway = context.codec().encode(new GoAway());
+    return Unpooled.buffer().writeInt(goAway.length).writeBytes(goAway);
   }
 
-  void fail(String why) {
+  void fail(String cause) {
     if (phase != Phase.FAILED) {
       phase = Phase.FAILED;
-      end = new ConnectionEnd.Broken(why);
+      end = new ConnectionEnd.Broken(cause);
     }
     if (channel != null) {
       channel.close();

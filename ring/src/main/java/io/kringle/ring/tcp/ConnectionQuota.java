@@ -36,7 +36,7 @@ final class ConnectionQuota {
     boolean isIdle(Connection connection);
 
     /** Closes the connection gracefully. */
-    void part(Connection connection);
+    void retire(Connection connection);
   }
 
   ConnectionQuota(TcpConfig config, Collection<Connection> connections, Closing closing) {
@@ -156,7 +156,7 @@ final class ConnectionQuota {
       }
     }
     if (idlest != null) {
-      closing.part(idlest);
+      closing.retire(idlest);
     }
     return idlest != null;
   }
@@ -165,7 +165,7 @@ final class ConnectionQuota {
   private boolean closeAny() {
     for (Connection connection : connections) {
       if (unpinned().test(connection)) {
-        closing.part(connection);
+        closing.retire(connection);
         return true;
       }
     }

@@ -66,8 +66,9 @@ final class Contacts {
     Inbound inbound = context.inbound();
     if (end instanceof ConnectionEnd.OtherRing other) {
       inbound.otherRing(endpoint, other.ring(), end.reason());
-    } else if (end instanceof ConnectionEnd.Unreachable told) {
-      inbound.dialBackFailed(endpoint, told.verdict().certain(), told.verdict().reason());
+    } else if (end instanceof ConnectionEnd.Unreachable unreachable) {
+      inbound.dialBackFailed(
+          endpoint, unreachable.verdict().certain(), unreachable.verdict().reason());
     } else if (end instanceof ConnectionEnd.Self) {
       inbound.contactIsSelf(endpoint);
     } else if (end.isPermanent()) {

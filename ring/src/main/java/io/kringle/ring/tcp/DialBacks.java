@@ -59,16 +59,16 @@ final class DialBacks {
       over = true;
       verdict =
           outcome.map(
-              told ->
+              failure ->
                   new Unreachable(
-                      told.certain(),
+                      failure.certain(),
                       "cannot reach your advertised address %s: %s"
-                          .formatted(hello.advertised(), told.reason())));
-      newcomers.forEach(this::tell);
+                          .formatted(hello.advertised(), failure.reason())));
+      newcomers.forEach(this::complete);
       newcomers.clear();
     }
 
-    private void tell(Connection newcomer) {
+    private void complete(Connection newcomer) {
       if (verdict.isPresent()) {
         newcomer.handshake().refuseUnreachable(verdict.get());
       } else {
@@ -116,7 +116,7 @@ final class DialBacks {
     if (!known.over) {
       return known.isOf(hello) && known.newcomers.add(newcomer);
     }
-    known.verdict.ifPresent(told -> context.loop().execute(() -> known.tell(newcomer)));
+    known.verdict.ifPresent(failure -> context.loop().execute(() -> known.complete(newcomer)));
     return known.verdict.isPresent();
   }
 

@@ -59,12 +59,12 @@ final class Handshake {
     } else if (greeting instanceof Refusal refusal) {
       writeKind(out, refusal);
       out.writeBytes(printable(refusal.reason()).getBytes(UTF_8));
-    } else if (greeting instanceof Greeting.InUse told) {
+    } else if (greeting instanceof Greeting.InUse refused) {
       out.writeByte(DUPLICATE).writeShort(0);
-      out.writeBytes(printable(told.reason()).getBytes(UTF_8));
-    } else if (greeting instanceof Greeting.Unreachable told) {
-      out.writeByte(UNREACHABLE).writeShort(0).writeBoolean(told.certain());
-      out.writeBytes(printable(told.reason()).getBytes(UTF_8));
+      out.writeBytes(printable(refused.reason()).getBytes(UTF_8));
+    } else if (greeting instanceof Greeting.Unreachable refused) {
+      out.writeByte(UNREACHABLE).writeShort(0).writeBoolean(refused.certain());
+      out.writeBytes(printable(refused.reason()).getBytes(UTF_8));
     }
     out.setShort(start + HEADER - 2, out.writerIndex() - start - HEADER);
   }

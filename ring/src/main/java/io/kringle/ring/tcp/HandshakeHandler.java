@@ -165,11 +165,11 @@ final class HandshakeHandler {
   /** Refuses a duplicate of the live node at {@code original}. */
   void refuseDuplicate(Hello hello, Endpoint original) {
     if (connection.isGreeting()) {
-      String why =
+      String text =
           "node %s is running at %s; the process at %s uses a copy of its data directory and must stop"
               .formatted(hello.id(), original, hello.advertised());
-      sendRefusal(new Greeting.InUse(why));
-      fail(new ConnectionEnd.Refused(why));
+      sendRefusal(new Greeting.InUse(text));
+      fail(new ConnectionEnd.Refused(text));
     }
   }
 
@@ -181,8 +181,8 @@ final class HandshakeHandler {
   }
 
   /** Refuses the peer temporarily. */
-  void refuse(String why) {
-    refuse(new Refusal(false, why));
+  void refuse(String text) {
+    refuse(new Refusal(false, text));
   }
 
   private static String reason(Throwable refused) {

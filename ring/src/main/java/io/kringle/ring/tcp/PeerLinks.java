@@ -67,7 +67,7 @@ final class PeerLinks implements ConnectionListener {
               }
 
               @Override
-              public void part(Connection connection) {
+              public void retire(Connection connection) {
                 retire(connection);
               }
             });
@@ -235,8 +235,8 @@ final class PeerLinks implements ConnectionListener {
       sockets.connect(
           to,
           connection,
-          why -> {
-            connection.fail(why.reason());
+          failure -> {
+            connection.fail(failure.reason());
             closed(connection);
           });
     }
@@ -274,13 +274,13 @@ final class PeerLinks implements ConnectionListener {
   private void retire(Connection connection) {
     PeerLink link = links.get(connection.peer().id());
     if (link != null && link.current() == connection) {
-      part(link);
+      retireCurrent(link);
     } else {
       connection.retire();
     }
   }
 
-  private static void part(PeerLink link) {
+  private static void retireCurrent(PeerLink link) {
     Connection current = link.current();
     link.clearCurrent();
     if (current != null) {
@@ -296,7 +296,7 @@ final class PeerLinks implements ConnectionListener {
     for (PeerLink link : List.copyOf(links.values())) {
       Connection current = link.current();
       if (current != null && current.isOpen() && !current.isOfOwnRing()) {
-        part(link);
+        retireCurrent(link);
       }
     }
   }
@@ -425,7 +425,9 @@ final class PeerLinks implements ConnectionListener {
     long now = System.nanoTime();
     quota.pin(pinned.get());
     List.copyOf(connections).forEach(connection -> connection.tick(now));
-    links.values().stream().filter(link -> shouldRetire(link, now)).forEach(PeerLinks::part);
+    links.values().stream()
+        .filter(link -> shouldRetire(link, now))
+        .forEach(PeerLinks::retireCurrent);
   }
 
   private boolean shouldRetire(PeerLink link, long now) {

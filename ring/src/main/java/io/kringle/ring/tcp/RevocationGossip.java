@@ -42,17 +42,20 @@ final class RevocationGossip {
   }
 
   /** Sends all revocations to a peer whose digest differs. That peer does the same. */
-  void compare(RevocationsKnown told, Consumer<Message> answer) {
-    if (told.digest() != digest()) {
+  void compare(RevocationsKnown received, Consumer<Message> answer) {
+    if (received.digest() != digest()) {
       send(authenticator.revocations(), answer);
     }
   }
 
   /** Adds a peer's revocations, and forwards the new ones. */
-  void learn(CertificatesRevoked told) {
+  void learn(CertificatesRevoked received) {
     List<Revocation> read = new ArrayList<>();
     try {
-      told.revocations().stream().limit(MAX_PER_MESSAGE).map(Revocation::parse).forEach(read::add);
+      received.revocations().stream()
+          .limit(MAX_PER_MESSAGE)
+          .map(Revocation::parse)
+          .forEach(read::add);
     } catch (IllegalArgumentException malformed) {
       log.debug("ignoring a list of revocations: {}", malformed.getMessage());
       return;

@@ -105,9 +105,9 @@ public final class Backpointers implements RingListener {
 
   @Override
   public void departed(Peer peer, boolean inherited) {
-    List<Peer> told = entrusted.remove(peer);
-    if (told != null) {
-      for (Peer holder : told) {
+    List<Peer> toNotify = entrusted.remove(peer);
+    if (toNotify != null) {
+      for (Peer holder : toNotify) {
         if (!holder.equals(ring.self()) && !ring.isFailed(holder.id())) {
           world.send(holder, new Gone(peer));
         }
