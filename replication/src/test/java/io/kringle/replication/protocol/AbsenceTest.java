@@ -40,7 +40,7 @@ final class AbsenceTest {
   }
 
   private static void goAway(Cluster cluster, Cluster.Node node) {
-    node.standAside();
+    node.stopGracefully();
     assertThat(cluster.run(() -> !node.up, Duration.ofSeconds(9))).isTrue();
   }
 
@@ -153,7 +153,7 @@ final class AbsenceTest {
               message instanceof MemberMessage.AwayReply noted
                   && noted.arc() == held
                   && holdsBack(cluster, away, noted);
-      away.standAside();
+      away.stopGracefully();
       cluster.run(Duration.ofSeconds(30));
       assertThat(away.up).isFalse();
       assertThat(snapshots(cluster)).as("node %d", away.number).isEqualTo(before);

@@ -274,7 +274,7 @@ final class CheckerTest {
           if (cluster.isSettled() && live.size() > 2 && live.size() == cluster.size()) {
             note("disk lost " + some.number);
             some.kill();
-            some.restartAsStranger();
+            some.restartWithEmptyDisk();
           } else {
             note("everybody down");
             live.forEach(Cluster.Node::kill);

@@ -215,11 +215,11 @@ public final class Cluster {
     private void becomeNewMember() {
       timesOutdated++;
       kill();
-      restartAsStranger();
+      restartWithEmptyDisk();
     }
 
     /** Comes back with an empty disk: the same id, another incarnation. */
-    void restartAsStranger() {
+    void restartWithEmptyDisk() {
       disk = new Disk();
       peer = new Peer(peer.id(), peer.endpoint(), peer.incarnation() + 1_000);
       start(false);
@@ -230,7 +230,7 @@ public final class Cluster {
     }
 
     /** Stops in order, to come back. */
-    void standAside() {
+    void stopGracefully() {
       replication.prepareRestart(this::takeLeave);
     }
 

@@ -198,7 +198,7 @@ final class LedgerBatchTest {
     for (String text : texts("a", 400)) {
       answers.addAll(begin(client, List.of(text)));
       if (answers.size() == 50) {
-        cluster.schedule(Duration.ZERO, isKilled ? leader::kill : leader::standAside);
+        cluster.schedule(Duration.ZERO, isKilled ? leader::kill : leader::stopGracefully);
       }
       cluster.run(Duration.ofMillis(5));
     }

@@ -102,8 +102,8 @@ class RecoveryTest {
   void strangersThatCameBackWithEmptyDisksAreTakenIn() {
     grow(3);
     killForGood(cluster.node(1), cluster.node(2));
-    cluster.node(1).restartAsStranger();
-    cluster.node(2).restartAsStranger();
+    cluster.node(1).restartWithEmptyDisk();
+    cluster.node(2).restartWithEmptyDisk();
     cluster.run(Duration.ofSeconds(2));
     assertThat(cluster.node(0).get("key 1").isOk()).isFalse();
 

@@ -159,7 +159,7 @@ final class ReplicationTest {
     fill(cluster, 30);
     cluster.node(1).kill();
     cluster.run(Duration.ofSeconds(2));
-    cluster.node(1).restartAsStranger();
+    cluster.node(1).restartWithEmptyDisk();
     cluster.run(Duration.ofSeconds(1));
     settle(cluster);
     expectFilled(cluster, 30);

@@ -344,7 +344,7 @@ final class SenderVerificationTest {
         "REMOVED",
         "REMOVED_BY_THE_LAST_GENERATION",
         "RECOVERED",
-        "ENTRIES_OF_THE_LAST_EPOCH"
+        "ENTRIES_OF_THE_LAST_TERM"
       })
   void aMemberWhoseNumbersLeapIsAskedAbout(Forgery forgery) {
     cluster.grow(3);
