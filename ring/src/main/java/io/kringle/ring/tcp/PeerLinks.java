@@ -68,7 +68,7 @@ final class PeerLinks implements ConnectionListener {
 
               @Override
               public void retire(Connection connection) {
-                retire(connection);
+                PeerLinks.this.retire(connection);
               }
             });
     this.contacts = new Contacts(context, to -> newDial(to, Optional.empty()));
