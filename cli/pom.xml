@@ -16,7 +16,7 @@
   <description>The command line: kringle COMMAND.</description>
 
   <properties>
-    <!-- What the command line calls the commit it was built from; the kringle script sets it. -->
+    <!-- The commit that the command line reports as its version; the kringle script sets it. -->
     <build.commit>-</build.commit>
   </properties>
 
@@ -64,7 +64,7 @@
       </resource>
     </resources>
     <plugins>
-      <!-- The libraries that the kringle script puts on the class path. Then the jar, always: its age tells the script whether to build. -->
+      <!-- Copies the libraries for the kringle script, then always rebuilds the jar: the script compares its age with the sources. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

@@ -11,12 +11,12 @@ import ch.qos.logback.core.status.NopStatusListener;
 import org.slf4j.Logger;
 
 /**
- * How the command line logs: to standard error. Logback finds this class by {@link
- * java.util.ServiceLoader}. It does nothing unless {@link #choose} was called, so that no
- * application comes across it. A file would take longer to read than a command to run.
+ * Configures Logback to log to standard error. Logback finds this class through {@link
+ * java.util.ServiceLoader}; it has no effect on other applications, which never call {@link
+ * #choose}. Parsing a configuration file would take longer than most commands run.
  */
 public final class CommandLogging extends ContextAwareBase implements Configurator {
-  /** A file of Logback's, which has the last word. */
+  /** Names a configuration file, which takes precedence. */
   private static final String FILE = "logback.configurationFile";
 
   private enum Kind {
@@ -25,13 +25,13 @@ public final class CommandLogging extends ContextAwareBase implements Configurat
     SIMULATION
   }
 
-  /** Logback makes an instance of its own. */
+  /** Static, because Logback creates its own instance. */
   private static volatile Kind chosen = Kind.NONE;
 
-  /** Logback makes it. */
+  /** Called by Logback. */
   public CommandLogging() {}
 
-  /** To be called before the first class that logs. */
+  /** Selects the configuration. Must be called before the first logger is created. */
   static void choose(boolean isSimulation) {
     if (System.getProperty(FILE) == null) {
       chosen = isSimulation ? Kind.SIMULATION : Kind.NODE;
@@ -45,11 +45,11 @@ public final class CommandLogging extends ContextAwareBase implements Configurat
     }
     context.getStatusManager().add(new NopStatusListener());
     if (chosen == Kind.SIMULATION) {
-      // What simulated nodes warn of was done to them on purpose, thousands of times.
+      // Injected faults would cause thousands of warnings.
       log(context, "%-5level %logger{0} - %msg%n%ex", Level.ERROR);
     } else {
       log(context, "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0} - %msg%n%ex", Level.WARN);
-      // What a node does, a line for each thing, is io.kringle.events: docs/operating.md.
+      // Includes the event log, io.kringle.events.
       context.getLogger("io.kringle").setLevel(Level.INFO);
     }
     return ExecutionStatus.DO_NOT_INVOKE_NEXT_IF_ANY;

@@ -11,9 +11,9 @@ import io.kringle.cli.topics.TopicCommands;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The commands of {@code ./kringle}. */
+/** Lists the top-level commands. A feature adds the list of its package to {@link #ALL}. */
 final class Commands {
-  /** In the order of the help. */
+  /** The commands, in the order of the help. */
   static final List<Class<?>> ALL =
       Stream.of(
               List.of(DemoCommand.class),
@@ -27,22 +27,23 @@ final class Commands {
           .<Class<?>>flatMap(List::stream)
           .toList();
 
-  /** They tell of other commands. */
-  private static final List<Class<?>> OF_ALL = List.of(HelpCommand.class, CompletionCommand.class);
+  /** These commands describe all others. */
+  private static final List<Class<?>> NEED_ALL =
+      List.of(HelpCommand.class, CompletionCommand.class);
 
   private Commands() {}
 
   /**
-   * The command that these arguments begin with, or all where it takes all. To describe a command
-   * to picocli costs more than most commands do.
+   * Returns the commands that must be registered for these arguments: usually just one, because
+   * registering all with picocli takes longer than most commands run.
    *
-   * <p>A command is found by its class, which is named after it.
+   * <p>A command is found by the name of its class.
    */
   static List<Class<?>> neededBy(String... arguments) {
     if (arguments.length > 0) {
       String name = arguments[0].replace("-", "") + "Command";
       for (Class<?> command : ALL) {
-        if (command.getSimpleName().equalsIgnoreCase(name) && !OF_ALL.contains(command)) {
+        if (command.getSimpleName().equalsIgnoreCase(name) && !NEED_ALL.contains(command)) {
           return List.of(command);
         }
       }

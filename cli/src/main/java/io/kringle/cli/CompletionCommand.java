@@ -1,28 +1,23 @@
 package io.kringle.cli;
 
-import io.kringle.cli.support.Exit;
 import java.util.Locale;
-import java.util.concurrent.Callable;
 import picocli.AutoComplete;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code completion SHELL}: prints what has a shell complete commands and options. */
+/** Prints a shell completion script. */
 @Command(
     name = "completion",
     description = {
-      "Print a script that has a shell complete commands and options.",
+      "Print a shell completion script.",
       "Bash: source <(kringle completion bash). Zsh: source <(kringle completion zsh)."
-    },
-    mixinStandardHelpOptions = true)
-final class CompletionCommand implements Callable<Integer> {
-  /** The shells that the script is for; it finds out itself which of them reads it. */
+    })
+final class CompletionCommand implements Runnable {
+  /** The supported shells. Both get the same script, which Zsh runs with bashcompinit. */
   enum Shell {
-    /** GNU Bash. */
     BASH,
-    /** Zsh, by its bashcompinit. */
     ZSH
   }
 
@@ -32,9 +27,8 @@ final class CompletionCommand implements Callable<Integer> {
   @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
-  public Integer call() {
+  public void run() {
     System.out.print("# Completion of kringle for " + shell.name().toLowerCase(Locale.ROOT) + "\n");
     System.out.print(AutoComplete.bash("kringle", spec.root().commandLine()));
-    return Exit.DONE;
   }
 }

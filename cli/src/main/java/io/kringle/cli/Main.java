@@ -2,38 +2,32 @@ package io.kringle.cli;
 
 import io.kringle.cli.sim.SimCommand;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.DurationConverter;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.VersionProvider;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExecutionException;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
-import picocli.CommandLine.Spec;
 
-/** The entry of {@code ./kringle}. */
+/** The entry point of {@code ./kringle}. */
 @Command(
     name = "kringle",
-    description = "A ring of nodes that routes by key, keeps records and carries topics.",
-    mixinStandardHelpOptions = true,
+    description = "A ring of nodes with a replicated store, topics, service calls and task queues.",
     versionProvider = VersionProvider.class,
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
       "Exit codes: 0 done, 1 failed, 2 bad usage, 3 not found, 4 version conflict, 5 unavailable;",
-      "above 128 ended by a signal: 130 Ctrl-C, 137 killed or out of memory, 141 closed pipe.",
-      "Help on a command: kringle COMMAND --help"
+      "above 128 terminated by a signal: 130 Ctrl-C, 137 killed or out of memory, 141 closed pipe.",
+      "Run 'kringle COMMAND --help' for the help of a command."
     })
-public final class Main implements Runnable {
-  @Spec private CommandSpec spec;
-
-  /** Made by picocli, which sets the fields. */
-  @SuppressWarnings("NullAway.Init") // Justification: picocli injects the field before run().
-  public Main() {}
+public final class Main {
+  private Main() {}
 
   /** Runs one command and ends the process with its exit code. */
   public static void main(String... arguments) {
@@ -41,16 +35,16 @@ public final class Main implements Runnable {
     StandardOutput.install();
     Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> die(failure));
     int exit = run(arguments);
-    endClients();
+    stopHttpClients();
     System.exit(exit);
   }
 
   /**
-   * Ends the threads of HTTP clients that wait for sockets. A JVM that exits waits 300 ms for
-   * threads in native code, which is as long as a short command takes, and before JDK 21 a client
-   * cannot be closed.
+   * Interrupts the selector threads of HTTP clients. An exiting JVM waits 300 ms for threads in
+   * native code, which would double the time of a short command, and a client cannot be closed
+   * before JDK 21.
    */
-  private static void endClients() {
+  private static void stopHttpClients() {
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       if (thread.getName().startsWith("HttpClient-")) {
         thread.interrupt();
@@ -58,21 +52,21 @@ public final class Main implements Runnable {
     }
   }
 
-  // Justification for the broad catch: the JVM's own code for it could mean something else.
+  // Justification for the broad catch: the JVM's own exit code could be mistaken for ours.
   @SuppressWarnings("IllegalCatch")
   static int run(String... arguments) {
     PrintWriter out = new PrintWriter(System.out, true, StandardCharsets.UTF_8);
     PrintWriter err = new PrintWriter(System.err, true, StandardCharsets.UTF_8);
     try {
-      String[] typed = Utf8Arguments.utf8(arguments);
-      int exit = line(out, err, Commands.neededBy(typed)).execute(typed);
+      String[] decoded = Utf8Arguments.utf8(arguments);
+      int exit = line(out, err, Commands.neededBy(decoded)).execute(decoded);
       out.flush();
       System.out.flush();
       return exit;
     } catch (RuntimeException failure) {
       return report(failure, err);
-    } catch (OutOfMemoryError full) {
-      err.println("kringle: out of memory: " + full.getMessage());
+    } catch (OutOfMemoryError e) {
+      err.println("kringle: out of memory: " + e.getMessage());
       return Exit.FAILED;
     }
   }
@@ -90,10 +84,10 @@ public final class Main implements Runnable {
       return lost.exit();
     }
     err.println("kringle: " + explain(failure));
-    return failure instanceof CommandFailure ended ? ended.exit() : Exit.FAILED;
+    return failure instanceof CommandFailure commandFailure ? commandFailure.exit() : Exit.FAILED;
   }
 
-  /** With all commands. */
+  /** Creates the parser with all commands. */
   static CommandLine line(PrintWriter out, PrintWriter err) {
     return line(out, err, Commands.ALL);
   }
@@ -104,20 +98,29 @@ public final class Main implements Runnable {
     if (commands.contains(SimCommand.class)) {
       SimCommand.addWorkloads(kringle.getSubcommands().get("sim"));
     }
+    addHelpOptions(kringle);
     return kringle
+        .registerConverter(Duration.class, new DurationConverter())
         .setCaseInsensitiveEnumValuesAllowed(true)
-        // An argument that begins with @ is the user's, not the name of a file of arguments.
+        // An argument that begins with @ is data, not the name of an argument file.
         .setExpandAtFiles(false)
         .setOut(out)
         .setErr(err)
         .setExecutionStrategy(Main::execute)
         .setExecutionExceptionHandler((failure, line, parsed) -> report(failure, line.getErr()))
         .setParameterExceptionHandler(
-            (mistake, args) ->
-                UsageErrors.report(mistake, oneLine(String.valueOf(mistake.getMessage()))));
+            (error, args) ->
+                UsageErrors.report(error, oneLine(String.valueOf(error.getMessage()))));
   }
 
-  /** As picocli does it, but that help which cannot be written is no failure of picocli's. */
+  private static void addHelpOptions(CommandLine command) {
+    if (!command.getCommandSpec().mixinStandardHelpOptions()) {
+      command.getCommandSpec().mixinStandardHelpOptions(true);
+    }
+    command.getSubcommands().values().forEach(Main::addHelpOptions);
+  }
+
+  /** Runs the command. A failure to write the help is reported like that of any other output. */
   private static int execute(ParseResult parsed) {
     try {
       return new CommandLine.RunLast().execute(parsed);
@@ -136,10 +139,5 @@ public final class Main implements Runnable {
 
   private static String oneLine(String text) {
     return text.replaceAll("\\s*[\\r\\n]+\\s*", " ");
-  }
-
-  @Override
-  public void run() {
-    throw new ParameterException(spec.commandLine(), "a command is missing");
   }
 }

@@ -10,9 +10,9 @@ import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Standard output that does not swallow what goes wrong, as a {@link PrintStream} does: the first
- * write that fails throws {@link Lost}, through whatever prints, and what is written afterwards
- * goes nowhere. So a command ends when its output does, and nothing counts as printed that was not.
+ * Standard output that reports write errors, which a {@link PrintStream} swallows. The first failed
+ * write throws {@link Lost}, and later writes are discarded. A command therefore ends when its
+ * output is closed, and never treats a lost line as printed.
  */
 final class StandardOutput extends OutputStream {
   private final OutputStream out;
@@ -22,12 +22,12 @@ final class StandardOutput extends OutputStream {
     this.out = out;
   }
 
-  /** Makes it what {@code System.out} is. */
+  /** Replaces {@code System.out}. */
   static void install() {
     System.setOut(print(new FileOutputStream(FileDescriptor.out)));
   }
 
-  /** Prints to a stream; a line is passed on when it is complete. */
+  /** Wraps a stream in a line-buffered {@link PrintStream}. */
   static PrintStream print(OutputStream out) {
     return new PrintStream(
         new BufferedOutputStream(new StandardOutput(out), 1 << 13), true, StandardCharsets.UTF_8);
@@ -51,7 +51,7 @@ final class StandardOutput extends OutputStream {
     }
   }
 
-  /** Output that could not be written. */
+  /** Thrown when output cannot be written. */
   static final class Lost extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -60,8 +60,8 @@ final class StandardOutput extends OutputStream {
     }
 
     /**
-     * Whether the reader of a pipe has gone away, as {@code head} does when it has enough; then
-     * there is nothing to complain about. The JVM tells by the words of the system alone.
+     * Returns whether the reader closed the pipe, as {@code head} does, which needs no error
+     * message. The JVM reports this only through the message text.
      */
     boolean isClosedPipe() {
       return String.valueOf(getMessage()).contains("Broken pipe");

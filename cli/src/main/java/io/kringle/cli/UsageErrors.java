@@ -9,39 +9,41 @@ import picocli.CommandLine;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
-/** Says what is wrong with a command line, and what was probably meant. */
+/** Reports an invalid command line, with a suggestion for a misspelled name. */
 final class UsageErrors {
   private UsageErrors() {}
 
-  /** Tells it, and how to get help. */
-  static int report(ParameterException mistake, String message) {
-    CommandLine line = mistake.getCommandLine();
+  /** Prints the error and returns the exit code. */
+  static int report(ParameterException error, String message) {
+    CommandLine line = error.getCommandLine();
     PrintWriter err = line.getErr();
-    Optional<String> command = unknownCommand(mistake);
+    Optional<String> command = unknownCommand(error);
     if (command.isPresent()) {
-      err.println("kringle: there is no command '" + TerminalEscapes.text(command.get()) + "'");
+      err.println("kringle: unknown command '" + TerminalEscapes.text(command.get()) + "'");
       Suggestions.to(command.get(), line.getSubcommands().keySet())
-          .ifPresent(meant -> err.println("Did you mean: " + meant + "?"));
+          .ifPresent(suggestion -> err.println("Did you mean: " + suggestion + "?"));
     } else {
-      err.println("kringle: " + plain(message));
-      UnmatchedArgumentException.printSuggestions(mistake, err);
+      err.println("kringle: " + reword(message, line));
+      UnmatchedArgumentException.printSuggestions(error, err);
     }
     err.println("Try: " + line.getCommandSpec().qualifiedName() + " --help");
     return Exit.USAGE;
   }
 
-  private static Optional<String> unknownCommand(ParameterException mistake) {
-    return !mistake.getCommandLine().getSubcommands().isEmpty()
-            && mistake instanceof UnmatchedArgumentException unmatched
+  private static Optional<String> unknownCommand(ParameterException error) {
+    return !error.getCommandLine().getSubcommands().isEmpty()
+            && error instanceof UnmatchedArgumentException unmatched
             && !unmatched.isUnknownOption()
         ? unmatched.getUnmatched().stream().findFirst()
         : Optional.empty();
   }
 
-  /** In words that are neither picocli's nor Java's. */
-  private static String plain(String message) {
+  /** Replaces the jargon of picocli and Java. */
+  private static String reword(String message, CommandLine line) {
+    String commands = String.join(", ", line.getSubcommands().keySet());
     return message
+        .replace("Missing required subcommand", "a command is required: " + commands)
         .replaceFirst("^Error: ", "")
-        .replaceFirst(" is not an? (int|long)$", " is no whole number, or too large a one");
+        .replaceFirst(" is not an? (int|long)$", " is not an integer, or is too large");
   }
 }

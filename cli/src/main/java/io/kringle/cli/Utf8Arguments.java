@@ -2,10 +2,8 @@ package io.kringle.cli;
 
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.Utf8;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -15,71 +13,66 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Arguments as UTF-8, whatever the locale. The JVM decodes them by the locale before {@code main}
- * runs, and replaces what does not fit; on Linux the bytes themselves can still be had.
+ * Decodes the command-line arguments as UTF-8, regardless of the locale. The JVM decodes them by
+ * the locale before {@code main} runs, and replaces unmappable bytes. On Linux, the original bytes
+ * are still available.
  */
 final class Utf8Arguments {
   private static final Path COMMAND_LINE = Path.of("/proc/self/cmdline");
 
   private Utf8Arguments() {}
 
-  /**
-   * The arguments that were typed.
-   *
-   * @param decoded by the JVM
-   * @throws CommandFailure if one is not UTF-8
-   */
+  /** Returns the original arguments; throws a {@link CommandFailure} if one is not UTF-8. */
   static String[] utf8(String... decoded) {
     return utf8(commandLine(), System.getProperty("sun.jnu.encoding", ""), decoded);
   }
 
   /**
-   * The same.
+   * Decodes the arguments from the given command line.
    *
-   * @param commandLine of the process, each word ended by a zero byte, where that is known
-   * @param encoding that the JVM decoded by
+   * @param commandLine the NUL-terminated words of the process's command line, if available
+   * @param encoding the encoding with which the JVM decoded the arguments
    */
   static String[] utf8(Optional<byte[]> commandLine, String encoding, String... decoded) {
-    boolean byUtf8 = encoding.toUpperCase(Locale.ROOT).equals("UTF-8");
-    if (byUtf8 && Arrays.stream(decoded).noneMatch(each -> each.contains("\uFFFD"))) {
+    boolean isUtf8 = encoding.toUpperCase(Locale.ROOT).equals("UTF-8");
+    if (isUtf8 && Arrays.stream(decoded).noneMatch(each -> each.contains("\uFFFD"))) {
       return decoded;
     }
     Optional<List<byte[]>> raw = commandLine.flatMap(bytes -> lastWords(bytes, decoded.length));
-    String[] typed = new String[decoded.length];
+    String[] arguments = new String[decoded.length];
     for (int i = 0; i < decoded.length; i++) {
       int index = i;
-      typed[i] =
-          raw.map(words -> strictly(words.get(index), index + 1))
-              .orElseGet(() -> certain(decoded[index], byUtf8, index + 1));
+      arguments[i] =
+          raw.map(words -> decodeStrictly(words.get(index), index + 1))
+              .orElseGet(() -> unambiguous(decoded[index], isUtf8, index + 1));
     }
-    return typed;
+    return arguments;
   }
 
-  /** Without the bytes only that is certain which no decoding changes. */
-  private static String certain(String decoded, boolean byUtf8, int number) {
-    boolean isCertain =
-        byUtf8 ? !decoded.contains("\uFFFD") : decoded.chars().allMatch(c -> c < 0x80 && c != '?');
-    if (!isCertain) {
+  /** Without the original bytes, accepts only text that no decoding can have altered. */
+  private static String unambiguous(String decoded, boolean isUtf8, int number) {
+    boolean isUnambiguous =
+        isUtf8 ? !decoded.contains("\uFFFD") : decoded.chars().allMatch(c -> c < 0x80 && c != '?');
+    if (!isUnambiguous) {
       throw CommandFailure.usage(
           "argument "
               + number
-              + " cannot be told from the locale's text: "
+              + " cannot be decoded reliably in this locale: "
               + TerminalEscapes.text(decoded)
-              + "; run it in a UTF-8 locale");
+              + "; use a UTF-8 locale");
     }
     return decoded;
   }
 
-  private static String strictly(byte[] word, int number) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(word)).toString();
-    } catch (CharacterCodingException notText) {
-      throw CommandFailure.usage(
-          "argument " + number + " is not UTF-8: '" + TerminalEscapes.bytes(word) + "'");
-    }
+  private static String decodeStrictly(byte[] word, int number) {
+    return Utf8.decode(word)
+        .orElseThrow(
+            () ->
+                CommandFailure.usage(
+                    "argument " + number + " is not UTF-8: '" + TerminalEscapes.bytes(word) + "'"));
   }
 
-  /** Options of the JVM come first, so the last words are the arguments. */
+  /** Returns the arguments, which follow the JVM options. */
   private static Optional<List<byte[]>> lastWords(byte[] commandLine, int count) {
     List<byte[]> words = new ArrayList<>();
     int start = 0;
@@ -96,10 +89,8 @@ final class Utf8Arguments {
 
   private static Optional<byte[]> commandLine() {
     try {
-      return Files.isReadable(COMMAND_LINE)
-          ? Optional.of(Files.readAllBytes(COMMAND_LINE))
-          : Optional.empty();
-    } catch (IOException notToBeHad) {
+      return Optional.of(Files.readAllBytes(COMMAND_LINE));
+    } catch (IOException unavailable) {
       return Optional.empty();
     }
   }

@@ -111,7 +111,7 @@ class MainTest {
         "get k --node ftp://x:1 | ftp://x:1",
         "get k --node 127.0.0.1:99999 | 99999",
         "load / --key k | it is a directory",
-        "scan --limit 1e9 | no whole number",
+        "scan --limit 1e9 | not an integer",
         "subscribe t --from banana | banana",
         "subscribe t --from -1 | -1",
         "subscribe t --from 1.5 | 1.5",
@@ -122,7 +122,7 @@ class MainTest {
         "topic retain t --items 0 | --items",
         "topic retain t --bytes -5 | --bytes",
         "arc recover banana | banana",
-        "publish t m --key ü | 'ü'",
+        "publish t m --idempotency-key ü | 'ü'",
         "help fly | fly",
         "completion fish | fish",
       })

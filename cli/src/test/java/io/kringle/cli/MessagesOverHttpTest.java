@@ -10,7 +10,6 @@ import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.JsonValues;
 import java.io.IOException;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.nio.charset.StandardCharsets;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
@@ -29,13 +28,12 @@ class MessagesOverHttpTest {
   private static EventStreamReader events;
 
   @BeforeContainer
-  static void start() throws IOException, InterruptedException {
+  static void start() throws IOException {
     // Whatever can come between two pieces of a message does.
     node =
         Kringle.builder().http("127.0.0.1:0").set("http-gateway.heartbeat", "1ms").startAndWait();
     NodeClient http = new NodeClient(URI.create("http://" + node.httpEndpoint().orElseThrow()));
-    HttpRequest request = HttpRequest.newBuilder(http.base().resolve("/v1/topics/t")).build();
-    events = new EventStreamReader(http.stream(request).body());
+    events = http.get("/v1/topics/t").stream();
     assertThat(events.next())
         .get()
         .extracting(EventStreamReader.Event::type)
@@ -102,7 +100,7 @@ class MessagesOverHttpTest {
 
   private static String printed(String value) {
     ObjectNode line = CommandJson.MAPPER.createObjectNode();
-    JsonValues.putValue(line, value.getBytes(StandardCharsets.UTF_8));
+    JsonValues.put(line, value.getBytes(StandardCharsets.UTF_8));
     return line.toString();
   }
 

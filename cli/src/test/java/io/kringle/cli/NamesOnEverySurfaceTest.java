@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.kringle.Kringle;
 import io.kringle.KringleException;
+import io.kringle.PublishResult;
 import io.kringle.SubscribeOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.http.model.RingJson;
 import java.net.URI;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -68,15 +68,12 @@ class NamesOnEverySurfaceTest {
   void whatIsPutOverHttpIsReadInJavaAndTheOtherWayRound(@ForAll("names") String key)
       throws InterruptedException {
     byte[] value = key.getBytes(StandardCharsets.UTF_8);
-    HttpResponse<byte[]> put =
-        http.send(http.request(NodeClient.key(key)).PUT(BodyPublishers.ofByteArray(value)).build());
-    assertThat(put.statusCode()).isBetween(200, 201);
+    assertThat(http.put("/v1/kv/{key}", key).body(value).send().status()).isBetween(200, 201);
     assertThat(join(node.store().get(key)).value()).hasValue(value);
 
     join(node.store().put(key, "from Java: " + key));
-    HttpResponse<byte[]> got = http.send(http.request(NodeClient.key(key)).GET().build());
-    assertThat(got.body()).asString(StandardCharsets.UTF_8).isEqualTo("from Java: " + key);
-    assertThat(http.getJson("/v1/locate/" + NodeClient.segment(key)).path("key").asText())
+    assertThat(http.get("/v1/kv/{key}", key).send().text()).isEqualTo("from Java: " + key);
+    assertThat(http.get("/v1/locate/{key}", key).read(RingJson.Location.class).key())
         .isEqualTo(key);
   }
 
@@ -104,12 +101,11 @@ class NamesOnEverySurfaceTest {
 
   @Property(tries = 100)
   void aTopicIsOneAsWell(@ForAll("names") String topic) throws InterruptedException {
-    HttpResponse<byte[]> published =
-        http.send(
-            http.request(NodeClient.topic(topic))
-                .POST(BodyPublishers.ofString("over HTTP"))
-                .build());
-    long sequence = NodeClient.json(published).path("sequence").asLong();
+    long sequence =
+        http.post("/v1/topics/{topic}", topic)
+            .body("over HTTP")
+            .read(PublishResult.class)
+            .sequence();
     assertThat(join(node.topics().publish(topic, "in Java")).sequence()).isEqualTo(sequence + 1);
   }
 }

@@ -2,14 +2,12 @@ package io.kringle.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.Kringle;
 import io.kringle.KringleQueue;
 import io.kringle.Registration;
 import io.kringle.TaskOptions;
-import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.tasks.ScheduleCommand;
+import io.kringle.http.model.TaskParameters;
 import io.kringle.testkit.Await;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -22,6 +20,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -30,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /** What an operator sees of queues and schedules, and does with them, from a shell. */
 class QueueCommandTest {
@@ -88,7 +88,7 @@ class QueueCommandTest {
                       .contains("waiting: 1 waiting, 0 running, 0 dead, 1 node; no task is due"));
       assertThat(work).isNotNull();
     }
-    assertThat(output("task", "list", "waiting", "--kind", "ended")).contains(" done, attempt 1");
+    assertThat(output("task", "list", "waiting", "--state", "ended")).contains(" done, attempt 1");
   }
 
   @Test
@@ -171,7 +171,7 @@ class QueueCommandTest {
     assertThat(run("task", "remove", "dying", text)).isEqualTo(Exit.NOT_FOUND);
     assertThat(output("task", "remove", "dying", "--all", "--json").strip())
         .isEqualTo("{\"removed\":1}");
-    assertThat(output("task", "list", "dying", "--kind", "dead")).isEmpty();
+    assertThat(output("task", "list", "dying", "--state", "dead")).isEmpty();
   }
 
   @Test
@@ -217,18 +217,40 @@ class QueueCommandTest {
     assertThat(output("schedule", "list", "reports")).isEmpty();
   }
 
-  @ParameterizedTest
-  @CsvSource(
-      delimiter = '|',
-      value = {
-        "1|0|s: every 1h, never again, 1 task so far",
-        "2|1|s: every 1h, never again, 2 tasks so far, 1 time left out",
-        "0|63|s: every 1h, never again, 0 tasks so far, 63 times left out",
-      })
-  void aScheduleSaysWhatItHasLeftOut(long added, long leftOut, String line) {
-    ObjectNode schedule = CommandJson.MAPPER.createObjectNode().put("schedule", "s");
-    schedule.put("times", "every 1h").put("added", added).put("skipped", leftOut);
-    assertThat(ScheduleCommand.line(schedule)).isEqualTo(line);
+  @Test
+  void aScheduleTakesTheOptionsOfItsTasks() {
+    output(
+        "schedule",
+        "put",
+        "options",
+        "s",
+        "x",
+        "--every=1s",
+        "--tenant=a",
+        "--priority=0",
+        "--max-attempts=3",
+        "--timeout=1m",
+        "--expire-after=1h");
+
+    Await.await()
+        .untilAsserted(
+            () -> assertThat(output("task", "list", "options")).contains("attempt 0 of 3"));
+    output("queue", "delete", "options");
+  }
+
+  @Test
+  void everyParameterOfTheHttpApiIsAnOption() {
+    Map<String, CommandLine> commands =
+        Main.line(new PrintWriter(err), new PrintWriter(err)).getSubcommands();
+
+    assertOptions(commands.get("task"), "add", TaskParameters.TASK);
+    assertOptions(commands.get("task"), "load", TaskParameters.BATCH);
+    assertOptions(commands.get("schedule"), "put", TaskParameters.SCHEDULE);
+  }
+
+  private static void assertOptions(CommandLine parent, String name, List<String> parameters) {
+    assertThat(parent.getSubcommands().get(name).getCommandSpec().optionsMap().keySet())
+        .containsAll(parameters.stream().map(parameter -> "--" + parameter).toList());
   }
 
   @ParameterizedTest

@@ -1,13 +1,11 @@
 package io.kringle.cli.calls;
 
 import io.kringle.cli.client.ClientOptions;
+import io.kringle.cli.client.EventStreamReader;
 import io.kringle.cli.client.NodeClient;
-import io.kringle.cli.client.Query;
-import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.worker.CommandWorker;
-import io.kringle.cli.worker.Executables;
-import io.kringle.cli.worker.GraceOption;
-import java.util.List;
+import io.kringle.cli.worker.WorkerOptions;
+import io.kringle.http.model.WorkJson;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -16,86 +14,64 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code serve NAME -- COMMAND}: a service that runs a command for each request. */
+/** Provides a service by running a program for each request. */
 @Command(
     name = "serve",
     description = {
-      "Be a service of the node: run a command for each request, until interrupted. Its standard"
-          + " input is the request, its standard output the answer; if it exits with another code"
-          + " than 0, the caller is told that it failed, with the end of its standard error.",
-      "A command that takes longer than the caller waits gets a signal to end (SIGTERM), and is"
-          + " killed if it has not ended five seconds later. With --deduplicate it has an hour"
-          + " more.",
-      "The command finds the key in $$KRINGLE_KEY, and the id of the request in $$KRINGLE_REQUEST."
-          + " It inherits the environment, except for $$KRINGLE_TOKEN.",
-      "A request goes to the node that owns its key: serve at every node that is to answer."
-    },
-    mixinStandardHelpOptions = true)
+      "Provide a service by running a command for each request, until interrupted.",
+      "The command reads the request from standard input and writes the response to standard"
+          + " output. If it exits with a non-zero code, the caller gets an error with the end of"
+          + " its standard error.",
+      "A command that outlasts the caller's timeout gets SIGTERM, and SIGKILL five seconds later."
+          + " With --deduplicate, it may run one hour longer.",
+      "$$KRINGLE_KEY holds the key and $$KRINGLE_REQUEST the request id. The command inherits the"
+          + " environment, except for $$KRINGLE_TOKEN.",
+      "A request goes to the node that owns its key, so run 'serve' at every node."
+    })
 final class ServeCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
-  @Mixin private final GraceOption grace = new GraceOption();
 
   @Parameters(index = "0", paramLabel = "NAME", description = "The name of the service.")
   private String service = "";
 
-  @Parameters(
-      index = "1..*",
-      arity = "1..*",
-      paramLabel = "COMMAND",
-      description = "The command and its arguments, after --.")
-  private List<String> command = List.of();
-
-  @Option(
-      names = "--concurrency",
-      paramLabel = "N",
-      description = "So many requests are handled at a time. Default: as many as processors.")
-  private int concurrency = Runtime.getRuntime().availableProcessors();
+  @Mixin private final WorkerOptions worker = new WorkerOptions();
 
   @Option(
       names = "--deduplicate",
       paramLabel = "TIME",
       description =
-          "Handle each request once, and remember its answer for so long, such as 24h: a caller"
-              + " that asks again gets that.")
-  private Optional<String> remembered = Optional.empty();
+          "Handle each request once, and store its response for this time, such as 24h. A retry"
+              + " gets the stored response.")
+  private Optional<String> deduplicate = Optional.empty();
 
   @Option(
       names = "--idempotent",
       description =
-          "With --deduplicate: a request may be handled again if its node or this process is lost.")
+          "With --deduplicate: allow a request to be handled again if its node or this process"
+              + " fails.")
   private boolean isIdempotent;
 
   @Option(
-      names = "--needs",
-      paramLabel = "AMOUNTS",
-      description = "What each request takes of the node's capacity, such as cpu=1,memory=64MB.")
-  private Optional<String> needs = Optional.empty();
-
-  @Option(
       names = "--anywhere",
-      description = "With --needs: other nodes may handle what this one has no room for.")
+      description = "With --needs: let other nodes handle requests when this node lacks capacity.")
   private boolean isAnywhere;
 
   @Override
   public Integer call() throws InterruptedException {
-    ArgumentChecks.name("service", service);
-    ArgumentChecks.atLeast(1, "--concurrency", concurrency);
-    Query query = new Query();
-    query.add("deduplicate", remembered);
-    query.add("idempotent", Optional.of(isIdempotent).filter(is -> is));
-    query.add("needs", needs);
-    query.add("anywhere", Optional.of(isAnywhere).filter(is -> is));
-    Executables.require(command.get(0));
-    return new CommandWorker(
-            node.connect(),
-            CommandWorker.Kind.SERVING,
-            service,
-            concurrency,
-            command,
-            request ->
-                Map.of(
-                    "KRINGLE_KEY", request.path("key").asText(),
-                    "KRINGLE_REQUEST", request.path("request").asText()))
-        .forever(NodeClient.service(service), query, grace.time());
+    NodeClient client = node.client();
+    return new CommandWorker(client, CommandWorker.Kind.CALLS, service, worker, ServeCommand::input)
+        .run(
+            () ->
+                client
+                    .get("/v1/services/{service}", service)
+                    .param("deduplicate", deduplicate)
+                    .flag("idempotent", isIdempotent)
+                    .flag("anywhere", isAnywhere));
+  }
+
+  private static CommandWorker.Input input(EventStreamReader.Event event) {
+    WorkJson.Call call = event.as(WorkJson.Call.class);
+    return new CommandWorker.Input(
+        call.content(), Map.of("KRINGLE_KEY", call.key(), "KRINGLE_REQUEST", call.request()));
   }
 }

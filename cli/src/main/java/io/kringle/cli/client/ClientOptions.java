@@ -1,71 +1,69 @@
 package io.kringle.cli.client;
 
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.CommandJson;
+import io.kringle.cli.support.JsonValues;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.HttpJson;
 import java.net.URI;
-import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import javax.net.ssl.SSLContext;
 import picocli.CommandLine.Option;
 
-/** The options of every command that talks to a node. */
+/** The options of every command that talks to a node: address, credentials and output format. */
 public final class ClientOptions {
-  private static final String DEFAULT = "http://127.0.0.1:7070";
-
+  private static final String DEFAULT_URL = "http://127.0.0.1:7070";
   private static final int MAX_PORT = 0xFFFF;
 
   @Option(
       names = "--node",
       paramLabel = "URL",
       description =
-          "HTTP address of the node to talk to, host:port or a URL with http or https (default:"
-              + " $$KRINGLE_NODE, else "
-              + DEFAULT
-              + ").")
+          "HTTP address of the node, as host:port or an http(s) URL. Default: $$KRINGLE_NODE, or "
+              + DEFAULT_URL
+              + ".")
   private Optional<String> url = Optional.empty();
 
   @Option(
       names = "--token",
       paramLabel = "TOKEN",
       description =
-          "Token to show to the node (default: $$KRINGLE_TOKEN). Other users of this machine can"
-              + " read it in the list of processes; a file or the variable is safer.")
+          "Access token. Other users can see it in the process list, so prefer --token-file."
+              + " Default: $$KRINGLE_TOKEN.")
   private Optional<String> token = Optional.empty();
 
   @Option(
       names = "--token-file",
       paramLabel = "FILE",
-      description = "File with the token, which other users must not be able to read.")
+      description = "File with the access token, readable by its owner only.")
   private Optional<Path> tokenFile = Optional.empty();
 
   @Option(
       names = "--ca",
       paramLabel = "FILE",
-      description =
-          "Certificates, in PEM, of the issuers that the node's may come from (default: those that"
-              + " the JDK trusts).")
+      description = "Trusted CA certificates, in PEM. Default: the JDK's trust store.")
   private Optional<Path> issuers = Optional.empty();
 
-  @Option(names = "--json", description = "Print JSON, for machines.")
+  @Option(names = "--json", description = "Print JSON.")
   private boolean json;
 
-  public NodeClient connect() {
-    String text = url.or(ClientOptions::inEnvironment).orElse(DEFAULT);
-    URI address = parse(text);
-    HttpClient client =
-        address.getScheme().equals("https")
-            ? NodeClient.newClient(TrustedIssuers.context(issuers))
-            : NodeClient.newClient();
-    return new NodeClient(address, client, TokenResolver.find(token, tokenFile));
+  /** Creates a client for the selected node. No connection is opened yet. */
+  public NodeClient client() {
+    Optional<String> variable =
+        Optional.ofNullable(System.getenv("KRINGLE_NODE")).filter(text -> !text.isEmpty());
+    URI address = parse(url.or(() -> variable).orElse(DEFAULT_URL));
+    SSLContext tls =
+        address.getScheme().equals("https") ? TrustedIssuers.context(issuers) : new NoTlsContext();
+    return new NodeClient(address, tls, TokenResolver.find(token, tokenFile));
   }
 
-  /** An empty variable is as good as none. */
-  private static Optional<String> inEnvironment() {
-    return Optional.ofNullable(System.getenv("KRINGLE_NODE")).filter(text -> !text.isEmpty());
-  }
-
-  /** An address, with or without {@code http://} before it. */
   private static URI parse(String text) {
     try {
       URI uri = URI.create(text.contains("://") ? text : "http://" + text);
@@ -74,15 +72,37 @@ public final class ClientOptions {
         return uri;
       }
     } catch (IllegalArgumentException malformed) {
-      // Said below, in words of the command line.
+      // Reported below.
     }
     throw CommandFailure.usage(
-        "not a node's address, host:port or a URL with http or https: '"
+        "the node address must be host:port or an http(s) URL, was '"
             + TerminalEscapes.text(text)
             + "'");
   }
 
   public boolean json() {
     return json;
+  }
+
+  /** Sends a request and prints the response: unchanged with {@code --json}, otherwise as text. */
+  public <T> void print(NodeRequest request, Class<T> type, Function<T, String> format) {
+    NodeResponse response = request.send();
+    System.out.println(json ? response.text().strip() : format.apply(response.as(type)));
+  }
+
+  /** Prints a record of the HTTP API with {@code --json}, and otherwise its text. */
+  public void print(Object document, String text) {
+    System.out.println(json ? new String(HttpJson.write(document), StandardCharsets.UTF_8) : text);
+  }
+
+  /** Prints a value byte for byte or, with {@code --json}, in an object after the given fields. */
+  public void printValue(byte[] value, Consumer<ObjectNode> fields) {
+    if (json) {
+      ObjectNode object = CommandJson.MAPPER.createObjectNode();
+      fields.accept(object);
+      System.out.println(JsonValues.put(object, value));
+    } else {
+      Terminal.printRaw(value);
+    }
   }
 }

@@ -1,5 +1,7 @@
 package io.kringle.cli.client;
 
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.http.model.HttpJson;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -7,12 +9,15 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /** Reads server-sent events, as the HTML standard defines them, one at a time. */
 public final class EventStreamReader implements AutoCloseable {
+  private final InputStream in;
   private final BufferedReader lines;
 
   public EventStreamReader(InputStream in) {
+    this.in = in;
     lines = new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8));
   }
 
@@ -22,10 +27,10 @@ public final class EventStreamReader implements AutoCloseable {
     String type = "message";
     String delivery = "";
     StringBuilder data = new StringBuilder();
-    boolean any = false;
+    boolean hasData = false;
     for (String line = lines.readLine(); line != null; line = lines.readLine()) {
       if (line.isEmpty()) {
-        if (any) {
+        if (hasData) {
           return Optional.of(new Event(id, type, data.toString(), delivery));
         }
         continue;
@@ -39,34 +44,53 @@ public final class EventStreamReader implements AutoCloseable {
         case "event" -> type = value;
         case "delivery" -> delivery = value;
         case "data" -> {
-          data.append(any ? "\n" : "").append(value);
-          any = true;
+          data.append(hasData ? "\n" : "").append(value);
+          hasData = true;
         }
-        default -> {} // A comment, or a field that the standard has us ignore.
+        default -> {} // A comment or an unknown field, which the standard says to ignore.
       }
     }
     return Optional.empty();
   }
 
+  /** Passes each event to a handler until the stream ends or breaks, and then closes it. */
+  public void forEach(Consumer<Event> handler) {
+    try (in) {
+      for (Optional<Event> event = next(); event.isPresent(); event = next()) {
+        handler.accept(event.get());
+      }
+    } catch (IOException broken) {
+      // Callers treat a broken stream like one that has ended.
+    }
+  }
+
   @Override
   public void close() throws IOException {
-    lines.close();
+    // Closing the reader instead would block while another thread waits for an event.
+    in.close();
   }
 
   /**
-   * One event.
+   * A server-sent event.
    *
-   * @param id empty if it has none
-   * @param type {@code message} unless it says otherwise
-   * @param delivery how often it was delivered to the group, this time included; empty if it is no
-   *     group's
+   * @param id empty if the event has none
+   * @param delivery the attempt number within a consumer group; empty outside a group
    */
   public record Event(String id, String type, String data, String delivery) {
-    /** What was published; a node sends what this format cannot carry as Base64. */
+    /** Returns the payload, which is in Base64 for binary events. */
     public byte[] bytes() {
       return type.startsWith("binary")
           ? Base64.getDecoder().decode(data)
           : data.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Binds the data to a record of the HTTP API. */
+    public <T> T as(Class<T> record) {
+      try {
+        return HttpJson.read(bytes(), record);
+      } catch (IOException e) {
+        throw CommandFailure.failed("the node sent an event with invalid JSON: " + e);
+      }
     }
   }
 }

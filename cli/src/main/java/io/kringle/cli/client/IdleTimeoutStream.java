@@ -8,38 +8,38 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A stream that ends when nothing comes for too long. A node that lives says so now and then; one
- * that hangs, or has lost its machine, leaves its connections open.
+ * Closes a stream when no data arrives within a timeout. A healthy node sends heartbeats, whereas a
+ * node that hangs or loses its machine leaves its connections open.
  */
-public final class IdleTimeoutStream extends FilterInputStream {
+final class IdleTimeoutStream extends FilterInputStream {
   private final Duration timeout;
 
-  public IdleTimeoutStream(InputStream in, Duration timeout) {
+  IdleTimeoutStream(InputStream in, Duration timeout) {
     super(in);
     this.timeout = timeout;
   }
 
   @Override
   public int read(byte[] bytes, int offset, int length) throws IOException {
-    CompletableFuture<Boolean> heard = new CompletableFuture<>();
+    CompletableFuture<Boolean> received = new CompletableFuture<>();
     var unused =
-        heard
+        received
             .orTimeout(timeout.toMillis(), TimeUnit.MILLISECONDS)
-            .whenComplete((in, silence) -> hangUpIf(silence != null));
+            .whenComplete((in, timedOut) -> closeIf(timedOut != null));
     try {
       return super.read(bytes, offset, length);
     } finally {
-      heard.complete(true);
+      received.complete(true);
     }
   }
 
-  private void hangUpIf(boolean isSilent) {
+  private void closeIf(boolean isIdle) {
     try {
-      if (isSilent) {
+      if (isIdle) {
         close();
       }
     } catch (IOException broken) {
-      // Then the reader learns of it as well.
+      // The reader sees the failure too.
     }
   }
 }

@@ -12,17 +12,17 @@ import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
 /**
- * For an HTTP client of a node that speaks plain HTTP. Without it the client prepares for TLS when
- * it is made, and reads all certificates of the JDK: a third of the work of a short command.
+ * A stub TLS context for plain HTTP. Without it, the JDK's HTTP client loads all trusted
+ * certificates when it is created, which takes a third of the time of a short command.
  */
 final class NoTlsContext extends SSLContext {
   NoTlsContext() {
-    super(new Nothing(), null, "none");
+    super(new Unsupported(), null, "none");
   }
 
-  private static final class Nothing extends SSLContextSpi {
+  private static final class Unsupported extends SSLContextSpi {
     private static UnsupportedOperationException noTls() {
-      return new UnsupportedOperationException("the address of the node is one of plain HTTP");
+      return new UnsupportedOperationException("the node address is plain HTTP");
     }
 
     @Override

@@ -13,15 +13,11 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Which issuers a node's certificate may come from. */
+/** Creates the TLS context that verifies the certificate of a node. */
 final class TrustedIssuers {
   private TrustedIssuers() {}
 
-  /**
-   * TLS that trusts the issuers in a file, and no others.
-   *
-   * @param file certificates in PEM; empty: those of the JDK
-   */
+  /** Trusts only the issuers in a PEM file or, without a file, the JDK's trust store. */
   static SSLContext context(Optional<Path> file) {
     try {
       return file.isPresent() ? trusting(file.get()) : SSLContext.getDefault();
@@ -44,7 +40,7 @@ final class TrustedIssuers {
       }
     }
     if (issuers.size() == 0) {
-      throw new GeneralSecurityException("there are none");
+      throw new GeneralSecurityException("the file contains no certificates");
     }
     TrustManagerFactory trust =
         TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());

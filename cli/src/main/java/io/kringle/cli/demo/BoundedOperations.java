@@ -1,28 +1,36 @@
 package io.kringle.cli.demo;
 
+import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Exit;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Asynchronous operations, a bounded number of them at a time. One thread submits. */
+/** Runs asynchronous operations with bounded concurrency. One thread submits them. */
 final class BoundedOperations {
   private final int limit;
   private final Semaphore slots;
-  private final AtomicReference<@Nullable Throwable> first = new AtomicReference<>();
+  private final AtomicReference<@Nullable Throwable> firstFailure = new AtomicReference<>();
 
   BoundedOperations(int limit) {
     this.limit = limit;
     this.slots = new Semaphore(limit);
   }
 
-  /** Starts an operation as soon as there is room; throws what an earlier one failed with. */
+  /** Sends a request, and passes its successful response to a handler. */
+  void submit(NodeRequest request, Consumer<NodeResponse> handler) throws InterruptedException {
+    submit(
+        () -> request.exchangeAsync().thenApply(NodeResponse::requireSuccess).thenAccept(handler));
+  }
+
+  /** Starts an operation once a slot is free; throws the failure of an earlier operation. */
   void submit(Supplier<? extends CompletableFuture<?>> operation) throws InterruptedException {
     slots.acquire();
-    if (first.get() != null) {
+    if (firstFailure.get() != null) {
       slots.release();
       rethrow();
     }
@@ -36,13 +44,13 @@ final class BoundedOperations {
         running.whenComplete(
             (value, failure) -> {
               if (failure != null) {
-                first.compareAndSet(null, failure);
+                firstFailure.compareAndSet(null, failure);
               }
               slots.release();
             });
   }
 
-  /** Waits for all that were started; throws what the first of them failed with. */
+  /** Waits for all operations; throws the first failure. */
   void await() throws InterruptedException {
     slots.acquire(limit);
     slots.release(limit);
@@ -50,18 +58,9 @@ final class BoundedOperations {
   }
 
   private void rethrow() {
-    Throwable failure = first.get();
-    if (failure == null) {
-      return;
+    Throwable failure = firstFailure.get();
+    if (failure != null) {
+      throw CommandFailure.unwrap(failure);
     }
-    Throwable cause = failure.getCause();
-    Throwable root =
-        failure instanceof java.util.concurrent.CompletionException && cause != null
-            ? cause
-            : failure;
-    if (root instanceof RuntimeException unchecked) {
-      throw unchecked;
-    }
-    throw new CommandFailure(Exit.FAILED, String.valueOf(root.getMessage()));
   }
 }

@@ -1,45 +1,43 @@
 package io.kringle.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
+import io.kringle.NodeInfo;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.load.BulkLoader;
 import io.kringle.cli.load.LoadBatch;
 import io.kringle.cli.load.LoadCounts;
 import io.kringle.cli.node.RingDiagram;
-import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.Terminal;
+import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.RingJson;
+import io.kringle.http.model.StoreJson;
 import io.kringle.ring.Bytes;
-import io.kringle.testkit.Pause;
 import java.io.PrintStream;
-import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
- * What the demo shows, one chapter after the other. Each checks what it shows, and ends the demo if
- * it is not so.
+ * Runs the steps of the demo. Each step verifies its result, and throws a {@link DemoFailure} if
+ * the result is incorrect.
  */
 final class Demo {
   private static final int NODES = 5;
   private static final int REPLICAS = 3;
   private static final int UPDATES_PER_NODE = 50;
   private static final int LOOKUPS = 1_000;
-  private static final int IN_FLIGHT = 192;
+  private static final int CONCURRENT_LOOKUPS = 192;
 
-  /** How many records are read at a time, and in how many requests at once. */
-  private static final int BATCH = 500;
+  private static final int BATCH_SIZE = 500;
+  private static final int CONCURRENT_BATCHES = 6;
+  private static final int MIN_RECORDS = 30_000;
 
-  private static final int BATCHES = 6;
-  private static final int AT_LEAST_RECORDS = 30_000;
-  private static final Duration SETTLE_LIMIT = Duration.ofSeconds(30);
-  private static final String HOT = "hot counter";
+  private static final String HOT_KEY = "hot counter";
 
   private final DemoRing ring;
   private final PrintStream out;
@@ -60,32 +58,32 @@ final class Demo {
     readBack(records);
     publishAndAnycast();
     joinSixth();
-    comeBack(killed);
+    restart(killed);
     readThrough(killed, records);
-    say("");
+    out.println();
   }
 
   private void form() throws InterruptedException {
-    chapter("Five processes find each other and form a ring");
+    step("Five processes find each other and form a ring");
     ring.start(IntStream.rangeClosed(1, NODES).mapToObj(i -> "node-" + i).toList());
-    ring.awaitSettled(REPLICAS, SETTLE_LIMIT);
+    ring.awaitSettled(REPLICAS);
     draw();
   }
 
   private void draw() throws InterruptedException {
-    say(RingDiagram.of(ring.https().get(0).getJson("/v1/ring/nodes")));
+    out.println(
+        RingDiagram.of(ring.clients().get(0).get("/v1/ring/nodes").read(RingJson.Ring.class)));
   }
 
   private List<UnicodeRecords.Row> load() throws InterruptedException {
-    chapter("The named characters of Unicode go into the store, three copies each");
+    step("The named Unicode characters are loaded into the store, with three replicas each");
     List<UnicodeRecords.Row> records = UnicodeRecords.all();
     DemoFailure.unless(
-        records.size() >= AT_LEAST_RECORDS,
-        "this JDK knows only " + records.size() + " characters");
+        records.size() >= MIN_RECORDS, "this JDK knows only " + records.size() + " characters");
     Progress progress =
         new Progress("loaded", done -> (double) done / records.size(), out, terminal);
     LoadCounts counts = new LoadCounts();
-    BulkLoader loader = new BulkLoader(ring.https(), LoadBatch.Target.RECORDS, counts, progress);
+    BulkLoader loader = new BulkLoader(ring.clients(), LoadBatch.Target.RECORDS, counts, progress);
     for (int i = 0; i < records.size(); i++) {
       loader.put(i + 1L, records.get(i).key(), records.get(i).value());
     }
@@ -98,41 +96,31 @@ final class Demo {
   }
 
   private void lookUp(List<UnicodeRecords.Row> records) throws InterruptedException {
-    chapter("Lookups are routed from any node to the owner of the key");
-    Map<Integer, AtomicLong> byHops = new ConcurrentSkipListMap<>();
-    List<NodeClient> nodes = ring.https();
-    BoundedOperations lookups = new BoundedOperations(IN_FLIGHT);
+    step("Lookups are routed from any node to the owner of the key");
+    Map<Integer, Integer> byHops = new ConcurrentSkipListMap<>();
+    List<NodeClient> nodes = ring.clients();
+    BoundedOperations lookups = new BoundedOperations(CONCURRENT_LOOKUPS);
     for (int i = 0; i < LOOKUPS; i++) {
       NodeClient node = nodes.get(i % nodes.size());
       String key = records.get((int) ((long) i * records.size() / LOOKUPS)).key();
       lookups.submit(
-          () ->
-              node.sendAsync(node.request("/v1/locate/" + NodeClient.segment(key)).GET().build())
-                  .thenAccept(
-                      place -> {
-                        int hops =
-                            NodeClient.json(NodeClient.expect(place, 200)).path("hops").asInt(-1);
-                        byHops.computeIfAbsent(hops, none -> new AtomicLong()).incrementAndGet();
-                      }));
+          node.get("/v1/locate/{key}", key),
+          response -> {
+            int hops = response.as(RingJson.Location.class).hops().orElse(-1);
+            byHops.merge(hops, 1, Integer::sum);
+          });
     }
     lookups.await();
-    DemoFailure.unless(!byHops.containsKey(-1), "a lookup did not tell its hops");
+    DemoFailure.unless(!byHops.containsKey(-1), "a lookup did not report its hop count");
     byHops.forEach(
-        (hops, count) ->
-            say(
-                String.format(
-                    Locale.ROOT,
-                    "  %d hop%s  %,5d lookups",
-                    hops,
-                    hops == 1 ? " " : "s",
-                    count.get())));
+        (hops, count) -> print("  %d hop%s  %,5d lookups", hops, hops == 1 ? " " : "s", count));
   }
 
   private void count() throws InterruptedException {
     int expected = NODES * UPDATES_PER_NODE;
-    chapter("Five nodes update one record " + UPDATES_PER_NODE + " times each, all at once");
+    step("Five nodes update one record " + UPDATES_PER_NODE + " times each, concurrently");
     DemoCounter counter = new DemoCounter("counter");
-    List<NodeClient> nodes = ring.https();
+    List<NodeClient> nodes = ring.clients();
     counter.create(nodes.get(0));
     BoundedOperations updates = new BoundedOperations(expected);
     for (int i = 0; i < expected; i++) {
@@ -141,157 +129,144 @@ final class Demo {
     }
     updates.await();
     long value = counter.read(nodes.get(nodes.size() - 1));
-    say("  the counter is at " + value + ", after " + counter.conflicts() + " conflicts");
+    print("  the counter is at %d, after %d conflicts", value, counter.conflicts());
     DemoFailure.unless(value == expected, "the counter is at " + value + ", not " + expected);
   }
 
   private String killLeader() throws InterruptedException {
-    chapter("The daddy of a hot key is killed while reads and updates go on");
-    DemoCounter counter = new DemoCounter(HOT);
-    counter.create(ring.https().get(0));
-    String leader = leaderOf(HOT, ring.https().get(0));
+    step("The daddy node (leader) of a hot key is killed during reads and updates");
+    DemoCounter counter = new DemoCounter(HOT_KEY);
+    counter.create(ring.clients().get(0));
+    String leader = leaderOf(HOT_KEY, ring.clients().get(0));
     List<NodeClient> survivors =
-        ring.live().stream().filter(name -> !name.equals(leader)).map(ring::http).toList();
+        ring.live().stream().filter(name -> !name.equals(leader)).map(ring::client).toList();
     DemoTraffic traffic = new DemoTraffic(counter, survivors);
     traffic.start();
     awaitProgress(traffic, 50);
-    say(
-        "  daddy of '"
-            + HOT
-            + "': "
-            + leader
-            + ", process "
-            + ring.process(leader).pid()
-            + "; kill -9");
+    print("  daddy of '%s': %s, process %d; kill -9", HOT_KEY, leader, ring.process(leader).pid());
     ring.process(leader).kill();
     awaitProgress(traffic, 200);
     traffic.stop();
     long value = counter.read(survivors.get(0));
-    say("  new daddy: " + leaderOf(HOT, survivors.get(0)));
-    say(
-        String.format(
-            Locale.ROOT,
-            "  longest pause: reads %d ms, updates %d ms; %,d reads, %,d updates acknowledged, %d"
-                + " unknown, counter at %,d",
-            traffic.reads().longestPauseMillis(),
-            traffic.updates().longestPauseMillis(),
-            traffic.reads().count(),
-            traffic.updates().count(),
-            traffic.unknown(),
-            value));
+    print("  new daddy: %s", leaderOf(HOT_KEY, survivors.get(0)));
+    print(
+        "  longest pause: reads %d ms, updates %d ms; %,d reads, %,d updates acknowledged, %d"
+            + " unknown, counter at %,d",
+        traffic.reads().longestPauseMillis(),
+        traffic.updates().longestPauseMillis(),
+        traffic.reads().count(),
+        traffic.updates().count(),
+        traffic.unknown(),
+        value);
     DemoFailure.unless(
         value >= traffic.updates().count()
             && value <= traffic.updates().count() + traffic.unknown(),
-        "the counter is at " + value + ", which is not what was acknowledged");
+        "the counter is at " + value + ", which contradicts the acknowledged updates");
     return leader;
   }
 
   private static void awaitProgress(DemoTraffic traffic, long more) throws InterruptedException {
     long reads = traffic.reads().count() + more;
     long updates = traffic.updates().count() + more;
-    long deadline = System.nanoTime() + SETTLE_LIMIT.toNanos();
-    while (traffic.reads().count() < reads || traffic.updates().count() < updates) {
-      DemoFailure.unless(System.nanoTime() < deadline, "reads and updates have stopped");
-      Pause.of(Duration.ofMillis(10));
-    }
+    DemoFailure.await(
+        () -> traffic.reads().count() >= reads && traffic.updates().count() >= updates,
+        () -> "reads and updates have stopped");
   }
 
   private String leaderOf(String key, NodeClient node) throws InterruptedException {
-    JsonNode place = node.getJson("/v1/locate/" + NodeClient.segment(key));
-    return ring.nameOf(place.path("leader").path("id").asText());
+    RingJson.Location location = node.get("/v1/locate/{key}", key).read(RingJson.Location.class);
+    return ring.nameOf(location.leader().map(NodeInfo.Member::id).orElse(""));
   }
 
   private void readBack(List<UnicodeRecords.Row> records) throws InterruptedException {
-    chapter("Every record is read back and compared");
+    step("Every record is read back and compared");
     Progress progress =
         new Progress("compared", done -> (double) done / records.size(), out, terminal);
-    compare(records, ring.https(), progress);
+    compare(records, ring.clients(), progress);
     progress.finish();
   }
 
-  /** Some records, asked of one node. */
+  /** Reads a sample of the records through one node. */
   private void readThrough(String name, List<UnicodeRecords.Row> records)
       throws InterruptedException {
     List<UnicodeRecords.Row> some =
         IntStream.range(0, records.size()).filter(i -> i % 20 == 0).mapToObj(records::get).toList();
-    compare(some, List.of(ring.http(name)), done -> {});
-    say(String.format(Locale.ROOT, "  %,d records read through it and compared", some.size()));
+    compare(some, List.of(ring.client(name)), done -> {});
+    print("  %,d records read through it and compared", some.size());
   }
 
   private static void compare(
       List<UnicodeRecords.Row> records, List<NodeClient> nodes, LongConsumer progress)
       throws InterruptedException {
-    BoundedOperations reads = new BoundedOperations(BATCHES);
+    BoundedOperations reads = new BoundedOperations(CONCURRENT_BATCHES);
     AtomicLong compared = new AtomicLong();
-    for (int i = 0; i < records.size(); i += BATCH) {
-      List<UnicodeRecords.Row> some = records.subList(i, Math.min(records.size(), i + BATCH));
-      NodeClient node = nodes.get(i / BATCH % nodes.size());
-      ArrayNode operations = CommandJson.MAPPER.createArrayNode();
-      some.forEach(record -> operations.addObject().put("get", record.key()));
+    for (int i = 0; i < records.size(); i += BATCH_SIZE) {
+      List<UnicodeRecords.Row> some = records.subList(i, Math.min(records.size(), i + BATCH_SIZE));
+      NodeClient node = nodes.get(i / BATCH_SIZE % nodes.size());
+      List<StoreJson.Operation> operations =
+          some.stream()
+              .map(
+                  row ->
+                      LoadBatch.operation(Optional.of(row.key()), Optional.empty(), JsonBytes.NONE))
+              .toList();
       reads.submit(
-          () ->
-              node.sendAsync(node.batch(operations))
-                  .thenAccept(
-                      response -> {
-                        compare(some, NodeClient.json(NodeClient.expect(response, 200)));
-                        progress.accept(compared.addAndGet(some.size()));
-                      }));
+          node.post("/v1/kv:batch").json(new StoreJson.Batch(operations)),
+          response -> {
+            compare(some, response.as(StoreJson.Results.class).results());
+            progress.accept(compared.addAndGet(some.size()));
+          });
     }
     reads.await();
   }
 
-  private static void compare(List<UnicodeRecords.Row> records, JsonNode answer) {
+  private static void compare(List<UnicodeRecords.Row> records, List<StoreJson.Result> results) {
     for (int i = 0; i < records.size(); i++) {
       UnicodeRecords.Row record = records.get(i);
-      String value = answer.path("results").path(i).path("value").asText();
+      String value = results.get(i).content().value().orElse("");
       DemoFailure.unless(Bytes.utf8(value).equals(record.value()), record.key() + " has changed");
     }
   }
 
   private void publishAndAnycast() throws InterruptedException {
-    chapter(
+    step(
         "A message is published to a subscriber on each node; "
             + DemoTopics.ANYCASTS
-            + " anycasts go to one each");
+            + " anycasts go to one subscriber each");
     new DemoTopics(ring, out).run();
   }
 
   private void joinSixth() throws InterruptedException {
-    chapter("A sixth node joins and receives its arc");
+    step("A sixth node joins and receives its arc");
     String name = "node-" + (NODES + 1);
     ring.startOne(name, ring.process(ring.live().get(0)).listen());
-    ring.awaitSettled(REPLICAS, SETTLE_LIMIT);
-    sayHoldings(name);
+    ring.awaitSettled(REPLICAS);
+    printRecordCount(name);
     draw();
   }
 
-  private void comeBack(String killed) throws InterruptedException {
-    chapter("The killed node comes back with its data");
+  private void restart(String killed) throws InterruptedException {
+    step("The killed node restarts with its data");
     String before = ring.process(killed).id();
     ring.startOne(killed, ring.process(ring.live().get(0)).listen());
     DemoFailure.unless(
-        ring.process(killed).id().equals(before), killed + " came back under another id");
-    ring.awaitSettled(REPLICAS, SETTLE_LIMIT);
-    sayHoldings(killed);
+        ring.process(killed).id().equals(before), killed + " restarted with another id");
+    ring.awaitSettled(REPLICAS);
+    printRecordCount(killed);
   }
 
-  private void sayHoldings(String name) throws InterruptedException {
-    JsonNode view = ring.http(name).getJson("/v1/ring");
-    long records = 0;
-    for (JsonNode arc : view.path("arcs")) {
-      records += arc.path("records").asLong();
-    }
-    say(
-        String.format(
-            Locale.ROOT, "  %s leads its arc and keeps about %,d records", name, records));
+  private void printRecordCount(String name) throws InterruptedException {
+    RingJson.Node view = ring.client(name).get("/v1/ring").read(RingJson.Node.class);
+    long records = view.arcs().stream().mapToLong(RingJson.Replica::records).sum();
+    print("  %s leads its arc and stores about %,d records", name, records);
     DemoFailure.unless(records > 0, name + " has no records");
   }
 
-  private void chapter(String title) {
-    say(String.format(Locale.ROOT, "%n%5.1f s  %s", (System.nanoTime() - start) / 1e9, title));
+  private void step(String title) {
+    print("%n%5.1f s  %s", (System.nanoTime() - start) / 1e9, title);
   }
 
-  private void say(String line) {
-    out.println(line);
+  @SuppressWarnings("AnnotateFormatMethod") // Justification: the annotation is not a dependency.
+  private void print(String format, Object... arguments) {
+    out.println(String.format(Locale.ROOT, format, arguments));
   }
 }

@@ -10,22 +10,18 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 
-/** {@code demo}: a ring of real processes, shown at work. */
+/** Runs the demo on a ring of local processes. */
 @Command(
     name = "demo",
     description = {
-      "Show everything on a ring of five node processes on loopback.",
-      "It loads real records, and shows routing, optimistic updates, a killed daddy, publish and"
-          + " anycast, a node that joins and one that returns.",
-      "It ends with 'demo: OK', or says what failed and exits 1. Nothing is left behind."
-    },
-    mixinStandardHelpOptions = true)
+      "Run a demo on a ring of five local node processes.",
+      "It shows bulk loading, routing, optimistic updates, failover after a daddy node (leader) is"
+          + " killed, publish and anycast, a joining node and a restart.",
+      "It ends with 'demo: OK', or prints the failure and exits 1. All processes and files are"
+          + " removed."
+    })
 public final class DemoCommand implements Callable<Integer> {
-  @Spec private CommandSpec spec;
-
-  /** Called by picocli. */
-  @SuppressWarnings("NullAway.Init") // Justification: picocli injects the field before call().
-  public DemoCommand() {}
+  @Spec private CommandSpec spec = CommandSpec.create();
 
   @Override
   public Integer call() throws IOException, InterruptedException {
@@ -46,7 +42,7 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   private static int failed(Throwable failure, DemoRing ring) {
-    ring.lastWords().forEach(System.out::println);
+    ring.diagnostics().forEach(System.out::println);
     System.out.println("demo: FAILED: " + failure.getMessage());
     return Exit.FAILED;
   }

@@ -1,22 +1,18 @@
 package io.kringle.cli.demo;
 
 import io.kringle.cli.client.NodeClient;
-import io.kringle.cli.store.Conditions;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
-import java.nio.charset.StandardCharsets;
+import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.NodeResponse;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
-/**
- * A record that holds a number, incremented optimistically: read, then write unless another writer
- * was faster. Thread-safe.
- */
+/** A counter in a record, incremented with optimistic concurrency control. Thread-safe. */
 final class DemoCounter {
+  private static final String PATH = "/v1/kv/{key}";
   private static final int MAX_ATTEMPTS = 500;
   private static final long MAX_BACK_OFF_MILLIS = 400;
 
@@ -31,30 +27,27 @@ final class DemoCounter {
     return conflicts.get();
   }
 
-  void create(NodeClient node) throws InterruptedException {
-    NodeClient.expect(
-        node.send(node.request(NodeClient.key(key)).PUT(BodyPublishers.ofString("0")).build()),
-        200,
-        201);
+  void create(NodeClient node) {
+    node.put(PATH, key).body("0").send();
   }
 
-  long read(NodeClient node) throws InterruptedException {
-    return number(
-        NodeClient.expect(node.send(node.request(NodeClient.key(key)).GET().build()), 200));
+  long read(NodeClient node) {
+    return Long.parseLong(readRequest(node).send().text());
   }
 
-  /** One increment that certainly took effect, tried again on every conflict. */
+  /** Increments the counter exactly once, retrying on conflicts. */
   CompletableFuture<Void> increment(NodeClient node) {
     return attempt(node, 1);
   }
 
   private CompletableFuture<Void> attempt(NodeClient node, int attempt) {
-    return node.sendAsync(node.request(NodeClient.key(key)).GET().build())
-        .thenCompose(read -> node.sendAsync(successor(node, NodeClient.expect(read, 200))))
+    return readRequest(node)
+        .exchangeAsync()
+        .thenCompose(read -> incrementRequest(node, read.requireSuccess()).exchangeAsync())
         .thenCompose(
             written -> {
-              if (written.statusCode() != 412) {
-                NodeClient.expect(written, 200);
+              if (written.status() != 412) {
+                written.requireSuccess();
                 return CompletableFuture.completedFuture(null);
               }
               DemoFailure.unless(
@@ -72,19 +65,13 @@ final class DemoCounter {
     return CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run);
   }
 
-  /** The write that follows what was read, on the condition that it still stands. */
-  HttpRequest successor(NodeClient node, HttpResponse<byte[]> read) {
-    return node.request(NodeClient.key(key))
-        .header("If-Match", Conditions.etag(NodeClient.version(read).orElseThrow()))
-        .PUT(BodyPublishers.ofString(String.valueOf(number(read) + 1)))
-        .build();
+  /** Builds a write of the next value, conditional on the version that was read. */
+  NodeRequest incrementRequest(NodeClient node, NodeResponse read) {
+    String next = String.valueOf(Long.parseLong(read.text()) + 1);
+    return node.put(PATH, key).ifVersion(Optional.of(read.version())).body(next);
   }
 
-  HttpRequest reading(NodeClient node) {
-    return node.request(NodeClient.key(key)).GET().build();
-  }
-
-  private static long number(HttpResponse<byte[]> response) {
-    return Long.parseLong(new String(response.body(), StandardCharsets.UTF_8));
+  NodeRequest readRequest(NodeClient node) {
+    return node.get(PATH, key);
   }
 }

@@ -1,16 +1,35 @@
 package io.kringle.cli.demo;
 
-/** The demo has seen something that ought not to be. */
+import io.kringle.testkit.Pause;
+import java.time.Duration;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+
+/** Thrown when a check of the demo fails. */
 final class DemoFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
-  DemoFailure(String what) {
-    super(what, null, false, false);
+  DemoFailure(String message) {
+    super(message, null, false, false);
   }
 
-  static void unless(boolean fine, String what) {
-    if (!fine) {
-      throw new DemoFailure(what);
+  /** Polls a condition, and fails if it does not hold within the timeout. */
+  static void await(BooleanSupplier condition, Supplier<String> message)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() > deadline) {
+        throw new DemoFailure(message.get());
+      }
+      Pause.of(POLL_INTERVAL);
+    }
+  }
+
+  static void unless(boolean condition, String message) {
+    if (!condition) {
+      throw new DemoFailure(message);
     }
   }
 }

@@ -1,13 +1,11 @@
 package io.kringle.cli.demo;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.http.model.RingJson;
 import io.kringle.testkit.JvmNode;
-import io.kringle.testkit.Pause;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -16,41 +14,33 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 
-/**
- * The processes of the demo, in a directory of their own that goes away with them. Closing it is
- * idempotent.
- */
+/** Manages the node processes of the demo and their temporary directory. Closing is idempotent. */
 final class DemoRing implements AutoCloseable {
-  private static final Duration READY_LIMIT = Duration.ofSeconds(40);
-  private static final Duration POLL = Duration.ofMillis(100);
-  private static final int LAST_LINES = 10;
+  private static final Duration READY_TIMEOUT = Duration.ofSeconds(40);
+
+  private static final int LOG_TAIL_LINES = 10;
 
   private final String main;
   private final Path directory;
-  private final HttpClient client = NodeClient.newClient();
+  private final Map<String, NodeClient> clients = new ConcurrentHashMap<>();
   private final Map<String, JvmNode> processes = new LinkedHashMap<>();
   private final List<JvmNode> everStarted = new ArrayList<>();
   private boolean closed;
 
-  /**
-   * No process yet.
-   *
-   * @param main the class that runs the command line
-   */
+  /** Creates an empty ring whose nodes will be started through the class {@code main}. */
   DemoRing(Class<?> main) throws IOException {
     this.main = main.getName();
     directory = Files.createTempDirectory("kringle-demo-");
   }
 
-  /**
-   * Starts the first node, which makes the ring, and then the others at the same time, which join
-   * it.
-   */
+  /** Starts the first node, which creates the ring, and then the others concurrently. */
   void start(List<String> names) {
     startOne(names.get(0), "");
     String seed = process(names.get(0)).listen();
@@ -67,7 +57,7 @@ final class DemoRing implements AutoCloseable {
     }
   }
 
-  /** Starts a node, or starts it again on the data that it left. */
+  /** Starts a node, or restarts it with its existing data. */
   void startOne(String name, String seed) {
     List<String> arguments =
         new ArrayList<>(List.of("node", "--listen", "127.0.0.1:0", "--http", "127.0.0.1:0"));
@@ -77,7 +67,7 @@ final class DemoRing implements AutoCloseable {
     }
     JvmNode process;
     try {
-      process = JvmNode.start(log(name), READY_LIMIT, main, arguments);
+      process = JvmNode.start(log(name), READY_TIMEOUT, main, arguments);
     } catch (IllegalStateException notReady) {
       throw new DemoFailure(name + ": " + notReady.getMessage());
     }
@@ -94,31 +84,28 @@ final class DemoRing implements AutoCloseable {
     return directory.resolve(name + ".log");
   }
 
-  /**
-   * What there is to say of each node when the demo has failed: whether its process runs, and the
-   * end of its log.
-   */
-  synchronized List<String> lastWords() {
-    List<String> words = new ArrayList<>();
+  /** Returns the state of each process and the end of its log, for a failed demo. */
+  synchronized List<String> diagnostics() {
+    List<String> report = new ArrayList<>();
     try (Stream<Path> files = Files.list(directory)) {
       for (Path log : files.filter(file -> file.toString().endsWith(".log")).sorted().toList()) {
         String name = log.getFileName().toString().replace(".log", "");
-        words.add(name + " " + state(name) + "; the end of its log:");
+        report.add(name + " " + state(name) + "; the end of its log:");
         List<String> lines = Files.readAllLines(log);
         lines.stream()
-            .skip(Math.max(0, lines.size() - LAST_LINES))
-            .forEach(line -> words.add("  " + line));
+            .skip(Math.max(0, lines.size() - LOG_TAIL_LINES))
+            .forEach(line -> report.add("  " + line));
       }
     } catch (IOException | UncheckedIOException unreadable) {
-      words.add("the logs cannot be read: " + unreadable.getMessage());
+      report.add("the logs cannot be read: " + unreadable.getMessage());
     }
-    return words;
+    return report;
   }
 
   private String state(String name) {
     JvmNode process = processes.get(name);
     return process == null
-        ? "never was ready"
+        ? "never became ready"
         : process.isAlive()
             ? "runs as process " + process.pid() + ", http://" + process.http()
             : "has ended (http://" + process.http() + ")";
@@ -132,7 +119,7 @@ final class DemoRing implements AutoCloseable {
     return process;
   }
 
-  /** The name of the live node with this id. */
+  /** Returns the name of the node with this id. */
   synchronized String nameOf(String id) {
     for (Map.Entry<String, JvmNode> entry : processes.entrySet()) {
       if (entry.getValue().id().equals(id)) {
@@ -149,56 +136,36 @@ final class DemoRing implements AutoCloseable {
         .toList();
   }
 
-  NodeClient http(String name) {
-    return new NodeClient(URI.create("http://" + process(name).http()), client);
+  NodeClient client(String name) {
+    return clients.computeIfAbsent(
+        process(name).http(), address -> new NodeClient(URI.create("http://" + address)));
   }
 
-  List<NodeClient> https() {
-    return live().stream().map(this::http).toList();
+  List<NodeClient> clients() {
+    return live().stream().map(this::client).toList();
   }
 
-  /** The arc that a node owns and leads, when it does, with all its members. */
-  boolean leadsItsArc(String name, int members) throws InterruptedException {
-    JsonNode view = http(name).getJson("/v1/ring");
-    String id = view.path("id").asText();
-    boolean leads = false;
-    for (JsonNode arc : view.path("arcs")) {
-      leads |= arc.path("leader").asText().equals(id) && arc.path("members").size() >= members;
-      if (!arc.path("learners").isEmpty() || !arc.hasNonNull("leader")) {
-        return false;
-      }
+  /** Waits until every live node sees all others and leads its own arc with enough members. */
+  void awaitSettled(int members) throws InterruptedException {
+    DemoFailure.await(
+        () -> unsettled(members).isEmpty(),
+        () -> "the ring did not settle; waiting for " + String.join(", ", unsettled(members)));
+  }
+
+  private List<String> unsettled(int members) {
+    return live().stream().filter(name -> !isSettled(client(name), members)).toList();
+  }
+
+  private boolean isSettled(NodeClient node, int members) {
+    if (node.get("/v1/ring/nodes").read(RingJson.Ring.class).nodes().size() != live().size()) {
+      return false;
     }
-    return leads;
-  }
-
-  /** Waits until every live node leads its own arc, with as many members as it should have. */
-  void awaitSettled(int members, Duration limit) throws InterruptedException {
-    long deadline = System.nanoTime() + limit.toNanos();
-    for (List<String> late = unsettled(members); !late.isEmpty(); late = unsettled(members)) {
-      if (System.nanoTime() > deadline) {
-        throw new DemoFailure(
-            "the ring has not settled within "
-                + limit.toSeconds()
-                + " s; still at it: "
-                + String.join(", ", late));
-      }
-      Pause.of(POLL);
-    }
-  }
-
-  /**
-   * The nodes that do not see all others yet, or do not lead their arc, or not with all members.
-   */
-  private List<String> unsettled(int members) throws InterruptedException {
-    List<String> live = live();
-    List<String> late = new ArrayList<>();
-    for (String name : live) {
-      JsonNode ring = http(name).getJson("/v1/ring/nodes");
-      if (ring.path("nodes").size() != live.size() || !leadsItsArc(name, members)) {
-        late.add(name);
-      }
-    }
-    return late;
+    RingJson.Node view = node.get("/v1/ring").read(RingJson.Node.class);
+    Optional<String> self = Optional.of(view.id());
+    return view.arcs().stream()
+            .allMatch(arc -> arc.learners().isEmpty() && arc.leader().isPresent())
+        && view.arcs().stream()
+            .anyMatch(arc -> arc.leader().equals(self) && arc.members().size() >= members);
   }
 
   @Override

@@ -1,80 +1,57 @@
 package io.kringle.cli.demo;
 
 import io.kringle.cli.client.EventStreamReader;
-import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.NodeRequest;
 import java.io.IOException;
-import java.io.InputStream;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
-import java.util.LinkedHashMap;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
 
-/** A subscriber of one topic on each node, over server-sent events, that accepts every anycast. */
+/** Subscribes to a topic on each node, accepts every anycast, and records all events. */
 final class DemoSubscribers implements AutoCloseable {
-  private final Map<String, HttpResponse<InputStream>> streams = new LinkedHashMap<>();
-  private final Map<String, ConcurrentLinkedQueue<String>> messages = new ConcurrentHashMap<>();
-  private final Map<String, ConcurrentLinkedQueue<String>> anycasts = new ConcurrentHashMap<>();
+  private final List<EventStreamReader> streams = new ArrayList<>();
+  private final Queue<Received> received = new ConcurrentLinkedQueue<>();
 
-  void subscribe(String name, NodeClient node, String topic) throws InterruptedException {
-    messages.put(name, new ConcurrentLinkedQueue<>());
-    anycasts.put(name, new ConcurrentLinkedQueue<>());
-    HttpRequest request = node.endless(NodeClient.topic(topic) + "?accept=anycast").GET().build();
-    try {
-      HttpResponse<InputStream> stream = node.stream(request);
-      DemoFailure.unless(
-          stream.statusCode() == 200, name + " refused to subscribe: HTTP " + stream.statusCode());
-      streams.put(name, stream);
-      Thread reader = new Thread(() -> read(name, stream.body()), "subscriber on " + name);
-      reader.setDaemon(true);
-      reader.start();
-    } catch (IOException broken) {
-      throw node.unreachable(broken);
-    }
+  private record Received(String node, String type, String data) {}
+
+  void subscribe(String name, NodeRequest request) {
+    EventStreamReader stream = request.param("accept", "anycast").stream();
+    streams.add(stream);
+    Thread reader =
+        new Thread(
+            () ->
+                stream.forEach(
+                    event -> received.add(new Received(name, event.type(), event.data()))),
+            "subscriber on " + name);
+    reader.setDaemon(true);
+    reader.start();
   }
 
-  private void read(String name, InputStream body) {
-    try (EventStreamReader events = new EventStreamReader(body)) {
-      for (Optional<EventStreamReader.Event> event = events.next();
-          event.isPresent();
-          event = events.next()) {
-        take(name, event.get());
-      }
-    } catch (IOException closed) {
-      // The demo has closed the stream, or its node has died; what was received is what counts.
-    }
-  }
-
-  /** Whatever tells of a message that was missed counts as one that should not have come. */
-  private void take(String name, EventStreamReader.Event event) {
-    if (event.type().equals("subscribed")) {
-      return;
-    }
-    Map<String, ConcurrentLinkedQueue<String>> kind =
-        event.type().equals("anycast") ? anycasts : messages;
-    kind.getOrDefault(name, new ConcurrentLinkedQueue<>()).add(event.data());
-  }
-
-  /** What the subscriber on a node was published. */
+  /** Returns the messages that a node received. A report of missed messages counts as one too. */
   List<String> messages(String name) {
-    return List.copyOf(messages.getOrDefault(name, new ConcurrentLinkedQueue<>()));
+    return events(name, type -> !type.equals("anycast") && !type.equals("subscribed"));
   }
 
-  /** What the subscriber on a node has taken. */
   List<String> anycasts(String name) {
-    return List.copyOf(anycasts.getOrDefault(name, new ConcurrentLinkedQueue<>()));
+    return events(name, "anycast"::equals);
+  }
+
+  private List<String> events(String name, Predicate<String> type) {
+    return received.stream()
+        .filter(event -> event.node().equals(name) && type.test(event.type()))
+        .map(Received::data)
+        .toList();
   }
 
   @Override
   public void close() {
-    for (HttpResponse<InputStream> stream : streams.values()) {
+    for (EventStreamReader stream : streams) {
       try {
-        stream.body().close();
-      } catch (IOException gone) {
-        // It is closed either way.
+        stream.close();
+      } catch (IOException ignored) {
+        // The stream is unusable either way.
       }
     }
   }

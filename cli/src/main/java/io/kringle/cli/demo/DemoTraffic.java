@@ -1,22 +1,21 @@
 package io.kringle.cli.demo;
 
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
-import java.net.http.HttpResponse;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Readers and updaters of one counter that go on while its leader dies. It measures the longest
- * time between two successes of the same kind, and keeps count of what was acknowledged and of what
- * is not known.
+ * Reads and updates a counter continuously while its leader fails. Measures the longest gap between
+ * successes, and counts the updates that were acknowledged or have an unknown outcome.
  */
 final class DemoTraffic {
   private final DemoCounter counter;
   private final List<NodeClient> nodes;
-  private final Pace reads = new Pace();
-  private final Pace updates = new Pace();
+  private final SuccessMeter reads = new SuccessMeter();
+  private final SuccessMeter updates = new SuccessMeter();
   private final AtomicInteger unknown = new AtomicInteger();
   private final List<Thread> threads;
   private volatile boolean running = true;
@@ -43,15 +42,15 @@ final class DemoTraffic {
     }
   }
 
-  Pace reads() {
+  SuccessMeter reads() {
     return reads;
   }
 
-  Pace updates() {
+  SuccessMeter updates() {
     return updates;
   }
 
-  /** Updates that may or may not have taken effect. */
+  /** Returns the number of updates that may or may not have taken effect. */
   int unknown() {
     return unknown.get();
   }
@@ -60,13 +59,11 @@ final class DemoTraffic {
     for (int turn = 0; running; turn++) {
       NodeClient node = nodes.get(turn % nodes.size());
       try {
-        if (node.send(counter.reading(node)).statusCode() == 200) {
+        if (counter.readRequest(node).exchange().status() == 200) {
           reads.success();
         }
       } catch (CommandFailure unreachable) {
-        // The pause that this makes is what is measured.
-      } catch (InterruptedException ended) {
-        return;
+        // The resulting gap is being measured.
       }
     }
   }
@@ -76,31 +73,29 @@ final class DemoTraffic {
       NodeClient node = nodes.get(turn % nodes.size());
       boolean sent = false;
       try {
-        HttpResponse<byte[]> read = node.send(counter.reading(node));
-        if (read.statusCode() == 200) {
+        NodeResponse read = counter.readRequest(node).exchange();
+        if (read.status() == 200) {
           sent = true;
-          settle(node.send(counter.successor(node, read)));
+          recordOutcome(counter.incrementRequest(node, read).exchange());
         }
       } catch (CommandFailure unreachable) {
         if (sent) {
           unknown.incrementAndGet();
         }
-      } catch (InterruptedException ended) {
-        return;
       }
     }
   }
 
-  private void settle(HttpResponse<byte[]> written) {
-    if (written.statusCode() == 200) {
+  private void recordOutcome(NodeResponse written) {
+    if (written.status() == 200) {
       updates.success();
-    } else if (written.statusCode() != 412) {
+    } else if (written.status() != 412) {
       unknown.incrementAndGet();
     }
   }
 
-  /** Successes of one kind. */
-  static final class Pace {
+  /** Counts successes and measures the longest gap between two. */
+  static final class SuccessMeter {
     private final AtomicLong count = new AtomicLong();
     private volatile long last = System.nanoTime();
     private volatile long longestGap;

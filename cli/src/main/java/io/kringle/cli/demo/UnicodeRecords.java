@@ -7,13 +7,20 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Real records that every JVM carries: the characters of Unicode that have a name of their own.
- * Those that are merely named after their block and number, as ideographs are, are left out.
+ * Provides sample records that every JVM has: the Unicode characters with a name of their own.
+ * Characters that are named only by block and number, such as ideographs, are omitted.
  */
 final class UnicodeRecords {
+  /** The general categories (Unicode Standard, table 4-4), indexed by {@link Character#getType}. */
+  private static final List<String> CATEGORIES =
+      List.of(
+          "Cn", "Lu", "Ll", "Lt", "Lm", "Lo", "Mn", "Me", "Mc", "Nd", "Nl", "No", "Zs", "Zl", "Zp",
+          "Cc", "Cf", "", "Co", "Cs", "Pd", "Ps", "Pe", "Pc", "Po", "Sm", "Sc", "Sk", "So", "Pi",
+          "Pf");
+
   private UnicodeRecords() {}
 
-  /** All of them, in the order of their code points. */
+  /** Returns the records in the order of their code points. */
   static List<Row> all() {
     List<Row> rows = new ArrayList<>();
     for (int point = 0; point <= Character.MAX_CODE_POINT; point++) {
@@ -35,46 +42,9 @@ final class UnicodeRecords {
             .put("name", name)
             .put("block", block.toString())
             .put("script", Character.UnicodeScript.of(point).name())
-            .put("category", category(Character.getType(point)))
+            .put("category", CATEGORIES.get(Character.getType(point)))
             .toString());
   }
 
-  /** The two letters of the general category (Unicode Standard, table 4-4). */
-  static String category(int type) {
-    return switch (type) {
-      case Character.UPPERCASE_LETTER -> "Lu";
-      case Character.LOWERCASE_LETTER -> "Ll";
-      case Character.TITLECASE_LETTER -> "Lt";
-      case Character.MODIFIER_LETTER -> "Lm";
-      case Character.OTHER_LETTER -> "Lo";
-      case Character.NON_SPACING_MARK -> "Mn";
-      case Character.ENCLOSING_MARK -> "Me";
-      case Character.COMBINING_SPACING_MARK -> "Mc";
-      case Character.DECIMAL_DIGIT_NUMBER -> "Nd";
-      case Character.LETTER_NUMBER -> "Nl";
-      case Character.OTHER_NUMBER -> "No";
-      case Character.SPACE_SEPARATOR -> "Zs";
-      case Character.LINE_SEPARATOR -> "Zl";
-      case Character.PARAGRAPH_SEPARATOR -> "Zp";
-      case Character.CONTROL -> "Cc";
-      case Character.FORMAT -> "Cf";
-      case Character.PRIVATE_USE -> "Co";
-      case Character.SURROGATE -> "Cs";
-      case Character.DASH_PUNCTUATION -> "Pd";
-      case Character.START_PUNCTUATION -> "Ps";
-      case Character.END_PUNCTUATION -> "Pe";
-      case Character.CONNECTOR_PUNCTUATION -> "Pc";
-      case Character.OTHER_PUNCTUATION -> "Po";
-      case Character.MATH_SYMBOL -> "Sm";
-      case Character.CURRENCY_SYMBOL -> "Sc";
-      case Character.MODIFIER_SYMBOL -> "Sk";
-      case Character.OTHER_SYMBOL -> "So";
-      case Character.INITIAL_QUOTE_PUNCTUATION -> "Pi";
-      case Character.FINAL_QUOTE_PUNCTUATION -> "Pf";
-      default -> "Cn";
-    };
-  }
-
-  /** A key with its value. */
   record Row(String key, Bytes value) {}
 }

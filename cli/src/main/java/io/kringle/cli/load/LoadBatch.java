@@ -1,166 +1,169 @@
 package io.kringle.cli.load;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.node.ArrayNode;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.NodeRequest;
+import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.JsonValues;
+import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.StoreJson;
 import io.kringle.ring.Bytes;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Values on their way to a node. Those that the node does not take now, or does not answer for, are
- * put again: that does no harm, for the values are the same.
+ * Sends one batch of rows to a node. Rows that fail temporarily or get no response are retried,
+ * which is safe because the writes are idempotent.
  */
 public final class LoadBatch {
-  /** With the pauses between them, and up to five seconds of each try, about a minute. */
-  private static final int TRIES = 9;
+  /** Gives about a minute, including the back-off and up to five seconds per attempt. */
+  private static final int MAX_ATTEMPTS = 9;
 
-  private static final Duration MAX_PAUSE = Duration.ofSeconds(5);
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(5);
 
   private final NodeClient node;
   private final Target target;
-  private final Duration firstPause;
-  private final Settled settled;
-  private final Runnable retried;
+  private final Duration initialBackoff;
+  private final Listener listener;
 
-  /**
-   * A batch for a node.
-   *
-   * @param settled told of each row that is stored or refused
-   * @param retried called for each row that is put a second time
-   */
-  LoadBatch(
-      NodeClient node, Target target, Duration firstPause, Settled settled, Runnable retried) {
+  LoadBatch(NodeClient node, Target target, Duration initialBackoff, Listener listener) {
     this.node = node;
     this.target = target;
-    this.firstPause = firstPause;
-    this.settled = settled;
-    this.retried = retried;
+    this.initialBackoff = initialBackoff;
+    this.listener = listener;
   }
 
-  /** Not taken now, or perhaps taken. */
-  private static boolean isToBePutAgain(int status) {
-    return status == 503 || status == 504;
-  }
-
-  /** Told what has become of rows. */
-  interface Settled {
-    /**
-     * A row is stored.
-     *
-     * @param isNew whether there was nothing in its place, as the node says that took it last:
-     *     after a try without an answer it may have been this row
-     */
+  /** Receives the result of each row. */
+  interface Listener {
+    /** {@code isNew} is the verdict of the last attempt, so it may be false after a retry. */
     void stored(Row row, boolean isNew);
 
-    /** A row will not be stored, for a reason. */
     void refused(Row row, String reason);
+
+    /** Called when a row is retried for the first time. */
+    void retried();
   }
 
-  /** Where the rows go. */
+  /** The destination of a load. */
   public interface Target {
-    /** The records of these keys. */
+    /** Stores each row as a record under its key. */
     Target RECORDS =
-        (node, rows) -> {
-          ArrayNode operations = CommandJson.MAPPER.createArrayNode();
-          for (Row row : rows) {
-            JsonValues.putBytes(operations.addObject().put("put", row.key()), row.value().array());
-          }
-          return node.batch(operations);
-        };
+        (node, rows) ->
+            node.post("/v1/kv:batch")
+                .json(
+                    new StoreJson.Batch(
+                        rows.stream()
+                            .map(
+                                row ->
+                                    operation(Optional.empty(), Optional.of(row.key()), row.json()))
+                            .toList()));
+
+    /** Builds the idempotent request for some rows. Its response must bind to {@code Results}. */
+    NodeRequest request(NodeClient node, List<Row> rows);
 
     /**
-     * The request that puts rows there; doing so again does no harm. It is answered by {@code
-     * results}, one for each row, with a {@code status} and perhaps a {@code detail}.
-     */
-    HttpRequest request(NodeClient node, List<Row> rows);
-
-    /**
-     * Whether all rows must take effect in their order, rather than only those of one key. Such a
-     * target stores no row of a request after one that has to be put again.
+     * Returns whether all rows must take effect in order, rather than only the rows of each key. An
+     * ordered target stores no row of a request after a row that must be retried.
      */
     default boolean isOrdered() {
       return false;
     }
   }
 
-  /** A value, and the line that it came from. */
-  public record Row(long line, String key, Bytes value) {}
-
-  /** Puts the rows; fails if the node takes some of them at no try. */
-  CompletableFuture<Void> send(List<Row> rows, int attempt) {
-    return node.sendAsync(target.request(node, rows))
-        .handle((response, failure) -> untaken(rows, response, failure))
-        .thenCompose(left -> again(left, attempt));
+  /** A key and value, with their line number in the input. */
+  public record Row(long line, String key, Bytes value) {
+    public JsonBytes json() {
+      return JsonBytes.of(value.array());
+    }
   }
 
-  /** Rows to put again, and why. */
-  private record Left(List<Row> rows, String reason) {}
+  /** The fields that the responses of all batch routes have in common. */
+  record Results(List<Result> results) {}
 
-  private Left untaken(
-      List<Row> rows, @Nullable HttpResponse<byte[]> response, @Nullable Throwable failure) {
-    if (response == null) {
-      String why = failure == null ? "no answer" : String.valueOf(failure.getMessage());
-      return new Left(rows, "the node at " + node.base() + " cannot be reached: " + why);
-    } else if (isToBePutAgain(response.statusCode())) {
-      return new Left(rows, NodeClient.problem(response));
-    } else if (response.statusCode() != 200) {
-      rows.forEach(row -> settled.refused(row, NodeClient.problem(response)));
-      return new Left(List.of(), "");
-    }
-    JsonNode results = NodeClient.json(response).path("results");
-    List<Row> untaken = new ArrayList<>();
+  record Result(int status, Optional<String> detail) {}
+
+  private record Retry(List<Row> rows, String reason) {}
+
+  /** Creates an unconditional read or write for a batch of the store. */
+  public static StoreJson.Operation operation(
+      Optional<String> get, Optional<String> put, JsonBytes value) {
+    Optional<String> none = Optional.empty();
+    return new StoreJson.Operation(
+        get, put, none, value.value(), value.base64(), none, none, Optional.empty(), false, false);
+  }
+
+  /** Sends the rows; fails if a row is still not stored after the last attempt. */
+  CompletableFuture<Void> send(List<Row> rows, int attempt) {
+    return target
+        .request(node, rows)
+        .exchangeAsync()
+        .handle(
+            (response, failure) ->
+                failure == null
+                    ? report(rows, response)
+                    : new Retry(
+                        rows,
+                        "the node at "
+                            + node.base()
+                            + " cannot be reached: "
+                            + failure.getMessage()))
+        .thenCompose(retry -> retry(retry, attempt));
+  }
+
+  private Retry report(List<Row> rows, NodeResponse response) {
+    List<Result> results =
+        response.status() == 200
+            ? response.as(Results.class).results()
+            : Collections.nCopies(
+                rows.size(), new Result(response.status(), Optional.of(response.problem())));
+    List<Row> failed = new ArrayList<>();
     String reason = "";
     for (int i = 0; i < rows.size(); i++) {
-      JsonNode result = results.path(i);
-      int status = result.path("status").asInt();
-      if (isToBePutAgain(status)) {
-        untaken.add(rows.get(i));
-        reason = reason.isEmpty() ? result.path("detail").asText() : reason;
+      int status = results.get(i).status();
+      String detail = results.get(i).detail().orElse("status " + status);
+      if (status == 503 || status == 504) {
+        failed.add(rows.get(i));
+        reason = reason.isEmpty() ? detail : reason;
       } else if (status == 200 || status == 201) {
-        settled.stored(rows.get(i), status == 201);
+        listener.stored(rows.get(i), status == 201);
       } else {
-        settled.refused(rows.get(i), result.path("detail").asText("status " + status));
+        listener.refused(rows.get(i), detail);
       }
     }
-    return new Left(untaken, reason);
+    return new Retry(failed, reason);
   }
 
-  private CompletableFuture<Void> again(Left left, int attempt) {
-    if (left.rows().isEmpty()) {
+  private CompletableFuture<Void> retry(Retry retry, int attempt) {
+    if (retry.rows().isEmpty()) {
       return CompletableFuture.completedFuture(null);
     }
-    if (attempt == TRIES) {
-      long line = left.rows().get(0).line();
-      return CompletableFuture.failedFuture(
-          new CommandFailure(
-              Exit.UNAVAILABLE, "line " + line + ": " + left.reason() + ", " + TRIES + " times"));
+    if (attempt == MAX_ATTEMPTS) {
+      throw new CommandFailure(
+          Exit.UNAVAILABLE,
+          "line "
+              + retry.rows().get(0).line()
+              + ": "
+              + retry.reason()
+              + "; tried "
+              + MAX_ATTEMPTS
+              + " times");
     }
     if (attempt == 1) {
-      left.rows().forEach(row -> retried.run());
+      retry.rows().forEach(row -> listener.retried());
     }
-    return CompletableFuture.runAsync(() -> {}, pause(attempt))
-        .thenCompose(now -> send(left.rows(), attempt + 1));
-  }
-
-  /**
-   * Twice as long after each try, and by chance up to half as long again, lest all come at once.
-   */
-  private Executor pause(int attempt) {
-    long max = Math.min(MAX_PAUSE.toMillis(), firstPause.toMillis() << (attempt - 1));
-    long millis = max + ThreadLocalRandom.current().nextLong(max / 2 + 1);
-    return CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run);
+    // Exponential back-off with up to 50 % jitter.
+    long base = Math.min(MAX_BACKOFF.toMillis(), initialBackoff.toMillis() << (attempt - 1));
+    long millis = base + ThreadLocalRandom.current().nextLong(base / 2 + 1);
+    Executor delayed =
+        CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, Runnable::run);
+    return CompletableFuture.runAsync(() -> {}, delayed)
+        .thenCompose(now -> send(retry.rows(), attempt + 1));
   }
 }

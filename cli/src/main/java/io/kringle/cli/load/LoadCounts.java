@@ -2,56 +2,26 @@ package io.kringle.cli.load;
 
 import java.util.concurrent.atomic.AtomicLong;
 
-/** How many rows of a load have come how far. Thread-safe. */
+/** Counts the rows of a load by their state. Thread-safe. */
 public final class LoadCounts {
-  private final AtomicLong taken = new AtomicLong();
-  private final AtomicLong stored = new AtomicLong();
-  private final AtomicLong added = new AtomicLong();
-  private final AtomicLong refused = new AtomicLong();
-  private final AtomicLong retried = new AtomicLong();
+  final AtomicLong read = new AtomicLong();
+  final AtomicLong stored = new AtomicLong();
+  final AtomicLong refused = new AtomicLong();
+  final AtomicLong retried = new AtomicLong();
 
-  /** A row was read. */
-  void take() {
-    taken.incrementAndGet();
-  }
-
-  /** A row is stored, where there was none or one before; how many are. */
-  long store(boolean isNew) {
-    if (isNew) {
-      added.incrementAndGet();
-    }
-    return stored.incrementAndGet();
-  }
-
-  /** A row will not be stored. */
-  void refuse() {
-    refused.incrementAndGet();
-  }
-
-  /** A row was not stored at the first try. */
-  void retry() {
-    retried.incrementAndGet();
-  }
+  /** The stored rows that did not exist before. */
+  final AtomicLong created = new AtomicLong();
 
   public long stored() {
     return stored.get();
-  }
-
-  /** How many of the stored ones are new. */
-  long added() {
-    return added.get();
   }
 
   public long refused() {
     return refused.get();
   }
 
-  long retried() {
-    return retried.get();
-  }
-
-  /** Which part of the rows that were read is done with, 0 to 1. */
-  double share() {
-    return (double) (stored.get() + refused.get()) / Math.max(1, taken.get());
+  /** Returns the fraction of the rows read so far that are stored or refused. */
+  double fraction() {
+    return (double) (stored() + refused()) / Math.max(1, read.get());
   }
 }

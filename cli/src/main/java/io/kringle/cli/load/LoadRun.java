@@ -3,103 +3,96 @@ package io.kringle.cli.load;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.NodeResponse;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.Progress;
 import io.kringle.cli.support.ProgressInputStream;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
 
-/** A load from its first row to its summary. Interrupted, it says how far it came. */
+/**
+ * Runs a bulk load with a progress bar, and prints a summary even if the process is interrupted.
+ */
 public final class LoadRun {
   private final ClientOptions node;
   private final ProgressInputStream source;
   private final LoadBatch.Target target;
-  private final boolean tellsNew;
+  private final boolean reportsNew;
   private final LoadCounts counts = new LoadCounts();
 
-  /**
-   * A load that has not begun.
-   *
-   * @param tellsNew whether the summary has how many rows were not there before
-   */
+  /** Prepares a load. With {@code reportsNew}, the summary also counts the rows that were new. */
   public LoadRun(
-      ClientOptions node, ProgressInputStream source, LoadBatch.Target target, boolean tellsNew) {
+      ClientOptions node, ProgressInputStream source, LoadBatch.Target target, boolean reportsNew) {
     this.node = node;
     this.source = source;
     this.target = target;
-    this.tellsNew = tellsNew;
+    this.reportsNew = reportsNew;
   }
 
-  /** Gives rows to the loader. */
-  public interface Rows {
+  /** Passes all rows of the input to the loader. */
+  public interface Feeder {
     void feed(BulkLoader loader) throws IOException, InterruptedException;
   }
 
-  /**
-   * Loads all.
-   *
-   * @param isWorthTelling whether there is to be a summary
-   * @return the exit code
-   */
-  public int load(Rows rows, BooleanSupplier isWorthTelling)
+  /** Loads all rows and returns the exit code. */
+  public int load(Feeder feeder, BooleanSupplier wantsSummary)
       throws IOException, InterruptedException {
-    NodeClient http = node.connect();
+    NodeClient client = node.client();
     // Fails early if the node is unreachable or the token invalid; 403 is a valid, narrower token.
-    NodeClient.expect(http.send(http.request("/v1/ring").GET().build()), 200, 403);
-    // What is read and not stored yet is not done.
+    NodeResponse probe = client.get("/v1/ring").exchange();
+    if (probe.status() != 403) {
+      probe.requireSuccess();
+    }
+    // Rows that are read but not yet stored do not count as progress.
     Progress progress =
-        Progress.onStandardError("loaded", stored -> source.share() * counts.share());
-    BulkLoader loader = new BulkLoader(List.of(http), target, counts, progress);
+        Progress.onStandardError("loaded", stored -> source.fraction() * counts.fraction());
+    BulkLoader loader = new BulkLoader(List.of(client), target, counts, progress);
     long start = System.nanoTime();
-    Thread interrupted = new Thread(() -> conclude(loader, progress, start));
-    Runtime.getRuntime().addShutdownHook(interrupted);
+    Thread hook = new Thread(() -> summarize(loader, progress, start));
+    Runtime.getRuntime().addShutdownHook(hook);
     try {
-      rows.feed(loader);
+      feeder.feed(loader);
       loader.finish();
     } finally {
-      if (isRunning(interrupted) && isWorthTelling.getAsBoolean()) {
-        conclude(loader, progress, start);
+      if (removeHook(hook) && wantsSummary.getAsBoolean()) {
+        summarize(loader, progress, start);
       }
     }
     return counts.refused() == 0 ? Exit.DONE : Exit.FAILED;
   }
 
-  /** Takes the hook back, unless it runs already. */
-  private static boolean isRunning(Thread interrupted) {
+  /** Removes the hook; returns false if the JVM is already shutting down. */
+  private static boolean removeHook(Thread hook) {
     try {
-      return Runtime.getRuntime().removeShutdownHook(interrupted);
-    } catch (IllegalStateException ending) {
+      return Runtime.getRuntime().removeShutdownHook(hook);
+    } catch (IllegalStateException shuttingDown) {
       return false;
     }
   }
 
-  private void conclude(BulkLoader loader, Progress progress, long start) {
+  private void summarize(BulkLoader loader, Progress progress, long start) {
     progress.finish();
-    summarize(loader, (System.nanoTime() - start) / 1e9, System.err);
-  }
-
-  private void summarize(BulkLoader loader, double seconds, PrintStream report) {
+    double seconds = (System.nanoTime() - start) / 1e9;
     for (BulkLoader.Refusal refusal : loader.refusals()) {
-      report.println("  line " + refusal.line() + ": " + refusal.reason());
+      System.err.println("  line " + refusal.line() + ": " + refusal.reason());
     }
-    long unnamed = counts.refused() - loader.refusals().size();
-    if (unnamed > 0) {
-      report.println("  and " + unnamed + " more");
+    long unlisted = counts.refused() - loader.refusals().size();
+    if (unlisted > 0) {
+      System.err.println("  and " + unlisted + " more");
     }
     long rate = Math.round(counts.stored() / Math.max(1e-3, seconds));
     if (node.json()) {
       ObjectNode summary = CommandJson.MAPPER.createObjectNode().put("stored", counts.stored());
-      if (tellsNew) {
-        summary.put("new", counts.added());
+      if (reportsNew) {
+        summary.put("new", counts.created.get());
       }
       System.out.println(
           summary
               .put("refused", counts.refused())
-              .put("retried", counts.retried())
+              .put("retried", counts.retried.get())
               .put("seconds", seconds)
               .put("rate", rate));
     } else {
@@ -107,9 +100,9 @@ public final class LoadRun {
           Locale.ROOT,
           "stored %,d%s, refused %,d, retried %,d, in %.1f s, %,d/s%n",
           counts.stored(),
-          tellsNew ? String.format(Locale.ROOT, " (%,d new)", counts.added()) : "",
+          reportsNew ? String.format(Locale.ROOT, " (%,d new)", counts.created.get()) : "",
           counts.refused(),
-          counts.retried(),
+          counts.retried.get(),
           seconds,
           rate);
     }

@@ -1,47 +1,26 @@
 package io.kringle.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.client.ClientOptions;
-import io.kringle.cli.support.Exit;
-import java.util.concurrent.Callable;
+import io.kringle.http.model.RingJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code arc}: the arcs of the ring, and what can be done for one. */
+/** Lists the arcs of the ring, and groups the commands for one arc. */
 @Command(
     name = "arc",
-    description = "Show every arc of the ring with its group and how that is.",
-    mixinStandardHelpOptions = true,
-    subcommands = {ArcCommand.ListCommand.class, ArcRecoverCommand.class})
-final class ArcCommand implements Callable<Integer> {
-  @Mixin private final ClientOptions node = new ClientOptions();
+    description = "List the arcs of the ring, or recover an arc.",
+    subcommands = ArcRecoverCommand.class)
+final class ArcCommand implements Runnable {
+  @Mixin private final ClientOptions options = new ClientOptions();
 
   @Override
-  public Integer call() throws InterruptedException {
-    return list(node);
+  public void run() {
+    list(options);
   }
 
-  private static int list(ClientOptions node) throws InterruptedException {
-    JsonNode ring = node.connect().getJson("/v1/ring/nodes");
-    if (node.json()) {
-      ring.path("arcs").forEach(System.out::println);
-    } else {
-      System.out.print(ArcFormatter.of(ring));
-    }
-    return Exit.DONE;
-  }
-
-  /** {@code arc list}: the same by its full name. */
-  @Command(
-      name = "list",
-      description = "Show every arc of the ring with its group and how that is.",
-      mixinStandardHelpOptions = true)
-  static final class ListCommand implements Callable<Integer> {
-    @Mixin private final ClientOptions node = new ClientOptions();
-
-    @Override
-    public Integer call() throws InterruptedException {
-      return list(node);
-    }
+  @Command(description = "List the arcs with their leader, members and health.")
+  void list(@Mixin ClientOptions node) {
+    RingJson.Ring ring = node.client().get("/v1/ring/nodes").read(RingJson.Ring.class);
+    ring.arcs().forEach(arc -> node.print(arc, ArcFormatter.format(arc)));
   }
 }

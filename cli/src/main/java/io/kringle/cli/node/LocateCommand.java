@@ -1,74 +1,67 @@
 package io.kringle.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.client.ClientOptions;
-import io.kringle.cli.client.NodeClient;
-import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.LineWrapper;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.RingJson;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.Callable;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
-/** {@code locate K}: the nodes that keep a key. */
+/** Shows the nodes that store a key. */
 @Command(
     name = "locate",
-    description = "Show the id of a key, its arc, its daddy node and the other replicas.",
-    mixinStandardHelpOptions = true)
-final class LocateCommand implements Callable<Integer> {
+    description = "Show the id and arc of a key, its daddy node (the leader) and its replicas.")
+final class LocateCommand implements Runnable {
+  private static final String INDENT = " ".repeat(9);
+
   @Mixin private final ClientOptions node = new ClientOptions();
 
-  @Parameters(paramLabel = "K", description = "The key.")
+  @Parameters(paramLabel = "KEY", description = "The key.")
   private String key = "";
 
   @Override
-  public Integer call() throws InterruptedException {
-    ArgumentChecks.name("key", key);
-    JsonNode place = node.connect().getJson("/v1/locate/" + NodeClient.segment(key));
-    if (node.json()) {
-      System.out.println(place);
-      return Exit.DONE;
-    }
-    System.out.print(text(key, place));
-    return Exit.DONE;
+  public void run() {
+    node.print(
+        node.client().get("/v1/locate/{key}", key), RingJson.Location.class, LocateCommand::format);
   }
 
-  /** What {@code /v1/locate} tells of a key, in lines that fit a terminal. */
-  static String text(String key, JsonNode place) {
+  static String format(RingJson.Location location) {
+    RingJson.Range arc = location.arc();
+    Optional<List<String>> leader =
+        location.leader().map(peer -> List.of(peer.id(), peer.endpoint()));
     StringBuilder text = new StringBuilder();
-    text.append("key      ").append(TerminalEscapes.text(key)).append('\n');
-    text.append("id       ").append(place.path("id").asText()).append('\n');
-    text.append(line("arc      ", ArcFormatter.range(place.path("arc"))));
-    text.append("term    ").append(place.path("term").asLong()).append('\n');
-    text.append(line("daddy    ", ArcFormatter.peer(place.path("leader"))));
-    String first = "members  ";
-    for (JsonNode member : place.path("members")) {
-      text.append(line(first, member(member)));
-      first = " ".repeat(first.length());
+    text.append(row("key      ", List.of(TerminalEscapes.text(location.key()))));
+    text.append(row("id       ", List.of(location.id())));
+    text.append(row("arc      ", List.of(arc.number().orElse(""), arc.from(), "to " + arc.to())));
+    text.append(row("term     ", List.of(String.valueOf(location.term()))));
+    text.append(row("daddy    ", leader.orElse(List.of("unknown"))));
+    String label = "members  ";
+    for (RingJson.Member member : location.members()) {
+      text.append(row(label, fields(member)));
+      label = INDENT;
     }
-    for (JsonNode learner : place.path("learners")) {
-      List<String> facts = new ArrayList<>(member(learner));
-      facts.add("being filled");
-      text.append(line(first, facts));
+    for (RingJson.Member learner : location.learners()) {
+      List<String> fields = fields(learner);
+      fields.add("catching up");
+      text.append(row(label, fields));
     }
-    text.append(LineWrapper.words("health   ", first.length(), ArcFormatter.health(place)));
-    return text.toString();
+    String health = ArcFormatter.health(location.health(), location.problems());
+    return text + LineWrapper.words("health   ", INDENT.length(), health).stripTrailing();
   }
 
-  private static String line(String first, List<String> facts) {
-    return LineWrapper.lines(first, first.length(), "  ", facts);
+  private static String row(String label, List<String> fields) {
+    return LineWrapper.lines(label, INDENT.length(), "  ", fields);
   }
 
-  private static List<String> member(JsonNode member) {
-    List<String> facts = new ArrayList<>(ArcFormatter.peer(member));
-    long lag = member.path("lag").asLong();
-    if (lag > 0) {
-      facts.add(lag + " entries behind");
+  private static List<String> fields(RingJson.Member member) {
+    List<String> fields = new ArrayList<>(List.of(member.id(), member.endpoint()));
+    if (member.lag().orElse(0) > 0) {
+      fields.add(member.lag().getAsLong() + " entries behind");
     }
-    return facts;
+    return fields;
   }
 }

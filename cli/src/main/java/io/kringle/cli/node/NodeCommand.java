@@ -1,6 +1,6 @@
 package io.kringle.cli.node;
 
-import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.Exit;
 import io.kringle.node.config.NodeSettings;
 import java.nio.file.Path;
@@ -12,90 +12,90 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code node}: runs a node until it is told to stop. */
+/** Runs a node until the process is terminated. */
 @Command(
     name = "node",
     description = {
-      "Run a node. It prints 'ready id=<40 hex> listen=<h:p> http=<h:p>' once it has joined its"
-          + " ring, or started one, and serves.",
-      "Ctrl-C or SIGTERM lets it leave in order. Without --seeds and without data it starts a new"
-          + " ring."
-    },
-    mixinStandardHelpOptions = true)
+      "Run a node.",
+      "It prints 'ready id=<40 hex> listen=<h:p> http=<h:p>' once it has joined or started a ring."
+          + " Without --seeds and without existing data, it starts a new ring.",
+      "Ctrl-C or SIGTERM shuts it down gracefully."
+    })
 final class NodeCommand implements Callable<Integer> {
   @Option(
       names = "--listen",
-      paramLabel = "H:P",
-      description = "Where to listen for other nodes (default: 127.0.0.1:7400; port 0: any).")
+      paramLabel = "HOST:PORT",
+      description =
+          "Address to listen on for other nodes; port 0 picks a free port. Default:"
+              + " 127.0.0.1:7400.")
   private Optional<String> listen = Optional.empty();
 
   @Option(
       names = "--advertise",
-      paramLabel = "H:P",
-      description = "Where other nodes reach this one, if not at --listen.")
+      paramLabel = "HOST:PORT",
+      description = "Address that other nodes connect to. Default: that of --listen.")
   private Optional<String> advertise = Optional.empty();
 
   @Option(
       names = "--seeds",
-      paramLabel = "H:P",
+      paramLabel = "HOST:PORT",
       split = ",",
-      description = "Nodes to join through.")
+      description = "Existing nodes to join through.")
   private List<String> seeds = List.of();
 
   @Option(
       names = "--expect",
       paramLabel = "N",
       description =
-          "Start a new ring together with others that are given the same seeds, this node's own"
-              + " address among them: once N of the seeds wait.")
+          "Bootstrap a new ring once N of the seeds are up. All of them need the same --seeds,"
+              + " including their own address.")
   private Optional<Integer> expect = Optional.empty();
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description =
-          "Where to keep identity, peers and records; without it nothing outlives the process.")
+      description = "Data directory for identity, peers and records. Default: memory only.")
   private Optional<Path> data = Optional.empty();
 
   @Option(
       names = "--http",
-      paramLabel = "H:P",
-      description = "Where to serve HTTP (default: 127.0.0.1:7070; port 0: any).")
+      paramLabel = "HOST:PORT",
+      description = "Address of the HTTP API; port 0 picks a free port. Default: 127.0.0.1:7070.")
   private Optional<String> http = Optional.empty();
 
   @Option(
       names = "--id",
       paramLabel = "HEX",
-      description =
-          "The node's id, 40 hexadecimal digits (default: as its key or its certificate has it).")
+      description = "Node id, as 40 hexadecimal digits. Default: from the key or certificate.")
   private Optional<String> id = Optional.empty();
 
   @Option(
       names = "--insecure",
-      description =
-          "Let any node join, without encryption, also where other machines reach this one.")
+      description = "Let any node join, without encryption, even on a non-loopback address.")
   private boolean insecure;
 
   @Option(
       names = "--replicas",
       paramLabel = "N",
-      description = "How many nodes keep each record (default: 3).")
+      description = "Number of replicas of each record. Default: 3.")
   private Optional<Integer> replicas = Optional.empty();
 
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Settings in HOCON; every one is listed in reference.conf.")
+      description = "Configuration file in HOCON; reference.conf lists all settings.")
   private Optional<Path> config = Optional.empty();
 
   @Option(
       names = "--print-config",
-      description = "Print every setting with where it comes from, start nothing, and exit 0.")
+      description = "Print all settings with their sources, and exit.")
   private boolean printConfig;
 
   @Override
   public Integer call() {
-    NodeSettings settings = settings();
+    var sources =
+        new NodeSettings.Sources("the command line", options(), System.getenv(), config, Map.of());
+    NodeSettings settings = ArgumentChecks.parsed(() -> NodeSettings.read(sources));
     if (printConfig) {
       settings.lines().forEach(System.out::println);
       return Exit.DONE;
@@ -103,17 +103,7 @@ final class NodeCommand implements Callable<Integer> {
     return NodeProcess.run(settings.config());
   }
 
-  private NodeSettings settings() {
-    try {
-      return NodeSettings.read(
-          new NodeSettings.Sources(
-              "the command line", options(), System.getenv(), config, Map.of()));
-    } catch (IllegalArgumentException wrong) {
-      throw CommandFailure.usage(String.valueOf(wrong.getMessage()));
-    }
-  }
-
-  /** What the command line says, by the names of {@code reference.conf}. */
+  /** Returns the options as settings, named as in {@code reference.conf}. */
   private Map<String, Object> options() {
     Map<String, Object> settings = new LinkedHashMap<>();
     listen.ifPresent(text -> settings.put("listen", text));

@@ -1,80 +1,58 @@
 package io.kringle.cli.node;
 
 import io.kringle.Kringle;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.process.NodeBuilder;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/** A node that is a process of its own: what the command line runs. */
+/** Runs a node as the main activity of this process, and shuts it down on SIGTERM or SIGINT. */
 final class NodeProcess {
-  private static final int DONE = 0;
-  private static final int FAILED = 1;
 
   private NodeProcess() {}
 
   /**
-   * Runs a node until the process is asked to end, or the node breaks down for good. Says {@code
-   * ready id=… listen=… http=…} on standard output once it serves, and on standard error, in one
-   * line, why it does not. On SIGTERM and SIGINT the node leaves in order before the process ends.
+   * Runs a node until it stops, and prints {@code ready id=… listen=… http=…} once it serves.
    *
-   * @return the exit code: 0 if it ended in order, 1 if it could not start or broke down
+   * @throws CommandFailure if the node cannot start or fails permanently
    */
-  public static int run(NodeConfig config) {
-    Kringle node;
+  static int run(NodeConfig config) {
     try {
-      node = NodeBuilder.start(config, Optional.empty()).toCompletableFuture().join();
-    } catch (CompletionException failed) {
-      return complain(failed);
-    }
-    AtomicBoolean mute = new AtomicBoolean();
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> leave(node, mute), "kringle-leave"));
-    say(ready(node), mute);
-    try {
+      Kringle node = NodeBuilder.start(config, Optional.empty()).toCompletableFuture().join();
+      AtomicBoolean isOutputLost = new AtomicBoolean();
+      Runtime.getRuntime()
+          .addShutdownHook(new Thread(() -> shutDown(node, isOutputLost), "kringle-leave"));
+      printReady(node, isOutputLost);
       node.ended().toCompletableFuture().join();
-      return DONE;
+      return Exit.DONE;
     } catch (CompletionException failed) {
-      return complain(failed);
+      Throwable cause = failed.getCause() == null ? failed : failed.getCause();
+      throw CommandFailure.failed(String.valueOf(cause.getMessage()));
     }
   }
 
-  /**
-   * Closing returns when the node has left. A process that was asked to end, and has, is done: the
-   * runtime left alone would report the signal instead.
-   */
-  private static void leave(Kringle node, AtomicBoolean mute) {
+  /** Halts with code 0 after a graceful shutdown; otherwise the JVM would report the signal. */
+  private static void shutDown(Kringle node, AtomicBoolean isOutputLost) {
     node.close();
-    if (!mute.get() && !node.ended().toCompletableFuture().isCompletedExceptionally()) {
+    if (!isOutputLost.get() && !node.ended().toCompletableFuture().isCompletedExceptionally()) {
       System.out.flush();
-      Runtime.getRuntime().halt(DONE);
+      Runtime.getRuntime().halt(Exit.DONE);
     }
   }
 
-  /** A node that cannot say where it is reached leaves again, and the process has failed. */
-  private static void say(String line, AtomicBoolean mute) {
-    boolean isSaid = false;
+  /** If the line cannot be printed, the node shuts down and the process fails. */
+  private static void printReady(Kringle node, AtomicBoolean isOutputLost) {
+    boolean isPrinted = false;
     try {
-      System.out.println(line);
+      String http = node.httpEndpoint().orElse("-");
+      System.out.println("ready id=" + node.id() + " listen=" + node.endpoint() + " http=" + http);
       System.out.flush();
-      isSaid = true;
+      isPrinted = true;
     } finally {
-      mute.set(!isSaid);
+      isOutputLost.set(!isPrinted);
     }
-  }
-
-  private static String ready(Kringle node) {
-    return "ready id="
-        + node.id()
-        + " listen="
-        + node.endpoint()
-        + " http="
-        + node.httpEndpoint().orElse("-");
-  }
-
-  private static int complain(CompletionException failed) {
-    Throwable cause = failed.getCause() == null ? failed : failed.getCause();
-    System.err.println("kringle: " + cause.getMessage());
-    return FAILED;
   }
 }

@@ -1,24 +1,19 @@
 package io.kringle.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.client.ClientOptions;
-import io.kringle.cli.support.Exit;
-import java.util.concurrent.Callable;
+import io.kringle.http.model.RingJson;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-/** {@code ring}: all nodes with their arcs. */
+/** Shows all nodes and arcs of the ring. */
 @Command(
     name = "ring",
-    description = "Show every node of the ring with what it owns, and every arc with its group.",
-    mixinStandardHelpOptions = true)
-final class RingCommand implements Callable<Integer> {
+    description = "Show all nodes with the ranges that they own, and all arcs with their members.")
+final class RingCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
 
   @Override
-  public Integer call() throws InterruptedException {
-    JsonNode nodes = node.connect().getJson("/v1/ring/nodes");
-    System.out.println(node.json() ? nodes.toString() : RingDiagram.of(nodes));
-    return Exit.DONE;
+  public void run() {
+    node.print(node.client().get("/v1/ring/nodes"), RingJson.Ring.class, RingDiagram::of);
   }
 }

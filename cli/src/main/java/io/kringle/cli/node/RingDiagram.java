@@ -1,26 +1,25 @@
 package io.kringle.cli.node;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.support.LineWrapper;
+import io.kringle.cli.support.Plural;
+import io.kringle.http.model.RingJson;
 import io.kringle.ring.Arc;
 import io.kringle.ring.Id;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 
 /**
- * The ring as text: a circle with points that carry the letter of the node that owns them, id 0 at
- * the top, clockwise; each node; and each arc. Beyond {@link #DRAWN} nodes only the lines, without
- * the circle. Wrapped to 80 columns.
+ * Draws the ring as text: a circle, then the nodes, then the arcs. The circle runs clockwise from
+ * id 0 at the top, and each point shows the letter of the node that owns it. A ring of more than
+ * {@link #MAX_DRAWN_NODES} nodes gets no circle.
  */
 public final class RingDiagram {
-  /** As many nodes as there are letters. */
-  private static final int DRAWN = 26;
+  /** One for each letter. */
+  private static final int MAX_DRAWN_NODES = 26;
 
-  /** Below a node's id. */
-  private static final int MARGIN = 5;
+  private static final int INDENT = 5;
 
   private static final int ROWS = 17;
   private static final int COLUMNS = 41;
@@ -29,53 +28,49 @@ public final class RingDiagram {
 
   private RingDiagram() {}
 
-  /** Draws what {@code /v1/ring/nodes} tells. */
-  public static String of(JsonNode ring) {
-    List<Node> nodes = new ArrayList<>();
-    for (JsonNode node : ring.path("nodes")) {
-      Id from = Id.ofHex(node.path("arc").path("from").asText());
-      Id to = Id.ofHex(node.path("arc").path("to").asText());
-      nodes.add(
-          new Node(
-              Id.ofHex(node.path("id").asText()),
-              node.path("endpoint").asText(),
-              new Arc(from, to)));
-    }
-    nodes.sort(Comparator.comparing(Node::id));
+  /** Returns the diagram, wrapped at 80 columns. */
+  public static String of(RingJson.Ring ring) {
+    List<Node> nodes =
+        ring.nodes().stream()
+            .map(RingDiagram::node)
+            .sorted(Comparator.comparing(Node::id))
+            .toList();
     StringBuilder text = new StringBuilder();
-    boolean drawn = nodes.size() <= DRAWN;
+    boolean drawn = nodes.size() <= MAX_DRAWN_NODES;
     if (drawn) {
       text.append(circle(nodes));
     }
     for (int i = 0; i < nodes.size(); i++) {
       text.append(lines(drawn ? String.valueOf(letter(i)) : "-", nodes.get(i)));
     }
-    text.append(nodes.size()).append(nodes.size() == 1 ? " node" : " nodes");
-    if (ring.path("partial").asBoolean()) {
-      text.append("; not all answered");
-    }
-    return ring.path("arcs").isEmpty()
-        ? text.toString()
-        : text.append('\n').append(ArcFormatter.of(ring)).toString().stripTrailing();
+    text.append(Plural.of(nodes.size(), "node"));
+    text.append(ring.partial() ? "; some nodes did not respond" : "");
+    ring.arcs().forEach(arc -> text.append('\n').append(ArcFormatter.format(arc)));
+    return text.toString();
   }
 
-  private static String lines(String mark, Node node) {
+  private static Node node(RingJson.Node node) {
+    Arc arc = new Arc(Id.ofHex(node.arc().from()), Id.ofHex(node.arc().to()));
+    return new Node(Id.ofHex(node.id()), node.endpoint(), arc);
+  }
+
+  private static String lines(String symbol, Node node) {
     String owns =
         String.format(
             Locale.ROOT,
             "owns %s to %s, %.1f %%",
             node.arc().from().brief(),
             node.arc().to().brief(),
-            100 * share(node.arc()));
+            100 * fraction(node.arc()));
     return LineWrapper.lines(
-        "  " + mark + "  ", MARGIN, "  ", List.of(node.id().toString(), node.endpoint(), owns));
+        "  " + symbol + "  ", INDENT, "  ", List.of(node.id().toString(), node.endpoint(), owns));
   }
 
-  private static double share(Arc arc) {
+  private static double fraction(Arc arc) {
     return arc.isCircle() ? 1 : turn(arc.to().minus(arc.from()));
   }
 
-  /** Where an id lies, as a part of one turn. */
+  /** Returns the position of an id as a fraction of a full turn. */
   private static double turn(Id id) {
     double high = (id.high() >>> 1) * 2.0;
     return high / CIRCLE;
@@ -110,11 +105,11 @@ public final class RingDiagram {
     return '?';
   }
 
-  private static void plot(char[][] canvas, double turn, char mark) {
+  private static void plot(char[][] canvas, double turn, char symbol) {
     double angle = 2 * Math.PI * turn;
     int row = (int) Math.round((ROWS - 1) / 2.0 * (1 - Math.cos(angle)));
     int column = (int) Math.round((COLUMNS - 1) / 2.0 * (1 + Math.sin(angle)));
-    canvas[row][column] = mark;
+    canvas[row][column] = symbol;
   }
 
   private static char letter(int index) {

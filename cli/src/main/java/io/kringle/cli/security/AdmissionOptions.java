@@ -1,6 +1,5 @@
 package io.kringle.cli.security;
 
-import io.kringle.cli.support.DurationConverter;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.RingKey.Admission;
@@ -13,77 +12,71 @@ import java.util.List;
 import java.util.Optional;
 import picocli.CommandLine.Option;
 
-/** What the certificates of nodes are to say. */
+/** Holds the options for node certificates, and issues certificates with them. */
 final class AdmissionOptions {
-  /** So many characters of its key name a node that has no other name. */
-  private static final int NAMED_BY = 8;
+  /** The length of the key prefix that is the default name of a node. */
+  private static final int DEFAULT_NAME_LENGTH = 8;
 
   @Option(
       names = "--expires",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
-      description = "How long a certificate is valid (default: 90d).")
+      description = "Lifetime of the certificate. Default: 90d.")
   private Duration expires = Duration.ofDays(90);
 
   @Option(
       names = "--tags",
       paramLabel = "TAG",
       split = ",",
-      description = "Words that stand in a certificate, such as zone=a.")
+      description = "Tags to include in the certificate, such as zone=a.")
   private List<String> tags = List.of();
 
   @Option(
       names = "--hosts",
       paramLabel = "HOST",
       split = ",",
-      description = "Names and addresses of the machine, for a node that serves HTTPS as well.")
+      description = "Host names and addresses of the machine, if the node also serves HTTPS.")
   private List<String> hosts = List.of();
 
   /**
-   * Signs a certificate, and writes it down beside the ring's key. A node that the key has admitted
-   * before keeps its place and its name.
+   * Signs a certificate and records it next to the ring key. By default, a node that was admitted
+   * before keeps its id and name, and a new node gets a random id and is named after its key.
    *
-   * @param name of the node; empty: the one that it has, or else how its key begins
-   * @param kept the place that the node has; empty: the one that its key has got before, or else a
-   *     random one
-   * @throws IllegalArgumentException if a name or a tag is malformed, the name is that of another
-   *     node, or the node's key was revoked
+   * @throws IllegalArgumentException if a name or tag is malformed, another node has the name, or
+   *     the node's key was revoked
    */
   Admitted admit(
-      RingKeyFile file, RingKey key, PublicKey node, Optional<String> name, Optional<Id> kept) {
+      RingKeyFile file, RingKey key, PublicKey node, Optional<String> name, Optional<Id> keptId) {
     String text = SigningKey.text(node);
     List<RingKeyFile.Issued> all = file.allIssued();
-    Optional<RingKeyFile.Issued> before =
+    Optional<RingKeyFile.Issued> previous =
         all.stream().filter(issued -> issued.node().equals(text)).reduce((first, last) -> last);
-    if (before.filter(file::isRevoked).isPresent()) {
+    if (previous.filter(file::isRevoked).isPresent()) {
       throw new IllegalArgumentException(
           "key %s was revoked: delete node.key on its machine, and admit the new key"
               .formatted(text));
     }
-    String called =
-        name.or(() -> before.map(RingKeyFile.Issued::name)).orElse(text.substring(0, NAMED_BY));
-    refuseNameOfAnother(file, all, called, text);
-    Optional<Id> place = kept.or(() -> before.map(issued -> Id.ofHex(issued.id())));
+    String nodeName =
+        name.or(() -> previous.map(RingKeyFile.Issued::name))
+            .orElse(text.substring(0, DEFAULT_NAME_LENGTH));
+    requireUniqueName(file, all, nodeName, text);
+    Optional<Id> nodeId = keptId.or(() -> previous.map(issued -> Id.ofHex(issued.id())));
     Admitted admitted =
-        key.admit(new Admission(node, place, called, expires, tags, hosts), Instant.now());
-    file.issued(
+        key.admit(new Admission(node, nodeId, nodeName, expires, tags, hosts), Instant.now());
+    file.record(
         new RingKeyFile.Issued(
-            admitted.serial(), admitted.id().toString(), text, called, admitted.until()));
+            admitted.serial(), admitted.id().toString(), text, nodeName, admitted.until()));
     return admitted;
   }
 
-  /** Otherwise a node could not be revoked by its name. */
-  private static void refuseNameOfAnother(
+  /** Names must be unique, so that a node can be revoked by name. */
+  private static void requireUniqueName(
       RingKeyFile file, List<RingKeyFile.Issued> all, String name, String node) {
-    all.stream()
-        .filter(issued -> issued.name().equals(name) && !issued.node().equals(node))
-        .filter(issued -> !file.isRevoked(issued))
-        .findFirst()
-        .ifPresent(
-            issued -> {
-              throw new IllegalArgumentException(
-                  "'%s' is the name of the node with the key %s: choose another, or revoke that one"
-                      .formatted(name, issued.node()));
-            });
+    for (RingKeyFile.Issued issued : all) {
+      if (issued.name().equals(name) && !issued.node().equals(node) && !file.isRevoked(issued)) {
+        throw new IllegalArgumentException(
+            "'%s' is the name of the node with the key %s: choose another name, or revoke that node"
+                .formatted(name, issued.node()));
+      }
+    }
   }
 }

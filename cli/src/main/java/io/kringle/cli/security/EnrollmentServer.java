@@ -46,8 +46,8 @@ public final class EnrollmentServer implements AutoCloseable {
   private static final int MAX_THREADS = 2 * PendingConnections.MAX_CONNECTIONS;
 
   /**
-   * The ring's key signs its side of each handshake. In older protocols a caller could choose how
-   * the signed text begins.
+   * The ring key signs each handshake. In older protocols, a client could choose the prefix of the
+   * signed data.
    */
   private static final String[] PROTOCOLS = {"TLSv1.3"};
 
@@ -58,9 +58,7 @@ public final class EnrollmentServer implements AutoCloseable {
   private final LogThrottle log = new LogThrottle(LOG_INTERVAL, System.err::println);
 
   /**
-   * Listens.
-   *
-   * @param credentials those of the ring's key: invited machines tell no other side the secret
+   * Binds the server socket. Clients reveal the secret only to the ring key's {@code credentials}.
    */
   public EnrollmentServer(Endpoint at, Credentials credentials, InstantSource clock)
       throws IOException {
@@ -161,9 +159,9 @@ public final class EnrollmentServer implements AutoCloseable {
     try {
       SSLSocket client = encrypt(tls, socket, false);
       String[] request = readLine(client.getInputStream(), MAX_REQUEST_BYTES).split(" ", 2);
-      String response = REFUSED + "this is not the secret of the invitation";
+      String response = REFUSED + "the secret of the invitation is invalid";
       if (!invitation.isFor(request[0])) {
-        logFailure(socket, "wrong secret");
+        logFailure(socket, "invalid secret");
       } else if (pending.remove(socket)) {
         Optional<String> name = request.length == 2 ? Optional.of(request[1]) : Optional.empty();
         response = issuer.issue(Invitation.keyOf(client.getSession()), name);

@@ -3,7 +3,6 @@ package io.kringle.cli.security;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Exit;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.identity.Credentials;
 import io.kringle.ring.identity.Invitation;
@@ -61,15 +60,15 @@ final class InvitationClient {
     Endpoint at = invitation.at();
     socket.startHandshake();
     if (!invitation.isFrom(socket.getSession())) {
-      throw new CommandFailure(
-          Exit.FAILED,
-          at + " does not prove that it has the key of the ring that the invitation is to");
+      throw CommandFailure.failed(
+          at + " did not prove that it holds the ring key of the invitation");
     }
     String request = invitation.secret() + name.map(word -> " " + word).orElse("") + "\n";
     socket.getOutputStream().write(request.getBytes(US_ASCII));
     String response = new String(socket.getInputStream().readNBytes(MAX_RESPONSE_BYTES), US_ASCII);
     if (response.startsWith(EnrollmentServer.REFUSED) || response.isEmpty()) {
-      throw new CommandFailure(Exit.FAILED, at + " " + (response.isEmpty() ? "is gone" : response));
+      throw CommandFailure.failed(
+          at + " " + (response.isEmpty() ? "closed the connection" : response));
     }
     return response;
   }

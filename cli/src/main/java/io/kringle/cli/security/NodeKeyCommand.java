@@ -2,22 +2,19 @@ package io.kringle.cli.security;
 
 import io.kringle.KringleException;
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Exit;
 import io.kringle.node.files.NodeKeyFile;
 import java.nio.file.Path;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code node-key}: the public key of a node. */
+/** Prints the public key of a node. */
 @Command(
     name = "node-key",
     description = {
-      "Print the public key of the node of a data directory, for 'ring-key admit'.",
-      "A directory without a key gets one. The private key stays there, in node.key."
-    },
-    mixinStandardHelpOptions = true)
-final class NodeKeyCommand implements Callable<Integer> {
+      "Print the public key of a node, for 'ring-key admit'.",
+      "Creates a key pair if the data directory has none. The private key stays in node.key."
+    })
+final class NodeKeyCommand implements Runnable {
   @Option(
       names = "--data",
       required = true,
@@ -26,12 +23,11 @@ final class NodeKeyCommand implements Callable<Integer> {
   private Path data = Path.of("");
 
   @Override
-  public Integer call() {
+  public void run() {
     try {
       System.out.println(NodeKeyFile.readOrCreate(data).publicText());
-      return Exit.DONE;
     } catch (KringleException unusable) {
-      throw new CommandFailure(Exit.FAILED, String.valueOf(unusable.getMessage()));
+      throw CommandFailure.failed(String.valueOf(unusable.getMessage()));
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.kringle.cli.security;
 
 import io.kringle.KringleException;
+import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.SecretFileReader;
 import io.kringle.node.files.NodeKeyFile;
 import io.kringle.ring.identity.Credentials;
@@ -12,25 +12,23 @@ import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.file.Path;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code ring-key accept}. */
+/** Redeems an invitation for a node certificate. */
 @Command(
     name = "accept",
-    description = "Get the certificate of a node by an invitation, as 'ring-key invite' prints it.",
-    mixinStandardHelpOptions = true)
-final class RingKeyAcceptCommand implements Callable<Integer> {
+    description = "Get a node certificate with an invitation from 'ring-key invite'.")
+final class RingKeyAcceptCommand implements Runnable {
   private static final int MAX_INVITATION_BYTES = 1_024;
 
   @Parameters(
       paramLabel = "INVITATION",
       arity = "0..1",
       description =
-          "The invitation; other users can see it in the process list. Omitted or '-': it is read"
-              + " from standard input.")
+          "The invitation. Other users can see it in the process list. Default or '-': standard"
+              + " input.")
   private Optional<String> argument = Optional.empty();
 
   @Option(
@@ -50,27 +48,25 @@ final class RingKeyAcceptCommand implements Callable<Integer> {
       names = "--name",
       paramLabel = "NAME",
       description =
-          "What the node is called in certificates and logs (default: as before, or how its key"
-              + " begins).")
+          "Name of the node in certificates and logs. Default: its previous name, or a prefix of"
+              + " its key.")
   private Optional<String> name = Optional.empty();
 
   @Override
-  public Integer call() {
-    Invitation invitation = RingKeyCommand.checked(() -> Invitation.parse(invitationText()));
+  public void run() {
+    Invitation invitation = ArgumentChecks.parsed(() -> Invitation.parse(invitationText()));
     try {
       SigningKey key = NodeKeyFile.readOrCreate(data);
       String certificate = InvitationClient.fetch(invitation, Credentials.of(key), name);
       Path file = NodeKeyFile.admit(data, certificate);
       System.out.println("the certificate is in " + file);
-      return Exit.DONE;
     } catch (ConnectException gone) {
-      throw new CommandFailure(
-          Exit.FAILED,
-          "%s does not wait for machines (any more): the invitation was used up, or its time is over"
+      throw CommandFailure.failed(
+          "cannot connect to %s: the invitation is used up or has expired"
               .formatted(invitation.at()));
     } catch (KringleException | IOException failed) {
-      throw new CommandFailure(
-          Exit.FAILED, "no certificate from " + invitation.at() + ": " + failed.getMessage());
+      throw CommandFailure.failed(
+          "no certificate from " + invitation.at() + ": " + failed.getMessage());
     }
   }
 

@@ -1,59 +1,57 @@
 package io.kringle.cli.security;
 
-import io.kringle.cli.support.Exit;
+import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.ring.Id;
 import io.kringle.ring.identity.RingKey;
 import io.kringle.ring.identity.RingKey.Admitted;
 import io.kringle.ring.identity.SigningKey;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code ring-key admit}. */
+/** Issues a certificate for the public key of a node. */
 @Command(
     name = "admit",
     description = {
-      "Print the certificate of a node, which it needs as the file node.crt in its data directory.",
-      "A node that runs reads a renewed certificate by itself."
-    },
-    mixinStandardHelpOptions = true)
-final class RingKeyAdmitCommand implements Callable<Integer> {
+      "Issue and print a node certificate.",
+      "Save it as node.crt in the node's data directory. A running node reloads a renewed"
+          + " certificate automatically."
+    })
+final class RingKeyAdmitCommand implements Runnable {
   @Mixin private final RingKeyFile file = new RingKeyFile();
-  @Mixin private final AdmissionOptions terms = new AdmissionOptions();
+  @Mixin private final AdmissionOptions options = new AdmissionOptions();
 
   @Option(
       names = "--node",
       required = true,
       paramLabel = "KEY",
-      description = "The public key of the node, as 'node-key' prints it.")
+      description = "The public key of the node, from 'node-key'.")
   private String node = "";
 
   @Option(
       names = "--name",
       paramLabel = "NAME",
       description =
-          "What the node is called in certificates and logs (default: as before, or how its key"
-              + " begins).")
+          "Name of the node in certificates and logs. Default: its previous name, or a prefix of"
+              + " its key.")
   private Optional<String> name = Optional.empty();
 
   @Option(
       names = "--keep-id",
       paramLabel = "HEX",
-      description = {
-        "The id of a node that has its place in the ring already; others get a random one.",
-        "A node that chooses its id chooses which keys it keeps."
-      })
+      description =
+          "Keep the id of a node that is already in the ring. Default: a random id, because a node"
+              + " that chooses its id chooses the keys that it stores.")
   private Optional<String> keepId = Optional.empty();
 
   @Override
-  public Integer call() {
+  public void run() {
     RingKey key = file.read();
     Admitted admitted =
-        RingKeyCommand.checked(
-            () -> terms.admit(file, key, SigningKey.publicKey(node), name, keepId.map(Id::ofHex)));
+        ArgumentChecks.parsed(
+            () ->
+                options.admit(file, key, SigningKey.publicKey(node), name, keepId.map(Id::ofHex)));
     System.out.print(admitted.pem());
-    return Exit.DONE;
   }
 }

@@ -1,7 +1,6 @@
 package io.kringle.cli.security;
 
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.SecretFileReader;
 import io.kringle.node.files.SecretFile;
 import io.kringle.ring.identity.Revocation;
@@ -19,8 +18,7 @@ import java.util.stream.Stream;
 import picocli.CommandLine.Option;
 
 /**
- * The file with a ring's key, and beside it the lists of all certificates that the key has issued
- * and revoked.
+ * Reads and writes the ring key file, and the lists of issued and revoked certificates next to it.
  */
 final class RingKeyFile {
   private static final int HEXADECIMAL = 16;
@@ -29,19 +27,10 @@ final class RingKeyFile {
   @Option(
       names = "--key",
       paramLabel = "FILE",
-      defaultValue = "ring.key",
-      description = "The file with the ring's key (default: ring.key).")
+      description = "The ring key file. Default: ring.key.")
   private Path file = Path.of("ring.key");
 
-  /**
-   * A certificate that was issued.
-   *
-   * @param serial its number
-   * @param id of the node
-   * @param node its public key
-   * @param name of the node
-   * @param until when it expires
-   */
+  /** An issued certificate; {@code node} is the node's public key and {@code until} the expiry. */
   record Issued(BigInteger serial, String id, String node, String name, Instant until) {
     private static Issued parse(String line) {
       String[] parts = line.split(TAB, -1);
@@ -53,8 +42,8 @@ final class RingKeyFile {
           Instant.parse(parts[4]));
     }
 
-    /** Whether a person means this one: by its name, id, key or number. */
-    boolean isMeantBy(String text) {
+    /** Returns whether the text is this certificate's name, id, key or serial number. */
+    boolean matches(String text) {
       return List.of(name, id, node, serial.toString(HEXADECIMAL)).contains(text);
     }
 
@@ -78,52 +67,46 @@ final class RingKeyFile {
     try {
       SecretFile.create(file, key.toPem());
     } catch (IOException unwritable) {
-      throw failure("cannot make ", file, unwritable);
+      throw failure("cannot create ", file, unwritable);
     }
   }
 
   RingKey read() {
     try {
-      return RingKey.ofPem(SecretFileReader.read("the key of the ring", file));
+      return RingKey.ofPem(SecretFileReader.read("the ring key", file));
     } catch (IllegalArgumentException unusable) {
-      throw failure("cannot read a ring's key from ", file, unusable);
+      throw failure("cannot read the ring key from ", file, unusable);
     }
   }
 
-  private Path list() {
+  private Path admissions() {
     return file.resolveSibling(file.getFileName() + ".admitted");
   }
 
-  void issued(Issued certificate) {
+  void record(Issued certificate) {
+    append(admissions(), certificate + "\n");
+  }
+
+  private static void append(Path path, String text) {
     try {
-      SecretFile.append(list(), certificate + "\n");
+      SecretFile.append(path, text);
     } catch (IOException unwritable) {
-      throw failure("cannot write ", list(), unwritable);
+      throw failure("cannot write ", path, unwritable);
     }
   }
 
   List<Issued> allIssued() {
     try {
-      return Files.exists(list())
-          ? Files.readAllLines(list()).stream().map(Issued::parse).toList()
+      return Files.exists(admissions())
+          ? Files.readAllLines(admissions()).stream().map(Issued::parse).toList()
           : List.of();
     } catch (IOException | RuntimeException unusable) {
-      throw failure("cannot read ", list(), unusable);
+      throw failure("cannot read ", admissions(), unusable);
     }
   }
 
   private Path revocations() {
     return file.resolveSibling(file.getFileName() + ".revoked");
-  }
-
-  private void revoked(List<Revocation> statements) {
-    try {
-      SecretFile.append(
-          revocations(),
-          statements.stream().map(each -> each + "\n").collect(Collectors.joining()));
-    } catch (IOException unwritable) {
-      throw failure("cannot write ", revocations(), unwritable);
-    }
   }
 
   /** Signs and records one revocation for each node key among some certificates. */
@@ -135,7 +118,8 @@ final class RingKeyFile {
             .distinct()
             .map(node -> key.revoke(SigningKey.publicKey(node), now))
             .toList();
-    revoked(statements);
+    append(
+        revocations(), statements.stream().map(each -> each + "\n").collect(Collectors.joining()));
     return statements;
   }
 
@@ -149,11 +133,15 @@ final class RingKeyFile {
     }
   }
 
-  private static CommandFailure failure(String what, Path path, Exception reason) {
-    return new CommandFailure(
-        Exit.FAILED,
+  private static CommandFailure failure(String action, Path path, Exception reason) {
+    return CommandFailure.failed(
         reason instanceof FileAlreadyExistsException
-            ? what + path + ": there is one already, and nodes may depend on it"
-            : what + path + ": " + reason.getClass().getSimpleName() + ": " + reason.getMessage());
+            ? action + path + ": the file already exists, and nodes may depend on it"
+            : action
+                + path
+                + ": "
+                + reason.getClass().getSimpleName()
+                + ": "
+                + reason.getMessage());
   }
 }

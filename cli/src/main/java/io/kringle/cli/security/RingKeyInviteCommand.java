@@ -1,8 +1,7 @@
 package io.kringle.cli.security;
 
+import io.kringle.cli.support.ArgumentChecks;
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.DurationConverter;
-import io.kringle.cli.support.Exit;
 import io.kringle.ring.Endpoint;
 import io.kringle.ring.identity.Invitation;
 import io.kringle.ring.identity.RingKey;
@@ -14,76 +13,73 @@ import java.time.Instant;
 import java.time.InstantSource;
 import java.time.temporal.ChronoUnit;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code ring-key invite}. */
+/** Prints an invitation and issues certificates to the machines that redeem it. */
 @Command(
     name = "invite",
     description = {
-      "Wait for new machines, and give each its certificate. Prints an invitation, with which they"
-          + " run 'ring-key accept'.",
-      "The ring's key stays here. Ends when all have come, or the time is over."
-    },
-    mixinStandardHelpOptions = true)
-final class RingKeyInviteCommand implements Callable<Integer> {
+      "Print an invitation, and issue a certificate to each machine that passes it to 'ring-key"
+          + " accept'.",
+      "The ring key stays on this machine. The command ends when the invitation is used up or"
+          + " expires."
+    })
+final class RingKeyInviteCommand implements Runnable {
   @Mixin private final RingKeyFile file = new RingKeyFile();
-  @Mixin private final AdmissionOptions terms = new AdmissionOptions();
+  @Mixin private final AdmissionOptions options = new AdmissionOptions();
 
   @Option(
       names = "--at",
       required = true,
-      paramLabel = "H:P",
-      description = "Where the machines reach this one; port 0: any.")
+      paramLabel = "HOST:PORT",
+      description = "Address that the invited machines connect to; port 0 picks a free port.")
   private String at = "";
 
   @Option(
       names = "--uses",
       paramLabel = "N",
-      description = "How many machines may come (default: 1).")
+      description = "Number of machines to admit. Default: 1.")
   private int uses = 1;
 
   @Option(
-      names = "--within",
+      names = "--timeout",
       paramLabel = "TIME",
-      converter = DurationConverter.class,
-      description = "How long the invitation holds (default: 1h).")
-  private Duration within = Duration.ofHours(1);
+      description = "Time after which the invitation expires. Default: 1h.")
+  private Duration timeout = Duration.ofHours(1);
 
   @Override
-  public Integer call() {
+  public void run() {
     RingKey key = file.read();
     Instant now = Instant.now();
-    Endpoint wanted = RingKeyCommand.checked(() -> Endpoint.parse(at));
-    if (wanted.isWildcard()) {
-      throw CommandFailure.usage("--at " + at + " leads other machines nowhere: name an address");
-    } else if (uses < 1 || within.isZero()) {
-      throw CommandFailure.usage("--uses is at least 1, and --within more than nothing");
+    Endpoint address = ArgumentChecks.parsed(() -> Endpoint.parse(at));
+    if (address.isWildcard()) {
+      throw CommandFailure.usage(
+          "--at " + at + " is a wildcard: give an address that other machines can reach");
+    } else if (uses < 1 || timeout.isZero()) {
+      throw CommandFailure.usage("--uses and --timeout must be positive");
     }
-    try (EnrollmentServer desk =
-        new EnrollmentServer(wanted, key.credentials(), InstantSource.system())) {
-      Invitation invitation = Invitation.to(key, new Endpoint(wanted.host(), desk.port()));
+    try (EnrollmentServer server =
+        new EnrollmentServer(address, key.credentials(), InstantSource.system())) {
+      Invitation invitation = Invitation.to(key, new Endpoint(address.host(), server.port()));
       System.out.println(invitation);
       System.err.println(
-          "on each of the machines, until %s: kringle ring-key accept --data DIR, with the invitation on standard input"
-              .formatted(now.plus(within).truncatedTo(ChronoUnit.SECONDS)));
-      int came =
-          desk.serve(invitation, uses, now.plus(within), (node, name) -> admit(key, node, name));
-      if (came < uses) {
-        throw new CommandFailure(
-            Exit.FAILED, "the time is over, and %d of %d machines have come".formatted(came, uses));
+          "on each machine, pipe the invitation to 'kringle ring-key accept --data DIR' before %s"
+              .formatted(now.plus(timeout).truncatedTo(ChronoUnit.SECONDS)));
+      int issued =
+          server.serve(invitation, uses, now.plus(timeout), (node, name) -> admit(key, node, name));
+      if (issued < uses) {
+        throw CommandFailure.failed(
+            "the invitation expired after admitting %d of %d machines".formatted(issued, uses));
       }
-      return Exit.DONE;
     } catch (IOException unusable) {
-      throw new CommandFailure(
-          Exit.FAILED, "cannot listen on " + wanted + ": " + unusable.getMessage());
+      throw CommandFailure.failed("cannot listen on " + address + ": " + unusable.getMessage());
     }
   }
 
   private String admit(RingKey key, PublicKey node, Optional<String> name) {
-    Admitted admitted = terms.admit(file, key, node, name, Optional.empty());
+    Admitted admitted = options.admit(file, key, node, name, Optional.empty());
     System.err.println("admitted " + admitted.name() + " as node " + admitted.id());
     return admitted.pem();
   }

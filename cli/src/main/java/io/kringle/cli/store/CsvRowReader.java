@@ -18,16 +18,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Comma-separated values (RFC 4180) with a header line; every value becomes a JSON string. */
+/** Reads CSV (RFC 4180) with a header line. Each row becomes a JSON object of strings. */
 final class CsvRowReader implements RowReader {
   private final MappingIterator<List<String>> rows;
   private final String field;
   private final List<String> header;
 
-  /** Why no row can be read; it is told as if it were a row, and ends the file. */
-  private final Optional<Row> flaw;
+  /** An error in the header, which is reported as the only row. */
+  private final Optional<Row> headerError;
 
-  private boolean isTold;
+  private boolean isErrorReported;
 
   CsvRowReader(Reader reader, String field) throws IOException {
     CsvMapper mapper =
@@ -39,13 +39,13 @@ final class CsvRowReader implements RowReader {
         mapper.readerForListOf(String.class).with(CsvSchema.emptySchema()).readValues(reader);
     this.field = field;
     this.header = rows.hasNext() ? rows.next() : List.of();
-    this.flaw = flaw(header);
-    if (flaw.isEmpty() && !header.isEmpty() && !header.contains(field)) {
-      throw LoadCommand.noField(field, header);
+    this.headerError = headerError(header);
+    if (headerError.isEmpty() && !header.isEmpty() && !header.contains(field)) {
+      throw RowReader.noField(field, header);
     }
   }
 
-  private static Optional<Row> flaw(List<String> header) {
+  private static Optional<Row> headerError(List<String> header) {
     Set<String> names = new HashSet<>();
     for (String name : header) {
       if (RowReader.hasLoneSurrogate(name)) {
@@ -61,10 +61,10 @@ final class CsvRowReader implements RowReader {
 
   @Override
   public Optional<Row> next() throws IOException {
-    if (flaw.isPresent()) {
-      Optional<Row> told = isTold ? Optional.empty() : flaw;
-      isTold = true;
-      return told;
+    if (headerError.isPresent()) {
+      Optional<Row> error = isErrorReported ? Optional.empty() : headerError;
+      isErrorReported = true;
+      return error;
     }
     long line = rows.getCurrentLocation().getLineNr();
     try {
@@ -74,7 +74,7 @@ final class CsvRowReader implements RowReader {
     }
   }
 
-  /** Without the places in this program that Jackson adds. */
+  /** Returns the message without the source locations that Jackson adds. */
   private static String reason(RuntimeJsonMappingException malformed) {
     return malformed.getCause() instanceof JsonProcessingException cause
         ? cause.getOriginalMessage()
@@ -95,7 +95,7 @@ final class CsvRowReader implements RowReader {
     String key = object.getOrDefault(field, "");
     return key.isEmpty()
         ? new Keyless(line, header)
-        : new Good(line, key, Bytes.utf8(CommandJson.MAPPER.valueToTree(object).toString()));
+        : new Valid(line, key, Bytes.utf8(CommandJson.MAPPER.valueToTree(object).toString()));
   }
 
   @Override

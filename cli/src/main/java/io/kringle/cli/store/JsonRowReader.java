@@ -13,12 +13,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * JSON Lines: one object to a line; empty lines are passed over. What is stored is the line's own
- * text: a number that went through this JVM's types could come out as another.
+ * Reads JSON Lines, skipping blank lines. Each line is stored verbatim, since parsing and
+ * formatting could change a number.
  */
 final class JsonRowReader implements RowReader {
-  /** A line that is longer is refused without being kept. */
-  private static final int MAX_LINE = 2 << 20;
+  /** A longer line is refused without being buffered. */
+  private static final int MAX_LINE_LENGTH = 2 << 20;
 
   private static final JsonFactory STRICT =
       JsonFactory.builder().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION).build();
@@ -37,9 +37,9 @@ final class JsonRowReader implements RowReader {
     StringBuilder text = new StringBuilder();
     while (readLine(text)) {
       line++;
-      if (text.length() > MAX_LINE) {
+      if (text.length() > MAX_LINE_LENGTH) {
         return Optional.of(
-            new Refused(line, "the line is longer than " + MAX_LINE + " characters"));
+            new Refused(line, "the line is longer than " + MAX_LINE_LENGTH + " characters"));
       }
       if (!text.toString().isBlank()) {
         return Optional.of(parse(text.toString().strip()));
@@ -55,7 +55,7 @@ final class JsonRowReader implements RowReader {
       return false;
     }
     while (character >= 0 && character != '\n') {
-      if (text.length() <= MAX_LINE) {
+      if (text.length() <= MAX_LINE_LENGTH) {
         text.append((char) character);
       }
       character = reader.read();
@@ -76,7 +76,7 @@ final class JsonRowReader implements RowReader {
     }
   }
 
-  /** Reads the object to its end, for what makes it unfit, and its key on the way. */
+  /** Validates the whole object and extracts its key. */
   private Row object(JsonParser parser, String text) throws IOException {
     List<String> fields = new ArrayList<>();
     Optional<String> key = Optional.empty();
@@ -86,7 +86,7 @@ final class JsonRowReader implements RowReader {
       depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
       boolean isText = token == JsonToken.FIELD_NAME || token == JsonToken.VALUE_STRING;
       if (isText && RowReader.hasLoneSurrogate(parser.getText())) {
-        return new Refused(line, "half of a surrogate pair, which is no text");
+        return new Refused(line, "contains an unpaired surrogate");
       }
       if (depth == 1 && token == JsonToken.FIELD_NAME) {
         fields.add(parser.currentName());
@@ -98,7 +98,7 @@ final class JsonRowReader implements RowReader {
       return new Refused(line, "more than one object on the line");
     }
     return key.filter(found -> !found.isEmpty())
-        .<Row>map(found -> new Good(line, found, Bytes.utf8(text)))
+        .<Row>map(found -> new Valid(line, found, Bytes.utf8(text)))
         .orElseGet(() -> new Keyless(line, fields));
   }
 

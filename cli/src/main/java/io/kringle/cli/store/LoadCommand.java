@@ -4,9 +4,7 @@ import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.load.BulkLoader;
 import io.kringle.cli.load.LoadBatch;
 import io.kringle.cli.load.LoadRun;
-import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.ProgressInputStream;
-import io.kringle.cli.support.TerminalEscapes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -16,22 +14,19 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code load FILE --key FIELD}: JSON Lines or CSV into the store. */
+/** Loads a JSON Lines or CSV file into the store. */
 @Command(
     name = "load",
     description = {
       "Store every row of a file: JSON Lines, or CSV with a header line.",
-      "Each row is stored under the value of its key field, as JSON: a JSON row as it stands there."
-          + " A key that has a value already is overwritten; of several rows of a key the last one"
-          + " stays.",
-      "Rows that cannot be stored are reported with their line numbers, and the command then exits"
-          + " 1. When the node does not take a row for a minute, it ends there and exits 5.",
-      "Interrupted, it says how much is stored. Nothing is resumed: run again, it starts from the"
-          + " first row."
-    },
-    mixinStandardHelpOptions = true)
+      "Each row is stored as JSON under the value of its key field; JSON rows are stored verbatim."
+          + " Existing values are overwritten, and the last row of a key wins.",
+      "Rows that cannot be stored are reported with their line numbers, and the command exits 1. If"
+          + " the node is unavailable for a minute, the command stops and exits 5.",
+      "An interrupted load prints how many rows it stored. It cannot be resumed: a new run starts"
+          + " at the first row."
+    })
 final class LoadCommand implements Callable<Integer> {
-  private static final int NAMED_FIELDS = 20;
 
   @Mixin private final ClientOptions node = new ClientOptions();
 
@@ -45,7 +40,7 @@ final class LoadCommand implements Callable<Integer> {
       description = "The field that holds the key.")
   private String field = "";
 
-  /** The fields of the first row without a key, while no row had one. */
+  /** The fields of the first row without a key. */
   private Optional<List<String>> keyless = Optional.empty();
 
   private boolean hasKeys;
@@ -66,32 +61,21 @@ final class LoadCommand implements Callable<Integer> {
               },
               () -> hasKeys || keyless.isEmpty());
       if (!hasKeys && keyless.isPresent()) {
-        throw noField(field, keyless.get());
+        throw RowReader.noField(field, keyless.get());
       }
       return exit;
     }
   }
 
-  /** No row of a file has the field that was named: one mistake, not one of each row. */
-  static CommandFailure noField(String field, List<String> fields) {
-    String some = String.join(", ", fields.subList(0, Math.min(fields.size(), NAMED_FIELDS)));
-    return CommandFailure.usage(
-        "no row has a key in a field '"
-            + TerminalEscapes.text(field)
-            + "'; the fields are "
-            + TerminalEscapes.text(some)
-            + (fields.size() > NAMED_FIELDS ? ", …" : ""));
-  }
-
   private void store(RowReader.Row row, BulkLoader loader) throws InterruptedException {
     if (row instanceof RowReader.Refused refused) {
       loader.refuse(refused.line(), refused.reason());
-    } else if (row instanceof RowReader.Keyless without) {
-      keyless = keyless.or(() -> Optional.of(without.fields()));
-      loader.refuse(without.line(), "no field '" + field + "' to take the key from");
-    } else if (row instanceof RowReader.Good good) {
+    } else if (row instanceof RowReader.Keyless keylessRow) {
+      keyless = keyless.or(() -> Optional.of(keylessRow.fields()));
+      loader.refuse(keylessRow.line(), "the key field '" + field + "' is missing");
+    } else if (row instanceof RowReader.Valid valid) {
       hasKeys = true;
-      loader.put(good.line(), good.key(), good.value());
+      loader.put(valid.line(), valid.key(), valid.value());
     }
   }
 }

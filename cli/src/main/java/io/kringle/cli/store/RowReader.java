@@ -1,6 +1,7 @@
 package io.kringle.cli.store;
 
 import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.TerminalEscapes;
 import io.kringle.ring.Bytes;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -12,35 +13,38 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Rows to be loaded, one after the other, each with the number of the line where it stands. */
+/** Reads the rows of an input file, each with its line number. */
 interface RowReader extends AutoCloseable {
 
   /**
-   * What bytes that are not UTF-8 are read as: a surrogate alone, which no UTF-8 can be, so that
-   * the row where they stand can be refused, and no other.
+   * Replaces malformed UTF-8. Valid input never decodes to a lone surrogate, so exactly the
+   * affected row can be refused.
    */
   String NOT_UTF8 = "\uDC80";
 
-  /** The first byte of what gzip writes (RFC 1952), which no text begins with. */
+  /** The first byte of gzip data (RFC 1952), with which no text starts. */
   int GZIP = 0x1F;
 
-  /** How many empty lines are passed over, at most, to find the first that is none. */
-  int EMPTY_LINES = 1 << 10;
+  /** The maximum number of empty lines to skip when detecting the format. */
+  int MAX_EMPTY_LINES = 1 << 10;
 
-  /** The next row, good or refused; empty at the end. */
+  /** The maximum number of field names in an error message. */
+  int MAX_LISTED_FIELDS = 20;
+
+  /** Returns the next row, or empty at the end of the input. */
   Optional<Row> next() throws IOException;
 
   @Override
   void close() throws IOException;
 
-  /** One row. */
+  /** A row of the input. */
   sealed interface Row {
-    /** Where it stands: 1 for the first line of the file. */
+    /** Returns the line number, starting at 1. */
     long line();
   }
 
   /** A row that can be stored. */
-  record Good(long line, String key, Bytes value) implements Row {}
+  record Valid(long line, String key, Bytes value) implements Row {}
 
   /** A row that cannot be read. */
   record Refused(long line, String reason) implements Row {}
@@ -49,11 +53,11 @@ interface RowReader extends AutoCloseable {
   record Keyless(long line, List<String> fields) implements Row {}
 
   /**
-   * Chooses by the first character that is not blank: JSON Lines begin with a brace, anything else
-   * is CSV.
+   * Opens a reader for JSON Lines if the input starts with a brace or bracket, and otherwise for
+   * CSV.
    *
    * @param field the field that holds the key
-   * @throws CommandFailure if it is CSV and its header does not name the field
+   * @throws CommandFailure if the header of a CSV file lacks that field
    */
   static RowReader read(InputStream in, String field) throws IOException {
     BufferedReader reader =
@@ -68,14 +72,14 @@ interface RowReader extends AutoCloseable {
     int first = peek(reader);
     if (first == GZIP) {
       throw CommandFailure.usage(
-          "the input is compressed by gzip: pass on what 'gunzip -c' makes of it, with - as FILE");
+          "the input is compressed with gzip: pipe it through 'gunzip -c' and pass - as FILE");
     }
     return first == '{' || first == '['
         ? new JsonRowReader(reader, field)
         : new CsvRowReader(reader, field);
   }
 
-  /** Passes a byte order mark and blanks over, and looks behind the empty lines after them. */
+  /** Skips a byte order mark and spaces, and returns the first character after any empty lines. */
   private static int peek(Reader reader) throws IOException {
     int first;
     do {
@@ -85,15 +89,23 @@ interface RowReader extends AutoCloseable {
     if (first >= 0) {
       reader.reset();
     }
-    reader.mark(EMPTY_LINES);
-    for (int i = 0; i < EMPTY_LINES && (first == '\n' || first == '\r' || i == 0); i++) {
+    reader.mark(MAX_EMPTY_LINES);
+    for (int i = 0; i < MAX_EMPTY_LINES && (first == '\n' || first == '\r' || i == 0); i++) {
       first = reader.read();
     }
     reader.reset();
     return first;
   }
 
-  /** Whether a text has half of a surrogate pair, and so cannot be written as UTF-8. */
+  /** Reports a key field that no row has, as one error rather than one per row. */
+  static CommandFailure noField(String field, List<String> fields) {
+    String listed = String.join(", ", fields.stream().limit(MAX_LISTED_FIELDS).toList());
+    return CommandFailure.usage(
+        TerminalEscapes.text("no row has the key field '" + field + "'; the fields are " + listed)
+            + (fields.size() > MAX_LISTED_FIELDS ? ", …" : ""));
+  }
+
+  /** Returns whether a text has an unpaired surrogate, which UTF-8 cannot encode. */
   static boolean hasLoneSurrogate(String text) {
     return text.codePoints().anyMatch(point -> point >= 0xD800 && point <= 0xDFFF);
   }

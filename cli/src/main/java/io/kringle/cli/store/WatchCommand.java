@@ -1,6 +1,5 @@
 package io.kringle.cli.store;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.EventStreamReader;
@@ -9,79 +8,73 @@ import io.kringle.cli.client.ReconnectingStream;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.JsonValues;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
-import java.io.PrintStream;
+import io.kringle.http.model.StoreJson;
 import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code watch K}: prints what is there and what changes, also across a restart of the node. */
+/** Prints the current values of keys and then each change, also across restarts of the node. */
 @Command(
     name = "watch",
     description = {
-      "Print a key, or all keys with a prefix, and each change of theirs, a line each, until"
-          + " interrupted: version, key and value, or 'deleted'. After a line 'reset' everything is"
-          + " told anew. Keys are escaped as by 'scan'."
-    },
-    mixinStandardHelpOptions = true)
+      "Print the current value of a key, or of all keys with a prefix, and then each change, until"
+          + " interrupted.",
+      "Each line has the version, the key (escaped as by 'scan'), and the value or 'deleted'. After"
+          + " a line 'reset', all current values are printed again."
+    })
 final class WatchCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
 
-  @Parameters(paramLabel = "K", arity = "0..1", description = "The key.")
+  @Parameters(paramLabel = "KEY", arity = "0..1", description = "The key.")
   private String key = "";
 
   @Option(
       names = "--prefix",
-      paramLabel = "P",
-      description = "All keys that begin with this; '' is all.")
-  private String prefix = NONE;
-
-  /** No prefix can be this. */
-  private static final String NONE = "\u0000";
+      paramLabel = "PREFIX",
+      description = "Watch all keys with this prefix; '' matches every key.")
+  private Optional<String> prefix = Optional.empty();
 
   @Override
   public Integer call() throws InterruptedException {
-    boolean isPrefix = !prefix.equals(NONE);
-    if (isPrefix != key.isEmpty()) {
-      throw CommandFailure.usage("name a key, or a --prefix");
+    if (prefix.isPresent() != key.isEmpty()) {
+      throw CommandFailure.usage("give either a KEY or --prefix");
     }
-    String path =
-        "/v1/watch?"
-            + (isPrefix
-                ? "prefix=" + NodeClient.segment(prefix)
-                : "key=" + NodeClient.segment(key));
-    return new ReconnectingStream(node.connect(), path, request -> request, this::print).forever();
+    NodeClient client = node.client();
+    String parameter = prefix.isPresent() ? "prefix" : "key";
+    return ReconnectingStream.read(
+        () -> client.get("/v1/watch").param(parameter, prefix.orElse(key)),
+        this::print,
+        () -> true);
   }
 
   private void print(EventStreamReader.Event event) {
-    PrintStream out = System.out;
-    JsonNode data = ReconnectingStream.json(event);
     String type = event.type();
+    if (type.equals("put") || type.equals("deleted")) {
+      printChange(type, event.as(StoreJson.Entry.class));
+    } else if (node.json()) {
+      System.out.println(CommandJson.MAPPER.createObjectNode().put("event", type));
+    } else if (type.equals("reset")) {
+      System.out.println(type);
+    }
+  }
+
+  private void printChange(String type, StoreJson.Entry entry) {
+    Optional<byte[]> value = entry.content().bytes();
     if (node.json()) {
       ObjectNode line = CommandJson.MAPPER.createObjectNode().put("event", type);
-      if (data.has("key")) {
-        line.put("key", data.path("key").asText()).put("version", data.path("version").asLong());
-      }
-      if (type.equals("put")) {
-        JsonValues.putValue(line, JsonValues.value(data));
-      }
-      out.println(line);
-    } else if (type.equals("put") || type.equals("deleted")) {
-      out.print(
-          data.path("version").asLong()
-              + "\t"
-              + TerminalEscapes.text(data.path("key").asText())
-              + "\t");
-      byte[] text =
-          type.equals("put") ? JsonValues.value(data) : type.getBytes(StandardCharsets.UTF_8);
-      out.write(text, 0, text.length);
-      out.println();
-    } else if (type.equals("reset")) {
-      out.println(type);
+      line.put("key", entry.key()).put("version", entry.version());
+      value.ifPresent(bytes -> JsonValues.put(line, bytes));
+      System.out.println(line);
+    } else {
+      Terminal.printLine(
+          entry.version() + "\t" + TerminalEscapes.text(entry.key()) + "\t",
+          value.orElse(type.getBytes(StandardCharsets.UTF_8)));
     }
-    out.flush();
   }
 }

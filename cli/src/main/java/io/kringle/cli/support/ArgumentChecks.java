@@ -1,58 +1,38 @@
 package io.kringle.cli.support;
 
-import java.util.regex.Pattern;
+import java.util.function.Supplier;
 
-/** Checks of what a command is given; each failure is bad usage and names the culprit. */
+/** Validates arguments. Each failure is a usage error that names the argument. */
 public final class ArgumentChecks {
-  private static final Pattern BEGINNING = Pattern.compile("now|oldest|[0-9]{1,18}");
-  private static final Pattern NUMBER = Pattern.compile("[0-9A-Fa-f]{1,16}");
-
   private ArgumentChecks() {}
 
-  /** A key, topic or name: not empty. */
-  public static String name(String what, String text) {
-    if (text.isEmpty()) {
-      throw CommandFailure.usage("the " + what + " is empty");
+  public static void notEmpty(String name, String value) {
+    if (value.isEmpty()) {
+      throw CommandFailure.usage("the " + name + " is empty");
     }
-    return text;
   }
 
-  /** Where a subscription begins. */
-  public static String beginning(String text) {
-    if (!BEGINNING.matcher(text).matches()) {
+  /** Requires a value to match a regular expression, which {@code expected} describes. */
+  public static void matches(String regex, String name, String expected, String value) {
+    if (!value.matches(regex)) {
       throw CommandFailure.usage(
-          "--from must be now, oldest or the number of a message, was '"
-              + TerminalEscapes.text(text)
-              + "'");
+          name + " must be " + expected + ", was '" + TerminalEscapes.text(value) + "'");
     }
-    return text;
   }
 
-  /** The number of an arc. */
-  public static String arc(String text) {
-    if (!NUMBER.matcher(text).matches()) {
-      throw CommandFailure.usage(
-          "the number of an arc must be hexadecimal, as 'arc list' shows it, was '"
-              + TerminalEscapes.text(text)
-              + "'");
+  public static long atLeast(long min, String option, long value) {
+    if (value < min) {
+      throw CommandFailure.usage(option + " must be at least " + min + ", was " + value);
     }
-    return text;
+    return value;
   }
 
-  /** A count that is at least so much. */
-  public static long atLeast(long min, String option, long count) {
-    if (count < min) {
-      throw CommandFailure.usage(option + " must be at least " + min + ", was " + count);
+  /** Runs a parser and turns its {@link IllegalArgumentException} into a usage error. */
+  public static <T> T parsed(Supplier<T> parser) {
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException e) {
+      throw CommandFailure.usage(String.valueOf(e.getMessage()));
     }
-    return count;
-  }
-
-  /** What goes into a header (RFC 9110, section 5.5), where anything but ASCII would be changed. */
-  public static String header(String option, String text) {
-    if (text.isEmpty() || !text.chars().allMatch(c -> c >= ' ' && c < 0x7F)) {
-      throw CommandFailure.usage(
-          option + " must be printable ASCII, was '" + TerminalEscapes.text(text) + "'");
-    }
-    return text;
   }
 }

@@ -1,6 +1,8 @@
 package io.kringle.cli.support;
 
-/** Ends a command with one line on stderr and an exit code. */
+import java.util.concurrent.CompletionException;
+
+/** Ends a command with an exit code and a one-line message on standard error. */
 public final class CommandFailure extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -13,6 +15,27 @@ public final class CommandFailure extends RuntimeException {
 
   public static CommandFailure usage(String line) {
     return new CommandFailure(Exit.USAGE, line);
+  }
+
+  public static CommandFailure failed(String line) {
+    return new CommandFailure(Exit.FAILED, line);
+  }
+
+  /** Restores the interrupt flag and returns the failure of an interrupted command. */
+  public static CommandFailure interrupted() {
+    Thread.currentThread().interrupt();
+    return failed("interrupted");
+  }
+
+  /** Returns the cause of an asynchronous failure as an unchecked exception. */
+  public static RuntimeException unwrap(Throwable failure) {
+    Throwable cause =
+        failure instanceof CompletionException && failure.getCause() != null
+            ? failure.getCause()
+            : failure;
+    return cause instanceof RuntimeException unchecked
+        ? unchecked
+        : failed(String.valueOf(cause.getMessage()));
   }
 
   public int exit() {

@@ -5,7 +5,7 @@ import java.time.Duration;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** A length of time on the command line. */
+/** Parses a duration argument such as {@code 90s}. */
 public final class DurationConverter implements ITypeConverter<Duration> {
   @Override
   public Duration convert(String text) {
@@ -13,6 +13,6 @@ public final class DurationConverter implements ITypeConverter<Duration> {
         .orElseThrow(
             () ->
                 new TypeConversionException(
-                    "'" + text + "' is no length of time, " + DurationText.EXAMPLES));
+                    "'" + text + "' is not a duration, " + DurationText.EXAMPLES));
   }
 }

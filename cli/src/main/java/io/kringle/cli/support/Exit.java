@@ -1,8 +1,8 @@
 package io.kringle.cli.support;
 
 /**
- * What a command's exit code says. Codes above 128 are a signal's, as shells number them; a process
- * that runs out of memory kills itself, or fails as any other.
+ * The exit codes of commands. As in shells, codes above 128 stand for signals; a process that runs
+ * out of memory kills itself or exits with {@link #FAILED}.
  */
 public final class Exit {
   public static final int DONE = 0;
@@ -12,9 +12,7 @@ public final class Exit {
   public static final int CONFLICT = 4;
   public static final int UNAVAILABLE = 5;
 
-  /**
-   * The reader of the output went away: what SIGPIPE, which a JVM does not get, would have left.
-   */
+  /** The output pipe was closed: the code of SIGPIPE, which a JVM does not receive. */
   public static final int CLOSED_PIPE = 128 + 13;
 
   private Exit() {}

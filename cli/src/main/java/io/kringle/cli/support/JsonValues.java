@@ -6,63 +6,29 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.Optional;
+import io.kringle.http.model.JsonBytes;
 
-/** The JSON that commands print with {@code --json}: one object to a line. */
+/** Embeds arbitrary bytes in the JSON that commands print. */
 public final class JsonValues {
   private static final ObjectReader STRICT =
       CommandJson.MAPPER.reader().with(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
   private JsonValues() {}
 
-  /** A record; see {@link #putValue}. */
-  public static ObjectNode entry(String key, long version, byte[] value) {
-    ObjectNode entry =
-        CommandJson.MAPPER.createObjectNode().put("key", key).put("version", version);
-    putValue(entry, value);
-    return entry;
-  }
-
   /**
-   * A value that is a JSON object, array, number or literal, on one line, stands as it is, digit
-   * for digit. Any other is a string if it is UTF-8, and else Base64 under a name that says so. So
-   * no two values look alike.
+   * Adds a value to an object. A single-line JSON object, array, number or literal is embedded
+   * verbatim. Other UTF-8 becomes a string, and binary data goes into the field {@code base64}.
+   * Different values therefore never look the same.
    */
-  public static void putValue(ObjectNode object, byte[] value) {
-    Optional<String> json = text(value).filter(JsonValues::isJson);
-    if (json.isPresent()) {
-      object.putRawValue("value", new RawValue(json.get()));
-    } else {
-      putBytes(object, value);
+  public static ObjectNode put(ObjectNode object, byte[] value) {
+    JsonBytes encoded = JsonBytes.of(value);
+    if (encoded.base64().isPresent()) {
+      return object.put("base64", encoded.base64().get());
     }
-  }
-
-  /** A value as nodes take it: a string if it is UTF-8, and else Base64. */
-  public static void putBytes(ObjectNode object, byte[] value) {
-    text(value)
-        .ifPresentOrElse(
-            text -> object.put("value", text),
-            () -> object.put("base64", Base64.getEncoder().encodeToString(value)));
-  }
-
-  /** The value in what a node has sent; see {@link #putBytes}. */
-  public static byte[] value(JsonNode sent) {
-    return sent.has("base64")
-        ? Base64.getDecoder().decode(sent.path("base64").asText())
-        : sent.path("value").asText().getBytes(StandardCharsets.UTF_8);
-  }
-
-  private static Optional<String> text(byte[] value) {
-    try {
-      return Optional.of(
-          StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(value)).toString());
-    } catch (CharacterCodingException binary) {
-      return Optional.empty();
-    }
+    String text = encoded.value().orElseThrow();
+    return isJson(text)
+        ? object.putRawValue("value", new RawValue(text))
+        : object.put("value", text);
   }
 
   private static boolean isJson(String text) {

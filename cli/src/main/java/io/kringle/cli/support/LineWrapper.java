@@ -3,42 +3,37 @@ package io.kringle.cli.support;
 import java.util.List;
 
 /**
- * Lines that fit a terminal of 80 columns: pieces go on in the next line, behind a margin, where
- * they would not fit. A piece is never cut, so one that is wider than that, such as a long host
- * name, can still be copied.
+ * Wraps text at 80 columns with a hanging indent. A chunk is never split, so that a long host name
+ * can still be copied.
  */
 public final class LineWrapper {
   public static final int WIDTH = 80;
 
   private LineWrapper() {}
 
-  /** Lines of a text that may be broken at each blank, as {@link #lines}. */
-  public static String words(String first, int margin, String text) {
-    return lines(first, margin, " ", List.of(text.split(" ")));
+  /** Wraps a text at spaces; see {@link #lines}. */
+  public static String words(String label, int indent, String text) {
+    return lines(label, indent, " ", List.of(text.split(" ")));
   }
 
   /**
-   * Lines of pieces, each line ended by a newline.
-   *
-   * @param first what the first line begins with
-   * @param margin of the lines that follow, in blanks
-   * @param between two pieces of a line
+   * Joins chunks into lines. The first line starts with {@code label}; each ends with a newline.
    */
-  public static String lines(String first, int margin, String between, List<String> chunks) {
-    StringBuilder text = new StringBuilder(first);
-    int column = first.length();
-    boolean begins = true;
+  public static String lines(String label, int indent, String separator, List<String> chunks) {
+    StringBuilder text = new StringBuilder(label);
+    int column = label.length();
+    boolean isLineStart = true;
     for (String chunk : chunks) {
-      boolean fits = column + between.length() + chunk.length() <= WIDTH;
-      if (!fits && !begins) {
-        text.append('\n').append(" ".repeat(margin));
-        column = margin;
-        begins = true;
+      boolean fits = column + separator.length() + chunk.length() <= WIDTH;
+      if (!fits && !isLineStart) {
+        text.append('\n').append(" ".repeat(indent));
+        column = indent;
+        isLineStart = true;
       }
-      String before = begins ? "" : between;
+      String before = isLineStart ? "" : separator;
       text.append(before).append(chunk);
       column += before.length() + chunk.length();
-      begins = false;
+      isLineStart = false;
     }
     return text.append('\n').toString();
   }

@@ -1,11 +1,11 @@
 package io.kringle.cli.support;
 
-/** Numbers of things in words. */
+/** Formats a count with a singular or plural noun. */
 public final class Plural {
   private Plural() {}
 
-  /** {@code 1 task}, {@code 2 tasks}. */
-  public static String of(long count, String thing) {
-    return count + " " + thing + (count == 1 ? "" : "s");
+  /** Returns, for example, {@code 1 task} or {@code 2 tasks}. */
+  public static String of(long count, String noun) {
+    return count + " " + noun + (count == 1 ? "" : "s");
   }
 }

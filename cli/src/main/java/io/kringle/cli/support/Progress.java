@@ -6,66 +6,65 @@ import java.util.function.LongConsumer;
 import java.util.function.LongToDoubleFunction;
 
 /**
- * Work done so far: a bar that is drawn over on a terminal, a line now and then elsewhere.
- * Thread-safe.
+ * Shows progress: as a redrawn bar on a terminal, and as occasional lines elsewhere. Thread-safe.
  */
 public final class Progress implements LongConsumer {
-  private static final int BAR = 30;
-  private static final long TERMINAL_INTERVAL = 100_000_000L;
-  private static final long PLAIN_INTERVAL = 2_000_000_000L;
+  private static final int BAR_WIDTH = 30;
+  private static final long TERMINAL_INTERVAL_NANOS = 100_000_000L;
+  private static final long PLAIN_INTERVAL_NANOS = 2_000_000_000L;
 
   private final String label;
-  private final LongToDoubleFunction share;
+  private final LongToDoubleFunction fraction;
   private final PrintStream out;
   private final boolean terminal;
   private final long start = System.nanoTime();
   private long done;
-  private long drawn = start;
+  private long lastDrawn = start;
 
   /**
-   * Progress of one piece of work.
+   * Creates a progress display.
    *
-   * @param share which part of the work it is to have done that many, 0 to 1; NaN if that is not
-   *     known
-   * @param terminal whether a line can be drawn over
+   * @param fraction maps the completed count to a value from 0 to 1, or to NaN if the total is
+   *     unknown
+   * @param terminal whether a line can be redrawn
    */
-  public Progress(String label, LongToDoubleFunction share, PrintStream out, boolean terminal) {
+  public Progress(String label, LongToDoubleFunction fraction, PrintStream out, boolean terminal) {
     this.label = label;
-    this.share = share;
+    this.fraction = fraction;
     this.out = out;
     this.terminal = terminal;
   }
 
-  /** Of so many pieces, on standard error. */
+  /** Shows progress towards a known total on standard error. */
   public static Progress of(String label, long total) {
     return onStandardError(label, done -> (double) done / total);
   }
 
-  /** Of an unknown number of pieces, on standard error. */
+  /** Shows a count without a total on standard error. */
   public static Progress of(String label) {
     return onStandardError(label, done -> Double.NaN);
   }
 
-  public static Progress onStandardError(String label, LongToDoubleFunction share) {
-    return new Progress(label, share, System.err, Terminal.isErr());
+  public static Progress onStandardError(String label, LongToDoubleFunction fraction) {
+    return new Progress(label, fraction, System.err, Terminal.isErr());
   }
 
   @Override
   public synchronized void accept(long now) {
     done = Math.max(done, now);
     long time = System.nanoTime();
-    if (time - drawn >= (terminal ? TERMINAL_INTERVAL : PLAIN_INTERVAL)) {
-      drawn = time;
+    if (time - lastDrawn >= (terminal ? TERMINAL_INTERVAL_NANOS : PLAIN_INTERVAL_NANOS)) {
+      lastDrawn = time;
       draw(time, terminal ? "" : "\n");
     }
   }
 
-  /** Draws it with a remark, as a line that stays. */
+  /** Draws a permanent line with a remark. */
   public synchronized void remark(String text) {
     draw(System.nanoTime(), "  " + text + "\n");
   }
 
-  /** Draws the end. */
+  /** Draws the final state. */
   public synchronized void finish() {
     draw(System.nanoTime(), "\n");
   }
@@ -79,11 +78,11 @@ public final class Progress implements LongConsumer {
   }
 
   private String bar() {
-    double part = share.applyAsDouble(done);
+    double part = fraction.applyAsDouble(done);
     if (Double.isNaN(part)) {
       return "";
     }
-    int filled = (int) (BAR * Math.max(0, Math.min(part, 1)));
-    return "[" + "#".repeat(filled) + ".".repeat(BAR - filled) + "] ";
+    int filled = (int) (BAR_WIDTH * Math.max(0, Math.min(part, 1)));
+    return "[" + "#".repeat(filled) + ".".repeat(BAR_WIDTH - filled) + "] ";
   }
 }

@@ -6,7 +6,7 @@ import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** A file, or standard input, that knows how far it has been read. */
+/** Reads a file or standard input, and tracks the fraction that has been read. */
 public final class ProgressInputStream extends FilterInputStream {
   private final long size;
   private volatile long read;
@@ -26,33 +26,32 @@ public final class ProgressInputStream extends FilterInputStream {
       String reason =
           Files.isDirectory(path)
               ? "it is a directory"
-              : Files.exists(path) ? "permission denied" : "there is none";
+              : Files.exists(path) ? "permission denied" : "no such file";
       throw CommandFailure.usage("cannot read the file '" + file + "': " + reason);
     }
     return new ProgressInputStream(
         Files.newInputStream(path), Files.isRegularFile(path) ? Files.size(path) : 0);
   }
 
-  /** Which part has been read, 0 to 1; NaN if the size is not known. */
-  public double share() {
+  /** Returns the fraction that has been read, from 0 to 1, or NaN if the size is unknown. */
+  public double fraction() {
     return size == 0 ? Double.NaN : (double) read / size;
   }
 
   @Override
   public int read() throws IOException {
-    int one = super.read();
-    count(one < 0 ? 0 : 1);
-    return one;
+    int next = super.read();
+    count(next < 0 ? 0 : 1);
+    return next;
   }
 
   @Override
   public int read(byte[] bytes, int offset, int length) throws IOException {
-    int some = super.read(bytes, offset, length);
-    count(Math.max(0, some));
-    return some;
+    int count = super.read(bytes, offset, length);
+    count(Math.max(0, count));
+    return count;
   }
 
-  /** One thread reads, another looks. */
   @SuppressWarnings("NonAtomicVolatileUpdate") // Justification: only the reading thread writes it.
   private void count(int bytes) {
     read += bytes;

@@ -8,9 +8,9 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Set;
 
-/** Reads files with secrets, which only their owner may read. */
+/** Reads files that contain secrets and must be accessible to their owner only. */
 public final class SecretFileReader {
-  private static final List<PosixFilePermission> OF_OTHERS =
+  private static final List<PosixFilePermission> FORBIDDEN =
       List.of(
           PosixFilePermission.GROUP_READ,
           PosixFilePermission.GROUP_WRITE,
@@ -20,24 +20,21 @@ public final class SecretFileReader {
   private SecretFileReader() {}
 
   /**
-   * Reads a file.
-   *
-   * @param what is in it, for messages
-   * @throws CommandFailure if other users may read it, or it cannot be read
+   * Reads a file; fails if other users can access it. {@code content} names the secret in errors.
    */
-  public static String read(String what, Path file) {
+  public static String read(String content, Path file) {
     try {
       if (file.getFileSystem().supportedFileAttributeViews().contains("posix")) {
         Set<PosixFilePermission> allowed = Files.getPosixFilePermissions(file);
-        if (OF_OTHERS.stream().anyMatch(allowed::contains)) {
+        if (FORBIDDEN.stream().anyMatch(allowed::contains)) {
           throw CommandFailure.usage(
-              "other users can read or change " + what + " in " + file + ": chmod 600 " + file);
+              "other users can read or change " + content + " in " + file + ": chmod 600 " + file);
         }
       }
       return Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     } catch (IOException unreadable) {
       throw CommandFailure.usage(
-          "cannot read " + what + " in " + file + ": " + unreadable.getClass().getSimpleName());
+          "cannot read " + content + " in " + file + ": " + unreadable.getClass().getSimpleName());
     }
   }
 }

@@ -1,6 +1,9 @@
 package io.kringle.cli.support;
 
-/** Which streams are a terminal: the script tells, for Java cannot ask about one stream alone. */
+/**
+ * Writes raw output and detects terminals. The launcher script sets system properties for that,
+ * since Java cannot test a single stream.
+ */
 public final class Terminal {
   private Terminal() {}
 
@@ -10,5 +13,19 @@ public final class Terminal {
 
   static boolean isErr() {
     return Boolean.getBoolean("kringle.terminal.err");
+  }
+
+  /** Prints bytes unchanged, followed by a newline only on a terminal. */
+  public static void printRaw(byte[] bytes) {
+    System.out.write(bytes, 0, bytes.length);
+    System.out.print(isOut() ? System.lineSeparator() : "");
+    System.out.flush();
+  }
+
+  /** Prints a line that consists of a text and unchanged bytes. */
+  public static void printLine(String prefix, byte[] bytes) {
+    System.out.print(prefix);
+    System.out.write(bytes, 0, bytes.length);
+    System.out.println();
   }
 }

@@ -3,14 +3,11 @@ package io.kringle.cli.support;
 import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
-/** Text that stays within its line: what could break a line, or steer a terminal, is escaped. */
+/** Escapes characters that could break a line or control a terminal. */
 public final class TerminalEscapes {
   private TerminalEscapes() {}
 
-  /**
-   * A text with {@code \t}, {@code \n}, {@code \r}, {@code \\} and {@code \}{@code u001b} instead
-   * of the characters; only these, so it can be undone.
-   */
+  /** Escapes control characters, line separators and backslashes reversibly, as Java does. */
   public static String text(String text) {
     StringBuilder escaped = new StringBuilder();
     text.codePoints().forEach(point -> append(escaped, point));
@@ -40,7 +37,7 @@ public final class TerminalEscapes {
         || type == Character.PARAGRAPH_SEPARATOR;
   }
 
-  /** Bytes that are no text: what is not printable ASCII as {@code \xff}. */
+  /** Escapes each byte that is not printable ASCII, as in {@code \xff}. */
   public static String bytes(byte[] bytes) {
     StringBuilder escaped = new StringBuilder();
     for (char one : new String(bytes, StandardCharsets.ISO_8859_1).toCharArray()) {

@@ -5,9 +5,9 @@ import java.io.InputStream;
 import java.util.Properties;
 import picocli.CommandLine.IVersionProvider;
 
-/** What was built, as the build wrote it down in {@code version.properties}. */
+/** Provides the text of {@code --version} from {@code version.properties}. */
 public final class VersionProvider implements IVersionProvider {
-  /** What a build without the kringle script writes. */
+  /** The commit of a build that the launcher script did not start. */
   private static final String NO_COMMIT = "-";
 
   private static final String RESOURCE = "/io/kringle/cli/version.properties";

@@ -1,7 +1,6 @@
 package io.kringle.cli.tasks;
 
 import io.kringle.cli.support.CommandFailure;
-import io.kringle.cli.support.Exit;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
@@ -9,9 +8,9 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 
 /**
- * Unique keys for the lines of a named load. A key depends on the name, the content of the line and
- * the number of equal lines before it, but not on its position: a file may be edited and loaded
- * again.
+ * Derives unique task keys for the lines of a named load. A key depends on the name, the content of
+ * the line and the number of equal lines before it, but not on its position: a file may be edited
+ * and loaded again.
  *
  * <p>Occurrences are counted in an open-addressing table of primitives, since a map of boxed values
  * for millions of lines would not fit the heap of the command line.
@@ -58,8 +57,7 @@ final class LineKeys {
     }
     int slot = slot(hash);
     if (counts[slot] == 0 && ++size > MAX_DISTINCT_LINES) {
-      throw new CommandFailure(
-          Exit.FAILED,
+      throw CommandFailure.failed(
           "--unique supports at most " + MAX_DISTINCT_LINES + " distinct lines; split the file");
     }
     hashes[slot] = hash;

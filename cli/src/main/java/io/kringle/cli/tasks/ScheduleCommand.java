@@ -1,150 +1,73 @@
 package io.kringle.cli.tasks;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.ScheduleStatus;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
-import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.Exit;
+import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.Plural;
 import io.kringle.cli.support.TerminalEscapes;
-import java.net.http.HttpRequest;
-import java.util.concurrent.Callable;
+import io.kringle.http.model.TaskJson;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-/** {@code schedule}: adds tasks to a queue again and again. */
+/** Lists and manages schedules, which add recurring tasks to a queue. */
 @Command(
     name = "schedule",
-    description = "Have tasks added to a queue again and again.",
-    mixinStandardHelpOptions = true,
-    subcommands = {
-      SchedulePutCommand.class,
-      ScheduleCommand.ListSchedules.class,
-      ScheduleCommand.Pause.class,
-      ScheduleCommand.Resume.class,
-      ScheduleCommand.Remove.class
-    })
-public final class ScheduleCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create();
+    description = "Manage schedules, which add recurring tasks to a queue.",
+    subcommands = SchedulePutCommand.class)
+final class ScheduleCommand {
+  static final String PATH = QueueName.PATH + "/schedules/{schedule}";
 
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(), "say what to do: put, list, pause, resume, or remove");
-  }
-
-  /** Names one schedule. */
-  static final class Named {
-    @Parameters(index = "0", paramLabel = "Q", description = "The queue.")
-    private String queue = "";
+  static final class ScheduleName {
+    @Parameters(index = "0", paramLabel = "QUEUE", description = "The queue.")
+    String queue = "";
 
     @Parameters(index = "1", paramLabel = "NAME", description = "The name of the schedule.")
-    private String name = "";
-
-    String path() {
-      ArgumentChecks.name("queue", queue);
-      ArgumentChecks.name("schedule", name);
-      return schedules(queue) + "/" + NodeClient.segment(name);
-    }
+    String name = "";
   }
 
-  private static String schedules(String queue) {
-    return NodeClient.queue(queue) + "/schedules";
-  }
-
-  /** A schedule in a line. */
-  public static String line(JsonNode schedule) {
-    String next = schedule.path("next").asText();
-    String reason = schedule.path("reason").asText();
-    long leftOut = schedule.path("skipped").asLong();
+  static String format(ScheduleStatus schedule) {
+    String next = schedule.next().map(time -> "next at " + time).orElse("no further runs");
     return "%s: %s, %s, %s so far%s%s"
         .formatted(
-            TerminalEscapes.text(schedule.path("schedule").asText()),
-            TerminalEscapes.text(schedule.path("times").asText()),
-            schedule.path("paused").asBoolean()
-                ? "paused"
-                : next.isEmpty() ? "never again" : "next at " + next,
-            Plural.of(schedule.path("added").asLong(), "task"),
-            leftOut == 0 ? "" : ", " + Plural.of(leftOut, "time") + " left out",
-            reason.isEmpty() ? "" : "; " + TerminalEscapes.text(reason));
+            TerminalEscapes.text(schedule.name()),
+            TerminalEscapes.text(schedule.times()),
+            schedule.isPaused() ? "paused" : next,
+            Plural.of(schedule.added(), "task"),
+            schedule.skipped() == 0 ? "" : ", " + Plural.of(schedule.skipped(), "run") + " skipped",
+            schedule.reason().isEmpty() ? "" : "; " + TerminalEscapes.text(schedule.reason()));
   }
 
-  /** {@code schedule list}. */
-  @Command(
-      name = "list",
-      description = "Show the schedules of a queue, or of all queues.",
-      mixinStandardHelpOptions = true)
-  static final class ListSchedules implements Callable<Integer> {
-    @Mixin private final ClientOptions node = new ClientOptions();
-
-    @Parameters(arity = "0..1", paramLabel = "Q", description = "The queue.")
-    private String queue = "";
-
-    @Override
-    public Integer call() throws InterruptedException {
-      String path = queue.isEmpty() ? "/v1/schedules" : schedules(queue);
-      for (JsonNode schedule : node.connect().getJson(path).path("schedules")) {
-        String of =
-            queue.isEmpty() ? TerminalEscapes.text(schedule.path("queue").asText()) + ": " : "";
-        System.out.println(node.json() ? schedule.toString() : of + line(schedule));
-      }
-      return Exit.DONE;
+  @Command(description = "List the schedules of one queue or of all queues.")
+  void list(
+      @Mixin ClientOptions node,
+      @Parameters(arity = "0..1", paramLabel = "QUEUE", description = "The queue.")
+          Optional<String> queue) {
+    NodeClient client = node.client();
+    NodeRequest request =
+        queue.isEmpty()
+            ? client.get("/v1/schedules")
+            : client.get(QueueName.PATH + "/schedules", queue.get());
+    for (TaskJson.QueueSchedule schedule : request.read(TaskJson.ScheduleList.class).schedules()) {
+      String prefix = queue.isEmpty() ? TerminalEscapes.text(schedule.queue()) + ": " : "";
+      node.print(schedule, prefix + format(schedule.status()));
     }
   }
 
-  /** {@code schedule pause}. */
-  @Command(
-      name = "pause",
-      description = "Have a schedule add no tasks; exit 3 if there is none such.",
-      mixinStandardHelpOptions = true)
-  static final class Pause implements Callable<Integer> {
-    @Mixin private final ClientOptions node = new ClientOptions();
-    @Mixin private final Named named = new Named();
-
-    @Override
-    public Integer call() throws InterruptedException {
-      NodeClient http = node.connect();
-      HttpRequest.Builder request = http.request(named.path() + "/pause");
-      NodeClient.expect(http.send(request.PUT(HttpRequest.BodyPublishers.noBody()).build()), 204);
-      return Exit.DONE;
-    }
+  @Command(description = "Pause a schedule; exit 3 if it does not exist.")
+  void pause(@Mixin ClientOptions node, @Mixin ScheduleName schedule) {
+    node.client().put(PATH + "/pause", schedule.queue, schedule.name).send();
   }
 
-  /** {@code schedule resume}. */
-  @Command(
-      name = "resume",
-      description = "Have a schedule go on; exit 3 if there is none such.",
-      mixinStandardHelpOptions = true)
-  static final class Resume implements Callable<Integer> {
-    @Mixin private final ClientOptions node = new ClientOptions();
-    @Mixin private final Named named = new Named();
-
-    @Override
-    public Integer call() throws InterruptedException {
-      NodeClient http = node.connect();
-      NodeClient.expect(http.send(http.request(named.path() + "/pause").DELETE().build()), 204);
-      return Exit.DONE;
-    }
+  @Command(description = "Resume a paused schedule; exit 3 if it does not exist.")
+  void resume(@Mixin ClientOptions node, @Mixin ScheduleName schedule) {
+    node.client().delete(PATH + "/pause", schedule.queue, schedule.name).send();
   }
 
-  /** {@code schedule remove}. */
-  @Command(
-      name = "remove",
-      description = "End a schedule; its tasks stay. Exit 3 if there is none such.",
-      mixinStandardHelpOptions = true)
-  static final class Remove implements Callable<Integer> {
-    @Mixin private final ClientOptions node = new ClientOptions();
-    @Mixin private final Named named = new Named();
-
-    @Override
-    public Integer call() throws InterruptedException {
-      NodeClient http = node.connect();
-      NodeClient.expect(http.send(http.request(named.path()).DELETE().build()), 204);
-      return Exit.DONE;
-    }
+  @Command(description = "Remove a schedule but keep its tasks; exit 3 if it does not exist.")
+  void remove(@Mixin ClientOptions node, @Mixin ScheduleName schedule) {
+    node.client().delete(PATH, schedule.queue, schedule.name).send();
   }
 }

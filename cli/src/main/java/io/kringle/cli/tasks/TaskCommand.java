@@ -1,126 +1,121 @@
 package io.kringle.cli.tasks;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.TaskState;
 import io.kringle.cli.client.ClientOptions;
-import io.kringle.cli.client.NodeClient;
-import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.Exit;
-import io.kringle.cli.support.RawOutput;
+import io.kringle.cli.support.Plural;
+import io.kringle.cli.support.Terminal;
 import io.kringle.cli.support.TerminalEscapes;
-import java.nio.charset.StandardCharsets;
-import java.util.Base64;
-import java.util.concurrent.Callable;
+import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.TaskJson;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
-import picocli.CommandLine.Spec;
 
-/** {@code task}: adds tasks to a queue, tells what became of them, and works on them. */
+/** Adds, inspects, cancels and runs tasks. */
 @Command(
     name = "task",
-    description = "Add tasks to a queue, ask about them, and work on them.",
-    mixinStandardHelpOptions = true,
+    description = "Add, inspect, cancel and run tasks.",
     subcommands = {
       TaskAddCommand.class,
       TaskLoadCommand.class,
       TaskListCommand.class,
-      TaskCommand.Show.class,
-      TaskCommand.Cancel.class,
-      DeadTaskCommands.Retry.class,
-      DeadTaskCommands.Remove.class,
       TaskWorkCommand.class
     })
-final class TaskCommand implements Runnable {
-  @Spec private CommandSpec spec = CommandSpec.create();
+final class TaskCommand {
+  private static final String PATH = QueueName.PATH + "/tasks/{id}";
 
-  @Override
-  public void run() {
-    throw new ParameterException(
-        spec.commandLine(),
-        "say what to do: add, load, list, show, cancel, retry, remove, or work");
-  }
+  /** Selects one dead task, or all dead tasks of a queue. */
+  static final class DeadTasks {
+    @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "The task id.")
+    private Optional<String> id = Optional.empty();
 
-  /** Names one task. */
-  static final class Named {
-    @Parameters(index = "0", paramLabel = "Q", description = "The queue.")
-    private String queue = "";
+    @Option(names = "--all", description = "Select all dead tasks of the queue, instead of an ID.")
+    private boolean isAll;
 
-    @Parameters(index = "1", paramLabel = "ID", description = "The id of the task.")
-    private String id = "";
-
-    String path() {
-      ArgumentChecks.name("queue", queue);
-      ArgumentChecks.name("id", id);
-      return NodeClient.tasks(queue) + "/" + NodeClient.segment(id);
+    boolean isAll() {
+      if (isAll == id.isPresent()) {
+        throw CommandFailure.usage("give either the ID of a dead task or --all");
+      }
+      return isAll;
     }
   }
 
-  /** {@code task show}: its state, and why it has that. */
-  @Command(
-      name = "show",
-      description = "Show what is known of a task; exit 3 if that is nothing.",
-      mixinStandardHelpOptions = true)
-  static final class Show implements Callable<Integer> {
-    @Mixin private final ClientOptions node = new ClientOptions();
-    @Mixin private final Named named = new Named();
-
-    @Option(names = "--body", description = "Print only the body, byte for byte.")
-    private boolean isBodyOnly;
-
-    @Override
-    public Integer call() throws InterruptedException {
-      JsonNode task = node.connect().getJson(named.path());
-      if (isBodyOnly) {
-        RawOutput.print(body(task));
-        return Exit.DONE;
-      }
-      if (node.json()) {
-        System.out.println(task);
-        return Exit.DONE;
-      }
-      System.out.printf(
-          "%s, attempt %d of %d%n",
-          task.path("state").asText(),
-          task.path("attempt").asInt(),
-          task.path("maxAttempts").asInt());
-      for (String more : new String[] {"reason", "body", "result", "base64"}) {
-        if (!task.path(more).asText().isEmpty()) {
-          System.out.println(more + ": " + TerminalEscapes.text(task.path(more).asText()));
-        }
-      }
-      return Exit.DONE;
-    }
-
-    private static byte[] body(JsonNode task) {
-      String state = task.path("state").asText();
-      if (task.has("body")) {
-        return task.path("body").asText().getBytes(StandardCharsets.UTF_8);
-      } else if (task.has("base64") && !state.equals("done")) {
-        return Base64.getDecoder().decode(task.path("base64").asText());
-      }
-      throw new CommandFailure(
-          Exit.NOT_FOUND, "the task is " + state + ", so its body is no longer kept");
+  @Command(description = "Show the state of a task; exit 3 if the task is unknown.")
+  void show(
+      @Mixin ClientOptions node,
+      @Mixin QueueName queue,
+      @Parameters(index = "1", paramLabel = "ID", description = "The task id.") String id,
+      @Option(names = "--body", description = "Print only the body, unchanged.") boolean bodyOnly) {
+    NodeRequest request = node.client().get(PATH, queue.name, id);
+    if (bodyOnly) {
+      Terminal.printRaw(body(request.read(TaskJson.Task.class)));
+    } else {
+      node.print(request, TaskJson.Task.class, TaskCommand::format);
     }
   }
 
-  /** {@code task cancel}: it is not run, or its worker is told. */
-  @Command(
-      name = "cancel",
-      description = "Cancel a task that has no outcome yet; exit 3 if the queue knows none such.",
-      mixinStandardHelpOptions = true)
-  static final class Cancel implements Callable<Integer> {
-    @Mixin private final ClientOptions node = new ClientOptions();
-    @Mixin private final Named named = new Named();
+  private static String format(TaskJson.Task task) {
+    return TaskListCommand.summary(task)
+        + field("reason", task.reason())
+        + field("body", task.body().orElse(""))
+        + field("result", task.result().orElse(""))
+        + field("base64", task.base64().orElse(""));
+  }
 
-    @Override
-    public Integer call() throws InterruptedException {
-      NodeClient http = node.connect();
-      NodeClient.expect(http.send(http.request(named.path()).DELETE().build()), 204);
-      return Exit.DONE;
+  private static String field(String name, String value) {
+    return value.isEmpty() ? "" : "\n" + name + ": " + TerminalEscapes.text(value);
+  }
+
+  private static byte[] body(TaskJson.Task task) {
+    // For a completed task, base64 holds the result.
+    Optional<String> base64 = task.state() == TaskState.DONE ? Optional.empty() : task.base64();
+    String missing =
+        "the task is " + TaskListCommand.state(task) + ", so its body is no longer stored";
+    return new JsonBytes(task.body(), base64)
+        .bytes()
+        .orElseThrow(() -> new CommandFailure(Exit.NOT_FOUND, missing));
+  }
+
+  @Command(description = "Cancel a waiting or running task; exit 3 if there is no such task.")
+  void cancel(
+      @Mixin ClientOptions node,
+      @Mixin QueueName queue,
+      @Parameters(index = "1", paramLabel = "ID", description = "The task id.") String id) {
+    node.client().delete(PATH, queue.name, id).send();
+  }
+
+  @Command(description = "Retry one dead task or all of them; exit 3 if no task has that ID.")
+  void retry(@Mixin ClientOptions node, @Mixin QueueName queue, @Mixin DeadTasks tasks) {
+    if (tasks.isAll()) {
+      node.print(
+          node.client().post(QueueName.PATH + "/dead:retry", queue.name).noTimeout(),
+          TaskJson.Retried.class,
+          result -> "retried " + Plural.of(result.retried(), "task"));
+    } else {
+      node.client().post(PATH + "/retry", queue.name, tasks.id.orElseThrow()).send();
     }
+  }
+
+  @Command(description = "Remove one dead task or all of them; exit 3 if no dead task has that ID.")
+  void remove(@Mixin ClientOptions node, @Mixin QueueName queue, @Mixin DeadTasks tasks) {
+    if (tasks.isAll()) {
+      printRemoved(node, node.client().delete(QueueName.PATH + "/dead", queue.name));
+    } else {
+      node.client()
+          .delete(QueueName.PATH + "/dead/{id}", queue.name, tasks.id.orElseThrow())
+          .send();
+    }
+  }
+
+  static void printRemoved(ClientOptions node, NodeRequest request) {
+    node.print(
+        request.noTimeout(),
+        TaskJson.Removed.class,
+        result -> "removed " + Plural.of(result.removed(), "task"));
   }
 }

@@ -1,77 +1,69 @@
 package io.kringle.cli.tasks;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
-import io.kringle.cli.client.Query;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.TerminalEscapes;
+import io.kringle.http.model.TaskJson;
+import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
-/** {@code task list Q}. */
-@Command(
-    name = "list",
-    description = "Show tasks of a queue, and why they wait.",
-    mixinStandardHelpOptions = true)
-final class TaskListCommand implements Callable<Integer> {
-  private static final int PAGE = 100;
+/** Lists the tasks of a queue. */
+@Command(name = "list", description = "List the tasks of a queue, with the reason why they wait.")
+final class TaskListCommand implements Runnable {
+  private static final int PAGE_SIZE = 100;
 
   @Mixin private final ClientOptions node = new ClientOptions();
-
-  @Parameters(paramLabel = "Q", description = "The queue.")
-  private String queue = "";
+  @Mixin private final QueueName queue = new QueueName();
 
   @Option(
-      names = "--kind",
+      names = "--state",
       paramLabel = "open|ended|dead",
-      description = "Those without an outcome (default), with one, or without attempts left.")
-  private String kind = "open";
+      description =
+          "List tasks that are waiting or running (open), have an outcome (ended), or have no"
+              + " attempts left (dead). Default: open.")
+  private String state = "open";
 
   @Option(
       names = "--limit",
       paramLabel = "N",
-      description = "So many at the most. Default: ${DEFAULT-VALUE}.")
-  private long limit = PAGE;
+      description = "Maximum number of tasks to list. Default: ${DEFAULT-VALUE}.")
+  private long limit = PAGE_SIZE;
 
   @Override
-  public Integer call() throws InterruptedException {
-    ArgumentChecks.name("queue", queue);
-    ArgumentChecks.atLeast(1, "--limit", limit);
-    NodeClient http = node.connect();
+  public void run() {
+    ArgumentChecks.matches("open|ended|dead", "--state", "open, ended or dead", state);
+    long remaining = ArgumentChecks.atLeast(1, "--limit", limit);
+    NodeClient client = node.client();
     Optional<String> after = Optional.empty();
-    long left = limit;
-    int listed = PAGE;
-    while (left > 0 && listed == PAGE) {
-      Query query = new Query();
-      query.add("kind", Optional.of(kind));
-      query.add("after", after);
-      query.add("limit", Optional.of(Math.min(left, PAGE)));
-      JsonNode tasks = http.getJson(NodeClient.tasks(queue) + query).path("tasks");
-      for (JsonNode task : tasks) {
-        System.out.println(node.json() ? task.toString() : line(task));
-        after = Optional.of(task.path("id").asText());
+    List<TaskJson.Task> page;
+    do {
+      page =
+          client
+              .get(QueueName.PATH + "/tasks", queue.name)
+              .param("kind", state)
+              .param("after", after)
+              .param("limit", Math.min(remaining, PAGE_SIZE))
+              .read(TaskJson.TaskList.class)
+              .tasks();
+      for (TaskJson.Task task : page) {
+        String reason = task.reason().isEmpty() ? "" : ": " + TerminalEscapes.text(task.reason());
+        node.print(task, task.id() + " " + summary(task) + reason);
+        after = Optional.of(task.id());
       }
-      listed = tasks.size();
-      left -= listed;
-    }
-    return Exit.DONE;
+      remaining -= page.size();
+    } while (remaining > 0 && page.size() == PAGE_SIZE);
   }
 
-  private static String line(JsonNode task) {
-    return "%s %s, attempt %d of %d%s"
-        .formatted(
-            task.path("id").asText(),
-            task.path("state").asText(),
-            task.path("attempt").asInt(),
-            task.path("maxAttempts").asInt(),
-            task.path("reason").asText().isEmpty()
-                ? ""
-                : ": " + TerminalEscapes.text(task.path("reason").asText()));
+  static String summary(TaskJson.Task task) {
+    return state(task) + ", attempt " + task.attempt() + " of " + task.maxAttempts();
+  }
+
+  static String state(TaskJson.Task task) {
+    return task.state().name().toLowerCase(Locale.ROOT);
   }
 }

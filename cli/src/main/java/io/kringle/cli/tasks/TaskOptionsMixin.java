@@ -1,61 +1,73 @@
 package io.kringle.cli.tasks;
 
-import io.kringle.cli.client.Query;
+import io.kringle.cli.client.NodeRequest;
 import java.util.Optional;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** The options that say how tasks are to be run. */
+/** The options of every task, including the tasks that a schedule adds. */
 final class TaskOptionsMixin {
-  @Option(names = "--in", paramLabel = "TIME", description = "It begins after this time.")
-  private Optional<String> delay = Optional.empty();
-
-  @Option(
-      names = "--at",
-      paramLabel = "TIME",
-      description = "It begins at this time of day, such as 2026-12-24T18:00:00+01:00.")
-  private Optional<String> at = Optional.empty();
-
   @Option(
       names = "--tenant",
       paramLabel = "NAME",
-      description = "On whose behalf it is: tenants take turns.")
+      description = "Tenant of the task. The queue serves tenants in round-robin order.")
   private Optional<String> tenant = Optional.empty();
 
   @Option(
-      names = "--lane",
-      paramLabel = "NAME",
-      description = "It begins when the tasks that this lane has already have their outcomes.")
-  private Optional<String> lane = Optional.empty();
-
-  @Option(names = "--priority", paramLabel = "N", description = "0 (first) to 3. Default: 1.")
+      names = "--priority",
+      paramLabel = "N",
+      description = "Priority, from 0 (highest) to 3. Default: 1.")
   private Optional<Integer> priority = Optional.empty();
 
   @Option(
       names = "--max-attempts",
       paramLabel = "N",
-      description = "After so many that failed the task is dead. Default: 10.")
-  private Optional<Integer> attempts = Optional.empty();
+      description = "Failed attempts after which the task is dead. Default: 10.")
+  private Optional<Integer> maxAttempts = Optional.empty();
 
   @Option(
       names = "--timeout",
       paramLabel = "TIME",
-      description = "How long an attempt may take. Default: 5m.")
+      description = "Maximum duration of an attempt. Default: 5m.")
   private Optional<String> timeout = Optional.empty();
 
   @Option(
       names = "--expire-after",
       paramLabel = "TIME",
-      description = "If it has not begun so long after it was due, it is dropped.")
+      description = "Drop the task if it has not started this long after it was due.")
   private Optional<String> expireAfter = Optional.empty();
 
-  void addTo(Query query) {
-    query.add("in", delay);
-    query.add("at", at);
-    query.add("tenant", tenant);
-    query.add("lane", lane);
-    query.add("priority", priority);
-    query.add("max-attempts", attempts);
-    query.add("timeout", timeout);
-    query.add("expire-after", expireAfter);
+  NodeRequest addTo(NodeRequest request) {
+    return request
+        .param("tenant", tenant)
+        .param("priority", priority)
+        .param("max-attempts", maxAttempts)
+        .param("timeout", timeout)
+        .param("expire-after", expireAfter);
+  }
+
+  /** Adds the options of tasks that are enqueued directly rather than by a schedule. */
+  static final class Enqueue {
+    @Mixin private final TaskOptionsMixin common = new TaskOptionsMixin();
+
+    @Option(names = "--in", paramLabel = "TIME", description = "Delay the task, such as by 90s.")
+    private Optional<String> delay = Optional.empty();
+
+    @Option(
+        names = "--at",
+        paramLabel = "TIMESTAMP",
+        description =
+            "Delay the task until an ISO-8601 timestamp, such as 2030-12-24T18:00:00+01:00.")
+    private Optional<String> at = Optional.empty();
+
+    @Option(
+        names = "--lane",
+        paramLabel = "NAME",
+        description = "Start the task only after the earlier tasks of this lane have ended.")
+    private Optional<String> lane = Optional.empty();
+
+    NodeRequest addTo(NodeRequest request) {
+      return common.addTo(request).param("in", delay).param("at", at).param("lane", lane);
+    }
   }
 }

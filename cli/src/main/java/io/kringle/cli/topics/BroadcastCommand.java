@@ -1,55 +1,52 @@
 package io.kringle.cli.topics;
 
-import com.fasterxml.jackson.databind.JsonNode;
+import io.kringle.BroadcastReach;
 import io.kringle.cli.client.ClientOptions;
-import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.Exit;
-import java.net.http.HttpRequest;
-import java.nio.charset.StandardCharsets;
+import io.kringle.cli.support.Plural;
+import io.kringle.http.model.TopicJson;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code broadcast M}: to every node of the ring. */
+/** Sends a message to every node of the ring. */
 @Command(
     name = "broadcast",
-    description = "Send a message to every node of the ring, and print how many heard it.",
-    mixinStandardHelpOptions = true)
-final class BroadcastCommand implements Callable<Integer> {
+    description = "Send a message to every node, and print how many nodes received it.")
+final class BroadcastCommand implements Runnable {
   @Mixin private final ClientOptions node = new ClientOptions();
 
-  @Parameters(paramLabel = "M", description = "The message.")
+  @Parameters(paramLabel = "MESSAGE", description = "The message.")
   private String message = "";
 
   @Option(
       names = "--flood",
       paramLabel = "HOPS",
       description =
-          "Over all links, passed on so many times at most, for a ring that is torn; not counted.")
+          "Flood all links for at most this many hops, which also works in a damaged ring."
+              + " Receivers are not counted.")
   private Optional<Integer> hops = Optional.empty();
 
   @Override
-  public Integer call() throws InterruptedException {
+  public void run() {
     hops.ifPresent(max -> ArgumentChecks.atLeast(1, "--flood", max));
-    NodeClient http = node.connect();
-    HttpRequest request =
-        http.request("/v1/broadcast" + hops.map(max -> "?flood=" + max).orElse(""))
-            .POST(HttpRequest.BodyPublishers.ofByteArray(message.getBytes(StandardCharsets.UTF_8)))
-            .build();
-    JsonNode answer = NodeClient.json(NodeClient.expect(http.send(request), 200, 202));
-    System.out.println(node.json() ? answer.toString() : text(answer));
-    return Exit.DONE;
-  }
-
-  private String text(JsonNode answer) {
+    NodeRequest request = node.client().post("/v1/broadcast").param("flood", hops).body(message);
     if (hops.isPresent()) {
-      return "sent to " + answer.path("neighbours").asInt() + " neighbours";
+      node.print(
+          request,
+          TopicJson.Flooded.class,
+          flood -> "sent to " + flood.neighbours() + " neighbours");
+    } else {
+      node.print(
+          request,
+          BroadcastReach.class,
+          reach ->
+              "received by "
+                  + (reach.exact() ? "" : "at least ")
+                  + Plural.of(reach.nodes(), "node"));
     }
-    String min = answer.path("exact").asBoolean() ? "" : "at least ";
-    return "heard by " + min + answer.path("nodes").asInt() + " nodes";
   }
 }

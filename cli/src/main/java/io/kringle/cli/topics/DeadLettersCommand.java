@@ -1,89 +1,61 @@
 package io.kringle.cli.topics;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.cli.client.ClientOptions;
 import io.kringle.cli.client.NodeClient;
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.cli.support.Exit;
 import io.kringle.cli.support.TerminalEscapes;
-import java.net.http.HttpRequest;
+import io.kringle.http.model.TopicJson;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code topic dead-letters}: what no member of a group could handle. */
+/** Lists or republishes the dead letters of a consumer group. */
 @Command(
     name = "dead-letters",
     description = {
-      "List the messages of a topic that no member of a group could handle, a line each: the"
-          + " number of the dead letter, and what it says, with escapes for what would break the"
-          + " line.",
-      "With --republish one is published on the topic again, as it was. Exit 3 if it is not"
-          + " there."
-    },
-    mixinStandardHelpOptions = true)
-final class DeadLettersCommand implements Callable<Integer> {
+      "List the messages that a consumer group failed to handle.",
+      "Each line has the number of the dead letter and the message, escaped as by 'scan'."
+    })
+final class DeadLettersCommand implements Runnable {
+  private static final String PATH = "/v1/topics/{topic}/groups/{group}/dead-letters";
+
   @Mixin private final ClientOptions node = new ClientOptions();
 
-  @Parameters(index = "0", paramLabel = "T", description = "The topic.")
+  @Parameters(index = "0", paramLabel = "TOPIC", description = "The topic.")
   private String topic = "";
 
-  @Parameters(index = "1", paramLabel = "GROUP", description = "The group.")
+  @Parameters(index = "1", paramLabel = "GROUP", description = "The consumer group.")
   private String group = "";
 
   @Option(
       names = "--republish",
       paramLabel = "N",
-      description = "Publish the dead letter of this number again.")
+      description = "Publish dead letter N on the topic again; exit 3 if it does not exist.")
   private Optional<Long> republish = Optional.empty();
 
   @Override
-  public Integer call() throws InterruptedException {
-    ArgumentChecks.name("topic", topic);
-    ArgumentChecks.name("group", group);
-    republish.ifPresent(number -> ArgumentChecks.atLeast(1, "--republish", number));
-    NodeClient http = node.connect();
-    String path =
-        NodeClient.topic(topic) + "/groups/" + NodeClient.segment(group) + "/dead-letters";
+  public void run() {
+    NodeClient client = node.client();
     if (republish.isPresent()) {
-      HttpRequest request =
-          http.request(path + "?message=" + republish.get())
-              .POST(HttpRequest.BodyPublishers.noBody())
-              .build();
-      JsonNode published = NodeClient.json(NodeClient.expect(http.send(request), 200));
-      System.out.println(
-          node.json()
-              ? published.toString()
-              : "published: message " + published.path("sequence").asLong());
-    } else {
-      list(http, path);
+      ArgumentChecks.atLeast(1, "--republish", republish.get());
+      node.print(
+          client.post(PATH, topic, group).param("message", republish),
+          TopicJson.Republished.class,
+          result -> "published: message " + result.sequence());
+      return;
     }
-    return Exit.DONE;
-  }
-
-  private void list(NodeClient http, String path) throws InterruptedException {
     long after = 0;
-    JsonNode page = page(http, path, after);
-    while (!page.path("messages").isEmpty()) {
-      for (JsonNode message : page.path("messages")) {
-        after = message.path("message").asLong();
-        System.out.println(node.json() ? message.toString() : line(message));
+    TopicJson.DeadLetterPage page;
+    do {
+      page =
+          client.get(PATH, topic, group).param("after", after).read(TopicJson.DeadLetterPage.class);
+      for (TopicJson.DeadLetter letter : page.messages()) {
+        after = letter.message();
+        String text = letter.content().value().or(letter.content()::base64).orElse("");
+        node.print(letter, after + "\t" + TerminalEscapes.text(text));
       }
-      page = page(http, path, after);
-    }
-  }
-
-  private static JsonNode page(NodeClient http, String path, long after)
-      throws InterruptedException {
-    HttpRequest request = http.request(path + "?after=" + after).GET().build();
-    return NodeClient.json(NodeClient.expect(http.send(request), 200));
-  }
-
-  private static String line(JsonNode message) {
-    JsonNode value = message.has("value") ? message.path("value") : message.path("base64");
-    return message.path("message").asLong() + "\t" + TerminalEscapes.text(value.asText());
+    } while (!page.messages().isEmpty());
   }
 }

@@ -1,73 +1,70 @@
 package io.kringle.cli.topics;
 
 import io.kringle.cli.client.NodeClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
-import java.net.http.HttpResponse;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a node what of a stream was printed: one request at a time, each for all that was printed
- * by then. What is not told before the end comes again. Thread-safe.
+ * Acknowledges the printed messages of a stream cumulatively, with one request in flight. The node
+ * redelivers messages that are unacknowledged when the stream ends. Thread-safe.
  */
 final class StreamAcknowledger {
-  private static final Executor SOON = CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
+  private static final Executor AFTER_BACKOFF =
+      CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS);
 
-  private final NodeClient node;
+  private final NodeClient client;
 
-  /** Where the stream's messages are acknowledged; empty: nowhere. Guarded by this, as the rest. */
+  /** The path for acknowledgements; empty if the stream needs none. */
   private String path = "";
 
   private String printed = "";
-  private String told = "";
-  private boolean isTelling;
+  private String acknowledged = "";
+  private boolean isInFlight;
 
-  StreamAcknowledger(NodeClient node) {
-    this.node = node;
+  StreamAcknowledger(NodeClient client) {
+    this.client = client;
   }
 
-  /** A stream has begun; the one before has ended. */
-  synchronized void begin(String acknowledge) {
-    path = acknowledge;
+  /** Switches to a new stream. */
+  synchronized void reset(String newPath) {
+    path = newPath;
     printed = "";
-    told = "";
+    acknowledged = "";
   }
 
-  /** A message was printed. */
   synchronized void printed(String id) {
     printed = id;
-    tell();
+    send();
   }
 
-  private synchronized void tell() {
-    if (isTelling || path.isEmpty() || printed.equals(told)) {
+  private synchronized void send() {
+    if (isInFlight || path.isEmpty() || printed.equals(acknowledged)) {
       return;
     }
-    isTelling = true;
-    String to = path;
+    isInFlight = true;
+    String target = path;
     String upTo = printed;
-    HttpRequest request = node.request(to + "?upto=" + upTo).POST(BodyPublishers.noBody()).build();
     var unused =
-        node.sendAsync(request)
+        client
+            .post(target)
+            .param("upto", upTo)
+            .exchangeAsync()
             .whenComplete(
-                (response, failure) -> answered(to, upTo, failure == null ? response : null));
+                (response, failure) ->
+                    completed(target, upTo, failure != null || response.status() >= 500));
   }
 
-  private synchronized void answered(
-      String to, String upTo, @Nullable HttpResponse<byte[]> response) {
-    isTelling = false;
-    boolean isOver = response != null && response.statusCode() < 500;
-    if (isOver && to.equals(path)) {
-      told = upTo;
+  private synchronized void completed(String target, String upTo, boolean shouldRetry) {
+    isInFlight = false;
+    if (shouldRetry) {
+      // The node may hold back the next message until it has this acknowledgement.
+      AFTER_BACKOFF.execute(this::send);
+      return;
     }
-    if (isOver) {
-      tell();
-    } else {
-      // Without this one the node might have no room for the next message.
-      SOON.execute(this::tell);
+    if (target.equals(path)) {
+      acknowledged = upTo;
     }
+    send();
   }
 }

@@ -4,7 +4,10 @@ import io.kringle.cli.client.TokenResolver;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The environment of a command: that of the user that started the worker, without the token. */
+/**
+ * Prepares the environment of a worker's command: that of the user who started the worker, without
+ * the access token.
+ */
 final class CommandEnvironment {
   /**
    * The {@code kringle} script saves each variable that it may overwrite under this prefix: {@code

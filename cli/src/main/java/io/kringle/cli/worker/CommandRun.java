@@ -12,35 +12,31 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A command that is run for a request: its standard input is the body and its standard output the
- * answer. It is done when its process exits; background processes that it leaves are not awaited.
- * It is terminated when the request is over. Thread-safe.
+ * Runs a program for one request or task, with the body on standard input, and collects its
+ * standard output. The run ends when the process exits; background processes are not awaited.
+ * Thread-safe.
  */
 final class CommandRun {
-  /** Between the signal to end and the one that cannot be ignored. */
+  /** The time between SIGTERM and SIGKILL. */
   static final Duration GRACE = Duration.ofSeconds(5);
 
   private final List<String> command;
   private final Map<String, String> environment;
   private final byte[] input;
 
-  /** Null before it has started. Guarded by this, as is what follows. */
+  /** Null until started. Guarded by {@code this}, as is the next field. */
   private @Nullable Process process;
 
-  private boolean isOver;
+  private boolean isCancelled;
 
-  /**
-   * A command that has not begun.
-   *
-   * @param environment added to the {@link CommandEnvironment}
-   */
+  /** Prepares a run; {@code environment} is added to the {@link CommandEnvironment}. */
   CommandRun(List<String> command, Map<String, String> environment, byte[] input) {
     this.command = command;
     this.environment = environment;
     this.input = input;
   }
 
-  /** A command has not done what was asked; the message is for the caller. */
+  /** Thrown when the command fails. The message is meant for the caller. */
   static final class FailedException extends Exception {
     private static final long serialVersionUID = 1L;
 
@@ -62,65 +58,62 @@ final class CommandRun {
   }
 
   /**
-   * Runs the command to its end.
+   * Runs the command and returns its output, or empty if that exceeds {@code maxBytes}.
    *
-   * @param max how many bytes of its output are wanted
-   * @return what it has printed; empty if that is more
-   * @throws FailedException if it cannot be started, exits with another code than 0, or is killed
+   * @throws FailedException if the command cannot start, exits with a non-zero code, or is killed
    */
-  Optional<byte[]> run(int max) throws FailedException, InterruptedException {
-    Process begun = begin();
+  Optional<byte[]> run(int maxBytes) throws FailedException, InterruptedException {
+    Process started = start();
     try {
-      feed(begun, input);
-      CommandOutput output = CommandOutput.collect(begun, max);
-      if (begun.exitValue() != 0) {
+      writeInput(started, input);
+      CommandOutput output = CommandOutput.collect(started, maxBytes);
+      if (started.exitValue() != 0) {
         throw new FailedException(
-            "the command exited with " + begun.exitValue(), output.errorTail());
+            "the command exited with " + started.exitValue(), output.errorTail());
       }
       return output.standardOutput();
     } catch (IOException broken) {
-      throw new FailedException("the output of the command broke off: " + broken.getMessage());
+      throw new FailedException("cannot read the output of the command: " + broken.getMessage());
     } finally {
-      kill(begun);
+      kill(started);
     }
   }
 
-  private synchronized Process begin() throws FailedException {
-    if (isOver) {
-      throw new FailedException("the request was over before the command began");
+  private synchronized Process start() throws FailedException {
+    if (isCancelled) {
+      throw new FailedException("the request was cancelled before the command started");
     }
     ProcessBuilder builder = new ProcessBuilder(command);
     CommandEnvironment.prepare(builder.environment(), environment);
     try {
-      Process begun = builder.start();
-      process = begun;
-      return begun;
+      Process started = builder.start();
+      process = started;
+      return started;
     } catch (IOException noCommand) {
       throw new FailedException("cannot start the command: " + noCommand.getMessage());
     }
   }
 
-  /** On a thread of its own: a command may print before it has read all, or read nothing. */
-  private static void feed(Process process, byte[] input) {
-    Thread feeding =
+  /**
+   * Writes the input on its own thread, since a command may print before it reads, or never read.
+   */
+  private static void writeInput(Process process, byte[] input) {
+    Thread writer =
         new Thread(
             () -> {
               try (OutputStream in = process.getOutputStream()) {
                 in.write(input);
               } catch (IOException unread) {
-                // The command has ended, or closed its input: it does not want the rest.
+                // The command has exited or closed its input.
               }
             });
-    feeding.setDaemon(true);
-    feeding.start();
+    writer.setDaemon(true);
+    writer.start();
   }
 
-  /**
-   * The request is over: has the command end, and what it has started. What has not ended after a
-   * while is killed.
-   */
-  synchronized void end() {
-    isOver = true;
+  /** Sends SIGTERM to the command and its descendants, and SIGKILL after {@link #GRACE}. */
+  synchronized void cancel() {
+    isCancelled = true;
     if (process != null) {
       List<ProcessHandle> all =
           Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
@@ -130,12 +123,11 @@ final class CommandRun {
     }
   }
 
-  /** Whether the request is over, so that its answer is of no use. */
-  synchronized boolean isOver() {
-    return isOver;
+  synchronized boolean isCancelled() {
+    return isCancelled;
   }
 
-  /** Kills the command at once, and what it has started. */
+  /** Kills the command and its descendants immediately. */
   synchronized void kill() {
     if (process != null) {
       kill(process);

@@ -1,19 +1,17 @@
 package io.kringle.cli.worker;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.DurationText;
 import io.kringle.KringleQueue;
 import io.kringle.cli.client.EventStreamReader;
 import io.kringle.cli.client.NodeClient;
-import io.kringle.cli.client.Query;
+import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.client.ReconnectingStream;
-import io.kringle.cli.support.JsonValues;
+import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.http.model.JsonBytes;
+import io.kringle.http.model.WorkJson;
 import io.kringle.node.config.NodeConfig;
-import java.net.http.HttpRequest;
-import java.net.http.HttpRequest.BodyPublishers;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -25,49 +23,49 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
- * Work that a node hands to this process over a stream: each piece is done by a command, and the
- * node is told what came of it. A command ends when the node says that its request is over, or when
- * the stream breaks off: the node has counted it as failed then.
+ * Runs a program for each call or task that a node sends over an event stream, and posts the
+ * result. A command is terminated when the node cancels its work, or when the stream breaks, in
+ * which case the node has already counted the work as failed.
  *
- * <p>Invariant: the node hands over work only when a slot is free, so that no timeout runs before
- * its command starts. For that the stream is opened with {@code confirm}, and every piece of work
- * is answered after its command has exited, even if it is over.
+ * <p>Invariant: the node sends work only when a slot is free, so that no timeout runs before the
+ * command starts. To that end the stream is opened with {@code confirm}, and a result is posted
+ * after each command has exited, even for cancelled work.
  */
 public final class CommandWorker {
   private static final Executor AFTER_BACKOFF =
       CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS);
 
-  private final NodeClient http;
+  private final NodeClient client;
   private final Kind kind;
   private final String name;
-  private final List<String> command;
-  private final Function<JsonNode, Map<String, String>> environment;
-  private final ExecutorService runs;
-  private final int concurrency;
+  private final WorkerOptions options;
+  private final Function<EventStreamReader.Event, Input> parser;
+  private final ExecutorService executor;
 
   /** Has a permit for each slot in which no command runs. */
   private final Semaphore slots;
 
-  /** By the paths of their answers, from when they are handed over until they have ended. */
-  private final Map<String, CommandRun> open = new ConcurrentHashMap<>();
+  /** The unfinished runs, by the path to which their result is posted. */
+  private final Map<String, CommandRun> active = new ConcurrentHashMap<>();
 
-  /** Where the node is told; that of the stream that is open. */
-  private volatile String answers = "";
+  /** The path under which the results of the current stream are posted. */
+  private volatile String resultsPath = "";
 
   /** Is at zero while no stream is open. */
   private volatile CountDownLatch streamEnded = new CountDownLatch(0);
 
   private volatile boolean isStopping;
 
-  /** What the commands do. */
+  /** The kind of work. */
   public enum Kind {
-    /** They answer requests: without their output they have failed. */
-    SERVING(NodeConfig.MAX_VALUE_BYTES),
+    /** Service calls, which fail if the output is too large. */
+    CALLS(NodeConfig.MAX_VALUE_BYTES),
 
-    /** They run tasks: those are done, whatever becomes of the output. */
-    WORKING_ON(KringleQueue.MAX_RESULT_BYTES);
+    /** Tasks, which succeed without a result if the output is too large. */
+    TASKS(KringleQueue.MAX_RESULT_BYTES);
 
     private final int maxOutput;
 
@@ -76,30 +74,27 @@ public final class CommandWorker {
     }
   }
 
-  /**
-   * Work for a node.
-   *
-   * @param name of the service or the queue
-   * @param concurrency how many commands run at a time; one that is still ending counts
-   * @param environment of the command, by what the node says of a piece of work
-   */
+  /** The standard input and the additional environment variables of a command. */
+  public record Input(JsonBytes body, Map<String, String> environment) {}
+
+  /** Creates a worker for the service or queue {@code name}. */
   public CommandWorker(
-      NodeClient http,
+      NodeClient client,
       Kind kind,
       String name,
-      int concurrency,
-      List<String> command,
-      Function<JsonNode, Map<String, String>> environment) {
-    this.http = http;
+      WorkerOptions options,
+      Function<EventStreamReader.Event, Input> parser) {
+    ArgumentChecks.atLeast(1, "--concurrency", options.concurrency);
+    Executables.require(options.command.get(0));
+    this.client = client;
     this.kind = kind;
     this.name = name;
-    this.command = command;
-    this.environment = environment;
-    this.concurrency = concurrency;
-    this.slots = new Semaphore(concurrency);
-    this.runs =
+    this.options = options;
+    this.parser = parser;
+    this.slots = new Semaphore(options.concurrency);
+    this.executor =
         Executors.newFixedThreadPool(
-            concurrency,
+            options.concurrency,
             run -> {
               Thread thread = new Thread(run, "command");
               thread.setDaemon(true);
@@ -107,152 +102,156 @@ public final class CommandWorker {
             });
   }
 
-  /**
-   * Works until this process is asked to end, also across a restart of the node.
-   *
-   * @param grace how long the commands that run then may go on
-   */
-  public int forever(String path, Query query, Duration grace) throws InterruptedException {
-    query.add("concurrency", Optional.of(concurrency));
-    query.add("confirm", Optional.of(true));
-    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(grace), "kringle-finish"));
+  /** Works until the process is terminated, also across restarts of the node. */
+  public int run(Supplier<NodeRequest> request) throws InterruptedException {
+    Runtime.getRuntime().addShutdownHook(new Thread(() -> stop(options.grace), "kringle-finish"));
     try {
-      return new ReconnectingStream(http, path + query, request -> request, this::take)
-          .asLongAs(
-              () -> {
-                endCommands();
-                // The next stream starts with all slots free.
-                slots.acquireUninterruptibly(concurrency);
-                slots.release(concurrency);
-                return !isStopping;
-              });
+      return ReconnectingStream.read(
+          () ->
+              request
+                  .get()
+                  .param("needs", options.needs)
+                  .param("concurrency", options.concurrency)
+                  .flag("confirm", true),
+          this::onEvent,
+          this::shouldReconnect);
     } finally {
-      endCommands();
+      cancelAll();
     }
   }
 
-  private void endCommands() {
-    open.values().forEach(CommandRun::end);
+  private boolean shouldReconnect() {
+    cancelAll();
+    // The next stream starts with all slots free.
+    slots.acquireUninterruptibly(options.concurrency);
+    slots.release(options.concurrency);
+    return !isStopping;
+  }
+
+  private void cancelAll() {
+    active.values().forEach(CommandRun::cancel);
     streamEnded.countDown();
   }
 
-  /** Takes no more work. The node ends the stream when it has all answers. */
+  /** Stops accepting work. The node ends the stream once it has all results. */
   private void stop(Duration grace) {
     isStopping = true;
     try {
       if (streamEnded.getCount() > 0) {
-        // If this is lost, the first piece of work that is handed back tells the node the same.
-        var unused = http.sendAsync(http.request(answers).DELETE().build());
+        // If this request is lost, the first returned work has the same effect.
+        var unused = client.delete(resultsPath).exchangeAsync();
         System.err.println(
             "kringle: stopping; commands have " + DurationText.of(grace) + " to finish");
       }
       if (!streamEnded.await(grace.toMillis(), TimeUnit.MILLISECONDS)) {
-        endCommands();
+        cancelAll();
       }
-      runs.shutdown();
-      runs.awaitTermination(CommandRun.GRACE.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (InterruptedException hurried) {
+      executor.shutdown();
+      executor.awaitTermination(CommandRun.GRACE.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      open.values().forEach(CommandRun::kill);
+      active.values().forEach(CommandRun::kill);
     }
   }
 
-  private void take(EventStreamReader.Event event) {
-    String answer = answers + "/" + event.id();
+  private void onEvent(EventStreamReader.Event event) {
+    String resultPath = resultsPath + "/" + event.id();
     switch (event.type()) {
       case "serving" -> {
-        answers = ReconnectingStream.json(event).path("answers").asText();
+        resultsPath = event.as(WorkJson.Serving.class).answers();
         streamEnded = new CountDownLatch(1);
-        String what = kind == Kind.SERVING ? "serving" : "working on";
-        System.err.println("kringle: " + what + " '" + name + "' at " + http.base());
+        String activity = kind == Kind.CALLS ? "serving" : "working on";
+        System.err.println("kringle: " + activity + " '" + name + "' at " + client.base());
       }
       case "request", "task" -> {
-        JsonNode work = ReconnectingStream.json(event);
-        CommandRun run = new CommandRun(command, environment.apply(work), JsonValues.value(work));
-        open.put(answer, run);
+        Input input = parser.apply(event);
+        CommandRun run =
+            new CommandRun(
+                options.command, input.environment(), input.body().bytes().orElseThrow());
+        active.put(resultPath, run);
         if (isStopping) {
-          handBack(answer);
+          returnWork(resultPath);
         } else {
-          runs.execute(() -> handle(answer, run));
+          executor.execute(() -> handle(resultPath, run));
         }
       }
-      case "over" -> Optional.ofNullable(open.get(answer)).ifPresent(CommandRun::end);
-      default -> {} // Of a newer node.
+      case "over" -> Optional.ofNullable(active.get(resultPath)).ifPresent(CommandRun::cancel);
+      default -> {} // Sent by a newer node.
     }
   }
 
-  private void handBack(String answer) {
-    open.remove(answer);
-    send(answer + "?returned", new byte[0]);
+  private void returnWork(String resultPath) {
+    active.remove(resultPath);
+    send(resultPath + "?returned", new byte[0]);
   }
 
-  private void handle(String answer, CommandRun run) {
+  private void handle(String resultPath, CommandRun run) {
     if (isStopping) {
-      handBack(answer);
+      returnWork(resultPath);
       return;
     }
     slots.acquireUninterruptibly();
     try {
       run.run(kind.maxOutput)
-          .ifPresentOrElse(output -> send(answer, output), () -> tooMuch(answer));
+          .ifPresentOrElse(output -> send(resultPath, output), () -> outputTooLarge(resultPath));
     } catch (CommandRun.FailedException failed) {
       // The command's standard error has been printed already.
       System.err.println(
-          run.isOver()
-              ? "kringle: a command was ended: its time was up, it was cancelled, or the node is"
-                  + " gone"
+          run.isCancelled()
+              ? "kringle: a command was terminated: timeout, cancellation or lost connection"
               : "kringle: " + failed.getMessage());
-      sendFailure(answer, failed.reason());
-    } catch (InterruptedException ended) {
+      sendFailure(resultPath, failed.reason());
+    } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      open.remove(answer);
+      active.remove(resultPath);
       slots.release();
     }
   }
 
-  private void tooMuch(String answer) {
+  private void outputTooLarge(String resultPath) {
     String reason = "the command printed more than " + kind.maxOutput + " bytes";
-    if (kind == Kind.SERVING) {
+    if (kind == Kind.CALLS) {
       System.err.println("kringle: " + reason);
-      sendFailure(answer, reason);
+      sendFailure(resultPath, reason);
     } else {
-      System.err.println("kringle: " + reason + ": its task is done, without a result");
-      send(answer, new byte[0]);
+      System.err.println("kringle: " + reason + ": the task is done, but has no result");
+      send(resultPath, new byte[0]);
     }
   }
 
-  private void sendFailure(String answer, String reason) {
-    send(answer + "?failed", reason.getBytes(StandardCharsets.UTF_8));
+  private void sendFailure(String resultPath, String reason) {
+    send(resultPath + "?failed", reason.getBytes(StandardCharsets.UTF_8));
   }
 
   /**
-   * Sends an answer, and retries for as long as its stream is open: the node keeps the slot
-   * occupied until then. Work of a stream that has ended counts as failed already.
+   * Posts a result, and retries while its stream is open, since the node keeps the slot occupied
+   * until then. The work of an ended stream already counts as failed.
    */
   private void send(String path, byte[] body) {
-    if (streamEnded.getCount() == 0 || !path.startsWith(answers + "/")) {
+    if (streamEnded.getCount() == 0 || !path.startsWith(resultsPath + "/")) {
       return;
     }
-    HttpRequest request = http.request(path).POST(BodyPublishers.ofByteArray(body)).build();
+
     var unused =
-        http.sendAsync(request)
+        client
+            .post(path)
+            .body(body)
+            .exchangeAsync()
             .whenComplete(
                 (response, failure) -> {
-                  if (response == null
-                      || response.statusCode() >= 500
-                      || response.statusCode() == 429) {
+                  if (response == null || response.status() >= 500 || response.status() == 429) {
                     AFTER_BACKOFF.execute(() -> send(path, body));
-                  } else if (response.statusCode() != 204 && response.statusCode() != 404) {
-                    rejected(path, NodeClient.problem(response));
+                  } else if (response.status() != 204 && response.status() != 404) {
+                    rejected(path, response.problem());
                   }
                 });
   }
 
-  /** An answer that the node does not accept, such as one above its size limit, is a failure. */
+  /** Reports a result that the node rejects, such as an oversized one, as a failure. */
   private void rejected(String path, String problem) {
-    String reason = "the node rejected the answer of the command: " + problem;
+    String reason = "the node rejected the output of the command: " + problem;
     System.err.println("kringle: " + reason);
     if (!path.contains("?")) {
       sendFailure(path, reason);

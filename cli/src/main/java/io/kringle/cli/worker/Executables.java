@@ -5,15 +5,15 @@ import java.io.File;
 import java.util.Arrays;
 import java.util.stream.Stream;
 
-/** Looks for a program as the system will, without running it. */
-public final class Executables {
+/** Checks that a program exists, by searching as the operating system would. */
+final class Executables {
   private Executables() {}
 
-  /** Ends the command line with an error if it is certain that this program cannot be started. */
-  public static void require(String program) {
+  /** Throws a usage error if the program certainly cannot be started. */
+  static void require(String program) {
     String path = System.getenv("PATH");
     if (File.separatorChar != '/') {
-      return; // Windows has further places and endings.
+      return; // Windows searches more directories and extensions.
     }
     if (program.contains("/")) {
       requireAny(Stream.of(new File(program)), program, "it is not an executable file");

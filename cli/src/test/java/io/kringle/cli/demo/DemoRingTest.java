@@ -20,9 +20,9 @@ class DemoRingTest {
           .isInstanceOf(DemoFailure.class)
           .hasMessageStartingWith("node-2: it ended before it was ready: ")
           .hasMessageContaining("'no seed'");
-      assertThat(ring.lastWords())
+      assertThat(ring.diagnostics())
           .anyMatch(line -> line.startsWith("node-1 has ended"))
-          .anyMatch(line -> line.startsWith("node-2 never was ready; the end of its log:"))
+          .anyMatch(line -> line.startsWith("node-2 never became ready; the end of its log:"))
           .anyMatch(line -> line.startsWith("  kringle: ") && line.contains("'no seed'"));
     }
   }

@@ -8,15 +8,16 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.client.NodeRequest;
 import io.kringle.cli.support.CommandFailure;
 import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.Exit;
+import io.kringle.http.model.HttpJson;
 import io.kringle.ring.Bytes;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -84,8 +85,7 @@ class BulkLoaderTest {
     }
     inFlight.decrementAndGet();
     if (isAnswered) {
-      byte[] answer =
-          CommandJson.bytes(CommandJson.MAPPER.createObjectNode().set("results", results));
+      byte[] answer = HttpJson.write(CommandJson.MAPPER.createObjectNode().set("results", results));
       exchange.sendResponseHeaders(200, answer.length);
       exchange.getResponseBody().write(answer);
     }
@@ -102,7 +102,7 @@ class BulkLoaderTest {
     assertThat(stored).isEqualTo(Map.of("k0", "1000", "k1", "999"));
     assertThat(maxInFlight).hasValueLessThanOrEqualTo(2);
     assertThat(counts.stored()).isEqualTo(1_000);
-    assertThat(counts.share()).isEqualTo(1.0);
+    assertThat(counts.fraction()).isEqualTo(1.0);
   }
 
   @Test
@@ -116,7 +116,7 @@ class BulkLoaderTest {
     assertThat(stored).hasSize(10).containsEntry("k0", "300").containsEntry("k9", "299");
     assertThat(counts.stored()).isEqualTo(300);
     assertThat(counts.refused()).isZero();
-    assertThat(counts.retried()).isBetween(1L, 300L);
+    assertThat(counts.retried.get()).isBetween(1L, 300L);
   }
 
   @Test
@@ -124,7 +124,7 @@ class BulkLoaderTest {
     LoadBatch.Target ordered =
         new LoadBatch.Target() {
           @Override
-          public HttpRequest request(NodeClient node, List<LoadBatch.Row> batch) {
+          public NodeRequest request(NodeClient node, List<LoadBatch.Row> batch) {
             return RECORDS.request(node, batch);
           }
 
@@ -175,6 +175,6 @@ class BulkLoaderTest {
         .satisfies(
             thrown -> assertThat(((CommandFailure) thrown).exit()).isEqualTo(Exit.UNAVAILABLE));
     assertThat(rows).hasValue(9);
-    assertThat(counts.retried()).isEqualTo(1);
+    assertThat(counts.retried.get()).isEqualTo(1);
   }
 }

@@ -2,23 +2,38 @@ package io.kringle.cli.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonSetter;
+import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.kringle.cli.Golden;
-import io.kringle.cli.support.CommandJson;
 import io.kringle.cli.support.LineWrapper;
+import io.kringle.http.model.HttpJson;
+import io.kringle.http.model.RingJson;
 import java.io.IOException;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class RingDiagramTest {
+  /** Reads an omitted list as an empty one, to keep the examples short. */
+  private static final ObjectMapper MAPPER = HttpJson.MAPPER.copy();
+
+  static {
+    MAPPER.configOverride(List.class).setSetterInfo(JsonSetter.Value.forValueNulls(Nulls.AS_EMPTY));
+  }
+
+  private static String draw(JsonNode ring) {
+    return RingDiagram.of(MAPPER.convertValue(ring, RingJson.Ring.class));
+  }
 
   @Test
   void eachNodeStandsWhereItsIdIsAndOwnsTheLettersAroundIt() throws JsonProcessingException {
     String picture =
-        RingDiagram.of(
-            CommandJson.MAPPER.readTree(
+        draw(
+            MAPPER.readTree(
                 """
                 {"nodes": [
                   {"id": "4000000000000000000000000000000000000000", "endpoint": "a:1",
@@ -42,8 +57,8 @@ class RingDiagramTest {
   @Test
   void anArcStandsBelowTheNodes() throws JsonProcessingException {
     String picture =
-        RingDiagram.of(
-            CommandJson.MAPPER.readTree(
+        draw(
+            MAPPER.readTree(
                 """
                 {"nodes": [], "arcs": [
                   {"number": "00000000000000ff",
@@ -72,7 +87,7 @@ class RingDiagramTest {
   @Test
   void linesFitTheTerminalOrAreWrappedOnPurpose() throws IOException {
     JsonNode ring =
-        CommandJson.MAPPER.readTree(
+        MAPPER.readTree(
             """
             {"nodes": [
               {"id": "4000000000000000000000000000000000000000", "endpoint": "10.0.0.1:7400",
@@ -97,9 +112,8 @@ class RingDiagramTest {
     }
     arc.putArray("problems").add("a member is " + "quite ".repeat(20) + "slow").add("and more");
 
-    Golden.check("ring.txt", RingDiagram.of(ring) + "\n");
-    assertThat(RingDiagram.of(ring).lines().filter(line -> line.length() > LineWrapper.WIDTH))
-        .isEmpty();
+    Golden.check("ring.txt", draw(ring) + "\n");
+    assertThat(draw(ring).lines().filter(line -> line.length() > LineWrapper.WIDTH)).isEmpty();
   }
 
   @Test
@@ -118,8 +132,8 @@ class RingDiagramTest {
         "to": "8000000000000000000000000000000000000000"
         """;
     JsonNode place =
-        CommandJson.MAPPER.readTree(
-            "{\"id\": \"ff\", \"arc\": {"
+        MAPPER.readTree(
+            "{\"key\": \"a\\nkey\", \"id\": \"ff\", \"arc\": {"
                 + bounds
                 + "}, \"term\": 7, \"health\": \"unavailable\", \"problems\": [\"no leader, and"
                 + " most of its members have not been heard of for longer than an election"
@@ -127,10 +141,14 @@ class RingDiagramTest {
                 + members
                 + ", \"learners\": [{\"id\": \"ee\", \"endpoint\": \"b:2\"}]}");
     JsonNode found =
-        CommandJson.MAPPER.readTree(
+        MAPPER.readTree(
             "{" + bounds + ", \"records\": 10, \"lastIndex\": 5, \"lastTerm\": 3," + members + "}");
 
-    String text = LocateCommand.text("a\nkey", place) + "\n" + ArcRecoverCommand.text(found) + "\n";
+    String text =
+        LocateCommand.format(MAPPER.convertValue(place, RingJson.Location.class))
+            + "\n\n"
+            + ArcRecoverCommand.format(MAPPER.convertValue(found, RingJson.Recovery.class))
+            + "\n";
 
     Golden.check("arc.txt", text);
     assertThat(text.lines()).allMatch(line -> line.length() <= LineWrapper.WIDTH);
@@ -138,7 +156,7 @@ class RingDiagramTest {
 
   @Test
   void aWalkThatWasNotAnsweredByAllSaysSo() throws JsonProcessingException {
-    assertThat(RingDiagram.of(CommandJson.MAPPER.readTree("{\"nodes\": [], \"partial\": true}")))
-        .endsWith("0 nodes; not all answered");
+    assertThat(draw(MAPPER.readTree("{\"nodes\": [], \"partial\": true}")))
+        .endsWith("0 nodes; some nodes did not respond");
   }
 }

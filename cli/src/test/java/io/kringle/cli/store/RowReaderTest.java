@@ -182,7 +182,7 @@ class RowReaderTest {
   }
 
   private static String told(RowReader.Row row) {
-    if (row instanceof RowReader.Good good) {
+    if (row instanceof RowReader.Valid good) {
       return good.key() + "=" + new String(good.value().array(), StandardCharsets.UTF_8);
     }
     return row instanceof RowReader.Refused refused

@@ -1,17 +1,14 @@
-package io.kringle.cli;
+package io.kringle.cli.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.kringle.cli.client.EventStreamReader;
-import io.kringle.cli.client.IdleTimeoutStream;
-import io.kringle.cli.client.NodeClient;
+import io.kringle.cli.support.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.URI;
-import java.net.http.HttpTimeoutException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
@@ -27,8 +24,9 @@ class SilentNodeTest {
     try (ServerSocket silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
       NodeClient node = new NodeClient(URI.create("http://127.0.0.1:" + silent.getLocalPort()));
 
-      assertThatThrownBy(() -> node.stream(node.request("/v1/watch").build(), TIMEOUT))
-          .isInstanceOf(HttpTimeoutException.class);
+      assertThatThrownBy(() -> node.get("/v1/watch").stream(TIMEOUT))
+          .isInstanceOf(CommandFailure.class)
+          .hasMessageContaining("did not respond in time");
     }
   }
 

@@ -1,0 +1,213 @@
+package io.kringle.cli.client;
+
+import io.kringle.cli.support.ArgumentChecks;
+import io.kringle.cli.support.CommandFailure;
+import io.kringle.cli.support.Exit;
+import io.kringle.http.PercentEncoding;
+import io.kringle.http.model.HttpJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpRequest.BodyPublishers;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.SSLException;
+
+/**
+ * Builds and sends one HTTP request to a node. The blocking methods throw a {@link CommandFailure}
+ * if the node is unreachable or the thread is interrupted.
+ */
+public final class NodeRequest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(15);
+
+  /** Four times the default interval between the heartbeats of an event stream. */
+  private static final Duration IDLE_TIMEOUT = Duration.ofMinutes(1);
+
+  private final HttpClient http;
+  private final URI base;
+  private final String method;
+  private final String path;
+  private final StringJoiner query = new StringJoiner("&", "?", "").setEmptyValue("");
+  private final HttpRequest.Builder builder = HttpRequest.newBuilder();
+  private HttpRequest.BodyPublisher body = BodyPublishers.noBody();
+  private Optional<Duration> timeout = Optional.of(TIMEOUT);
+
+  NodeRequest(HttpClient http, URI base, String method, String path) {
+    this.http = http;
+    this.base = base;
+    this.method = method;
+    this.path = path;
+  }
+
+  /** Returns the address of the node. */
+  public URI node() {
+    return base;
+  }
+
+  /** Adds a query parameter. A duration is sent in milliseconds. */
+  public NodeRequest param(String name, Object value) {
+    String text = value instanceof Duration time ? time.toMillis() + "ms" : value.toString();
+    query.add(name + "=" + PercentEncoding.encode(text));
+    return this;
+  }
+
+  /** Adds a query parameter if the value is present. */
+  public NodeRequest param(String name, Optional<?> value) {
+    return value.isPresent() ? param(name, value.get()) : this;
+  }
+
+  /** Adds a boolean query parameter if it is true. */
+  public NodeRequest flag(String name, boolean isSet) {
+    return isSet ? param(name, true) : this;
+  }
+
+  /** Adds a header if the value is present. */
+  public NodeRequest header(String name, Optional<String> value) {
+    value.ifPresent(text -> builder.header(name, text));
+    return this;
+  }
+
+  /** Makes the request conditional on the version of a record (RFC 9110, section 13.1.1). */
+  public NodeRequest ifVersion(Optional<Long> version) {
+    version.ifPresent(number -> ArgumentChecks.atLeast(0, "--if-version", number));
+    return header("If-Match", version.map(number -> "\"" + number + "\""));
+  }
+
+  /** Sets the idempotency key, which must be ASCII: the HTTP client would alter other text. */
+  public NodeRequest idempotencyKey(Optional<String> key) {
+    key.ifPresent(
+        text -> ArgumentChecks.matches("[ -~]+", "--idempotency-key", "printable ASCII", text));
+    return header("Idempotency-Key", key);
+  }
+
+  public NodeRequest body(byte[] bytes) {
+    body = BodyPublishers.ofByteArray(bytes);
+    return this;
+  }
+
+  public NodeRequest body(String text) {
+    return body(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Sets the body to a record of the HTTP API. */
+  public NodeRequest json(Object document) {
+    return header("Content-Type", Optional.of("application/json")).body(HttpJson.write(document));
+  }
+
+  /** Sets the parameter {@code timeout}, and waits that much longer for the response. */
+  public NodeRequest serverTimeout(Duration time) {
+    timeout = Optional.of(TIMEOUT.plus(time));
+    return param("timeout", time);
+  }
+
+  /** Removes the timeout, for a request whose duration depends on the amount of data. */
+  public NodeRequest noTimeout() {
+    timeout = Optional.empty();
+    return this;
+  }
+
+  /** Sends the request; throws a {@link CommandFailure} unless the status is 2xx. */
+  public NodeResponse send() {
+    return exchange().requireSuccess();
+  }
+
+  /** Sends the request and binds the JSON of a successful response. */
+  public <T> T read(Class<T> type) {
+    return send().as(type);
+  }
+
+  /** Sends the request and returns the response, whatever its status. */
+  public NodeResponse exchange() {
+    try {
+      return NodeResponse.of(http.send(build(), BodyHandlers.ofByteArray()));
+    } catch (IOException e) {
+      throw unreachable(e);
+    } catch (InterruptedException e) {
+      throw CommandFailure.interrupted();
+    }
+  }
+
+  /** Like {@link #exchange}, but does not block. */
+  public CompletableFuture<NodeResponse> exchangeAsync() {
+    return http.sendAsync(build(), BodyHandlers.ofByteArray()).thenApply(NodeResponse::of);
+  }
+
+  /**
+   * Opens a stream of server-sent events.
+   *
+   * @throws CommandFailure with {@link Exit#UNAVAILABLE} if a retry may succeed, and with another
+   *     code if the request is at fault
+   */
+  public EventStreamReader stream() {
+    return stream(TIMEOUT);
+  }
+
+  EventStreamReader stream(Duration openTimeout) {
+    // In newer JDKs, the timeout of a request would cover the whole stream.
+    var pending = http.sendAsync(noTimeout().build(), BodyHandlers.ofInputStream());
+    try {
+      HttpResponse<InputStream> response =
+          pending.get(openTimeout.toMillis(), TimeUnit.MILLISECONDS);
+      if (response.statusCode() != 200) {
+        throw rejected(response);
+      }
+      return new EventStreamReader(new IdleTimeoutStream(response.body(), IDLE_TIMEOUT));
+    } catch (TimeoutException e) {
+      pending.cancel(true);
+      throw unreachable(new HttpTimeoutException("no response"));
+    } catch (ExecutionException e) {
+      throw unreachable(e.getCause() == null ? e : e.getCause());
+    } catch (IOException e) {
+      throw unreachable(e);
+    } catch (InterruptedException e) {
+      throw CommandFailure.interrupted();
+    }
+  }
+
+  private CommandFailure rejected(HttpResponse<InputStream> stream) throws IOException {
+    try (InputStream in = stream.body()) {
+      var response = new NodeResponse(stream, in.readAllBytes());
+      int exit = response.status() / 100 == 4 ? response.exitCode() : Exit.UNAVAILABLE;
+      return new CommandFailure(
+          exit, "the node at " + base + " rejected the request: " + response.problem());
+    }
+  }
+
+  private HttpRequest build() {
+    timeout.ifPresent(builder::timeout);
+    return builder.uri(base.resolve(path + query)).method(method, body).build();
+  }
+
+  private CommandFailure unreachable(Throwable cause) {
+    return new CommandFailure(
+        Exit.UNAVAILABLE,
+        "the node at " + base + " " + describe(cause) + "; select another node with --node URL");
+  }
+
+  private static String describe(Throwable cause) {
+    String message = String.valueOf(cause.getMessage());
+    if (cause instanceof HttpTimeoutException) {
+      return "did not respond in time";
+    } else if (cause instanceof ConnectException) {
+      return "cannot be reached";
+    } else if (cause instanceof SSLException) {
+      return message.toLowerCase(Locale.ROOT).contains("unrecognized ssl message")
+          ? "does not use TLS: use http:// instead of https://"
+          : "has an untrusted certificate (pass its issuer with --ca): " + message;
+    }
+    return "closed the connection: " + message;
+  }
+}
