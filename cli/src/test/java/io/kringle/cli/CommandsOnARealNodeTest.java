@@ -70,7 +70,7 @@ class CommandsOnARealNodeTest {
   @Test
   void aNodeWithoutTlsIsSaidToHaveNone() {
     assertThat(runAt("https://" + node.http(), "get", "k")).isEqualTo(Exit.UNAVAILABLE);
-    assertThat(err.toString()).contains("does not speak TLS: its address begins with http://");
+    assertThat(err.toString()).contains("does not use TLS: use http:// instead of https://");
   }
 
   @Test
@@ -117,7 +117,8 @@ class CommandsOnARealNodeTest {
             "{\"k\":\"json-1\"}\n{\"k\":\n\n{\"no\":1}\n[]\n{\"k\":\"json-2\"}\n",
             Exit.FAILED);
 
-    assertThat(report).contains("line 2: not JSON", "line 4: no field 'k'", "line 5: not a JSON");
+    assertThat(report)
+        .contains("line 2: not JSON", "line 4: the key field 'k' is missing", "line 5: not a JSON");
     assertThat(report).doesNotContain("line 1:", "line 3:", "line 6:", "\tat ");
     assertThat(run("get", "json-1")).isEqualTo(Exit.DONE);
     assertThat(run("get", "json-2")).isEqualTo(Exit.DONE);
@@ -170,7 +171,7 @@ class CommandsOnARealNodeTest {
     assertThat(run("get", "of a kind 1", "--stale-ok")).isEqualTo(Exit.DONE);
     assertThat(run("scan", "--prefix", "of a kind", "--values")).isEqualTo(Exit.DONE);
     assertThat(run("put", "of a kind 3", "three", "--ttl", "a while")).isEqualTo(Exit.USAGE);
-    assertThat(err.toString()).contains("'a while' is no length of time");
+    assertThat(err.toString()).contains("'a while' is not a duration");
   }
 
   @Test

@@ -188,7 +188,7 @@ class RingKeyCommandTest {
     String before = Files.readString(Path.of(key()));
 
     assertThat(run("ring-key", "create", "--key", key())).isEqualTo(Exit.FAILED);
-    assertThat(err.toString()).contains("cannot make " + key() + ": there is one already");
+    assertThat(err.toString()).contains("cannot create " + key() + ": the file already exists");
     assertThat(Files.readString(Path.of(key()))).isEqualTo(before);
   }
 
@@ -216,9 +216,9 @@ class RingKeyCommandTest {
       Invitation elsewhere = new Invitation(invitation.at(), "other", invitation.secret());
 
       assertThat(accept(guessed)).isEqualTo(Exit.FAILED);
-      assertThat(err.toString()).contains("this is not the secret of the invitation");
+      assertThat(err.toString()).contains("the secret of the invitation is invalid");
       assertThat(accept(elsewhere)).isEqualTo(Exit.FAILED);
-      assertThat(err.toString()).contains("does not prove that it has the key of the ring");
+      assertThat(err.toString()).contains("did not prove that it holds the ring key");
       assertThat(accept(invitation)).isEqualTo(Exit.DONE);
       assertThat(Await.join(came)).isEqualTo(1);
     }

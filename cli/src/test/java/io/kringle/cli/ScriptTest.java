@@ -193,7 +193,7 @@ class ScriptTest {
     assertThat(run.exit()).isEqualTo(Exit.USAGE);
     assertThat(run.out()).isEmpty();
     assertThat(run.err())
-        .contains("no row has a key in a field 'k'; the fields are a")
+        .contains("no row has the key field 'k'; the fields are a")
         .hasLineCount(1);
   }
 
@@ -235,7 +235,7 @@ class ScriptTest {
     assertThat(run.exit()).isEqualTo(Exit.FAILED);
     assertThat(run.err())
         .isEqualTo(
-            "kringle: standard input is larger than 921600 bytes, the most that a value can"
+            "kringle: standard input is larger than 921600 bytes, the maximum size of a value"
                 + " have\n");
   }
 

@@ -137,7 +137,7 @@ class ServeCommandTest {
     Path began = directory.resolve("began");
     Path log = serve("slow", "--", "sh", "-c", "sleep 1000 & echo $! > " + began + "; wait");
     assertThat(refusal("slow", CallOptions.timeout("3s"))).isNotEmpty();
-    Await.await().until(() -> Files.readString(log).contains("a command was ended"));
+    Await.await().until(() -> Files.readString(log).contains("a command was terminated"));
     long sleeper = Long.parseLong(Files.readString(began).strip());
     Await.await().until(() -> ProcessHandle.of(sleeper).filter(ProcessHandle::isAlive).isEmpty());
   }

@@ -125,7 +125,7 @@ class TaskCommandTest {
       assertThat(shells).hasSize(1);
       assertThat(ProcessHandle.of(Long.parseLong(shells.get(0)))).isEmpty();
     }
-    assertThat(Files.readString(log)).contains("a command was ended");
+    assertThat(Files.readString(log)).contains("a command was terminated");
   }
 
   @Test
@@ -134,7 +134,7 @@ class TaskCommandTest {
     TaskStatus done = await("large", add("large", "", TaskOptions.DEFAULT), TaskState.DONE);
     assertThat(done.attempt()).isEqualTo(1);
     assertThat(done.result()).isEmpty();
-    assertThat(Files.readString(log)).contains("printed more than 65536 bytes: its task is done");
+    assertThat(Files.readString(log)).contains("printed more than 65536 bytes: the task is done");
   }
 
   @Test

@@ -1,7 +1,7 @@
 package io.kringle.cli.client;
 
 import io.kringle.cli.support.ArgumentChecks;
-import io.kringle.http.PercentEncoding;
+import io.kringle.http.route.PercentEncoding;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.time.Duration;

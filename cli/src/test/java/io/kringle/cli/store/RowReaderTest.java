@@ -140,7 +140,7 @@ class RowReaderTest {
   void aHeaderWithoutTheKeyIsOneMistakeThatNamesTheFields() {
     assertThatThrownBy(() -> read("id,name\n1,x\n2,y\n"))
         .isInstanceOf(CommandFailure.class)
-        .hasMessage("no row has a key in a field 'k'; the fields are id, name")
+        .hasMessage("no row has the key field 'k'; the fields are id, name")
         .satisfies(thrown -> assertThat(((CommandFailure) thrown).exit()).isEqualTo(Exit.USAGE));
   }
 

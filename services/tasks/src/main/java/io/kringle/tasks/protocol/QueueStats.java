@@ -54,7 +54,7 @@ final class QueueStats {
       String queue = "queue '" + leader.queue() + "' has ";
       if (counts.dead() > 0) {
         warnings.add(
-            queue + "dead tasks: see 'task list --kind dead', then 'task retry' or 'task remove'");
+            queue + "dead tasks: see 'task list --state dead', then 'task retry' or 'task remove'");
       }
       if (counts.oldest() > OVERDUE_MILLIS && counts.nodes().isEmpty() && !counts.isPaused()) {
         warnings.add(queue + "due tasks but no workers");

@@ -121,7 +121,7 @@ class EventStreamOfProcessTest {
       assertThat(directory.resolve("subscriber.err"))
           .content()
           .contains("went away")
-          .contains("going on after message");
+          .contains("resuming after message");
     } finally {
       subscriber.destroyForcibly().waitFor();
     }
