@@ -4,6 +4,7 @@ import static io.kringle.ring.SettingRules.require;
 import static io.kringle.ring.SettingRules.requireTime;
 
 import io.kringle.node.spi.RequestLimits;
+import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 
 /**
@@ -14,7 +15,8 @@ import java.time.Duration;
  */
 public record StoreConfig(int maxValueBytes, Duration timeout) implements RequestLimits {
 
-  public static final StoreConfig DEFAULT = new StoreConfig(MAX_VALUE_BYTES, Duration.ofSeconds(5));
+  /** The defaults of {@code reference.conf}. */
+  public static final StoreConfig DEFAULT = SettingsReader.defaults("store.", StoreConfig.class);
 
   public StoreConfig {
     require(

@@ -3,6 +3,7 @@ package io.kringle.pubsub;
 import static io.kringle.ring.SettingRules.requirePositive;
 import static io.kringle.ring.SettingRules.requireTime;
 
+import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 
 /**
@@ -14,9 +15,8 @@ public record TopicsConfig(
   /** The maximum payload of one network message. Larger messages are stored in chunks. */
   public static final int MAX_PAYLOAD_BYTES = 900 << 10;
 
-  public static final TopicsConfig DEFAULT =
-      new TopicsConfig(
-          Tree.DEFAULT, Timeouts.DEFAULT, Limits.DEFAULT, HistorySize.DEFAULT, Anycasts.DEFAULT);
+  /** The defaults of {@code reference.conf}. */
+  public static final TopicsConfig DEFAULT = SettingsReader.defaults("topics.", TopicsConfig.class);
 
   /**
    * Settings of multicast trees.
@@ -29,8 +29,6 @@ public record TopicsConfig(
    * @param joinRetry the delay before an unanswered join is resent
    */
   public record Tree(int fanOut, Duration beat, Duration refresh, Duration joinRetry) {
-    public static final Tree DEFAULT =
-        new Tree(16, Duration.ofSeconds(1), Duration.ofSeconds(10), Duration.ofSeconds(1));
 
     public Tree {
       requirePositive("fan-out", fanOut);
@@ -49,8 +47,6 @@ public record TopicsConfig(
    *     an undecided subscriber
    */
   public record Timeouts(Duration subscribe, Duration publish, Duration offer) {
-    public static final Timeouts DEFAULT =
-        new Timeouts(Duration.ofSeconds(10), Duration.ofSeconds(5), Duration.ofSeconds(2));
 
     public Timeouts {
       requireTime("subscribe", subscribe);
@@ -68,7 +64,6 @@ public record TopicsConfig(
    * @param pending the maximum number of anycasts in flight
    */
   public record Limits(int topics, int subscribers, int pending) {
-    public static final Limits DEFAULT = new Limits(100_000, 10_000, 10_000);
 
     public Limits {
       requirePositive("topics", topics);
@@ -79,7 +74,6 @@ public record TopicsConfig(
 
   /** The maximum size of the in-memory history of each topic, from which subscribers catch up. */
   public record HistorySize(int messages, int bytes) {
-    public static final HistorySize DEFAULT = new HistorySize(4_096, 1 << 20);
 
     public HistorySize {
       requirePositive("messages", messages);
@@ -94,7 +88,6 @@ public record TopicsConfig(
    * @param rememberedFor the time for which an anycast is remembered after its timeout
    */
   public record Anycasts(int remembered, Duration rememberedFor) {
-    public static final Anycasts DEFAULT = new Anycasts(65_536, Duration.ofSeconds(30));
 
     public Anycasts {
       requirePositive("remembered", remembered);

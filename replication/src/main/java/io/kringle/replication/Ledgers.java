@@ -88,7 +88,7 @@ public interface Ledgers {
    */
   Optional<Page> readLocal(Id ledger, long after);
 
-  /** Has the ledgers that this node leads told of, from now on; one listener. */
+  /** Adds a listener. Every listener hears of every ledger, and ignores those of other features. */
   void listen(Desk desk);
 
   /** Listens to the ledgers that this node leads. */

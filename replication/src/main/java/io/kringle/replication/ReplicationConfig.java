@@ -6,6 +6,7 @@ import static io.kringle.ring.SettingRules.requireTime;
 import static io.kringle.ring.SettingRules.requireTimeOrZero;
 
 import io.kringle.ring.Ranges;
+import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 
 /**
@@ -44,19 +45,13 @@ public record ReplicationConfig(
   /** The maximum lease. A restarted voter assumes that it is bound for this long. */
   public static final Duration MAX_LEASE = Duration.ofMillis(500);
 
-  /** What suits most rings. */
+  /** The defaults of {@code reference.conf}. */
   public static final ReplicationConfig DEFAULT =
-      new ReplicationConfig(
-          3,
-          Stop.DEFAULT,
-          Duration.ofSeconds(10),
-          Duration.ofSeconds(2),
-          Duration.ofMillis(100),
-          Duration.ofHours(1),
-          Duration.ofMinutes(10),
-          Duration.ofMinutes(1),
-          Log.DEFAULT,
-          Transfer.DEFAULT);
+      SettingsReader.defaults(
+          "replication.",
+          ReplicationConfig.class,
+          SettingsReader.REFERENCE.getInt("replicas"),
+          Stop.DEFAULT);
 
   /** Checks the ranges. */
   public ReplicationConfig {
@@ -84,8 +79,6 @@ public record ReplicationConfig(
    * @param bytes their maximum total size
    */
   public record Log(int entries, int bytes) {
-    /** As in {@code reference.conf}. */
-    public static final Log DEFAULT = new Log(4_096, 8 * 1024 * 1024);
 
     /** Checks the ranges. */
     public Log {
@@ -102,8 +95,6 @@ public record ReplicationConfig(
    * @param concurrency the maximum number of concurrent transfers; others wait in a queue
    */
   public record Transfer(long bytesPerSecond, int chunkBytes, int concurrency) {
-    /** The defaults. A concurrency of two would make a fast-growing ring wait for round trips. */
-    public static final Transfer DEFAULT = new Transfer(4L * 1024 * 1024, 64 * 1024, 16);
 
     /** Checks the ranges. */
     public Transfer {
@@ -125,8 +116,11 @@ public record ReplicationConfig(
 
     private static final Duration MIN_KEEP_PLACE = Duration.ofSeconds(1);
 
-    /** Ten seconds to hand over, and as long to come back as in {@code reference.conf}. */
-    public static final Stop DEFAULT = new Stop(Duration.ofSeconds(10), Duration.ofMinutes(5));
+    /** The defaults of {@code reference.conf}. */
+    public static final Stop DEFAULT =
+        new Stop(
+            SettingsReader.REFERENCE.getDuration("stop-timeout"),
+            SettingsReader.REFERENCE.getDuration("keep-place"));
 
     /** Checks the ranges. */
     public Stop {

@@ -6,6 +6,7 @@ import static io.kringle.ring.SettingRules.requirePositive;
 import static io.kringle.ring.SettingRules.requireTime;
 import static io.kringle.ring.SettingRules.requireTimeOrZero;
 
+import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 
 /**
@@ -23,10 +24,9 @@ public record RouterConfig(
 
   private static final Duration MAX_ACK_DELAY = Duration.ofSeconds(1);
 
-  /** As in {@code reference.conf}; a megabyte in a body. */
+  /** The defaults of {@code reference.conf}. */
   public static final RouterConfig DEFAULT =
-      new RouterConfig(
-          1_000_000, 100_000, Duration.ofMillis(10), Duration.ofMinutes(30), Replies.DEFAULT);
+      SettingsReader.defaults("routing.", RouterConfig.class, 1_000_000);
 
   public RouterConfig {
     requirePositive("max-body-bytes", maxBodyBytes);
@@ -50,10 +50,6 @@ public record RouterConfig(
    * @param keep how long a reply is cached
    */
   public record Replies(int ids, int count, long bytes, int maxReplyBytes, Duration keep) {
-
-    /** As in {@code reference.conf}. */
-    public static final Replies DEFAULT =
-        new Replies(65_536, 65_536, 16L << 20, 64 << 10, Duration.ofMinutes(1));
 
     public Replies {
       requirePositive("ids", ids);

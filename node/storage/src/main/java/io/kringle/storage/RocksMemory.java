@@ -2,6 +2,8 @@ package io.kringle.storage;
 
 import static io.kringle.ring.SettingRules.require;
 
+import io.kringle.ring.settings.SettingsReader;
+
 /**
  * The memory limits of RocksDB.
  *
@@ -13,8 +15,9 @@ public record RocksMemory(long cacheBytes, long memtableBytes) {
   private static final long MAX_CACHE = 1L << 40;
   private static final long MAX_MEMTABLE = 1L << 30;
 
-  /** As in {@code reference.conf}: several nodes fit on one machine. */
-  public static final RocksMemory DEFAULT = new RocksMemory(32L << 20, 16L << 20);
+  /** The defaults of {@code reference.conf}. */
+  public static final RocksMemory DEFAULT =
+      SettingsReader.defaults("store.rocksdb.", RocksMemory.class);
 
   /** Checks the ranges. */
   public RocksMemory {

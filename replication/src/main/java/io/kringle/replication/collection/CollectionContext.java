@@ -9,8 +9,6 @@ import java.time.Duration;
 /** The node services that a feature built on item collections needs. */
 public record CollectionContext(
     World world, Codec codec, RingView ring, ItemCollections collections) {
-  /** A node that is silent for longer counts as lost, and its work is released. */
-  public static final Duration LEASE = Duration.ofSeconds(4);
 
   /** How long a leader holds back the reply to a long poll. */
   public static final Duration HOLD =

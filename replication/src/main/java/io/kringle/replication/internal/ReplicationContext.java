@@ -39,7 +39,7 @@ public final class ReplicationContext {
   public final Journal journal;
   public final Replicas replicas;
 
-  private Ledgers.Desk desk = new NoOpLedgerListener();
+  private final LedgerListeners desk = new LedgerListeners();
 
   public final CollectionHandlers collectionHandlers = new CollectionHandlers();
 
@@ -123,7 +123,7 @@ public final class ReplicationContext {
   }
 
   public void tellItemsTo(Ledgers.Desk newDesk) {
-    desk = newDesk;
+    desk.add(newDesk);
   }
 
   public void leadershipChanged() {

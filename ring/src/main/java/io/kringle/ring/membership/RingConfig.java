@@ -5,6 +5,7 @@ import static io.kringle.ring.SettingRules.requireNotShorter;
 import static io.kringle.ring.SettingRules.requireTime;
 
 import io.kringle.ring.Ranges;
+import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 
 /**
@@ -28,18 +29,10 @@ public record RingConfig(
   /** The allowed delay of a heartbeat, as a multiple of {@link Probe#timeout}. */
   private static final int LATE = 4;
 
-  /**
-   * The defaults: a silent neighbour is dropped within 20 seconds without traffic, and within 2.5
-   * seconds of the first message that it does not acknowledge.
-   */
+  /** The defaults of {@code reference.conf}. */
   public static final RingConfig DEFAULT =
-      new RingConfig(
-          16,
-          Duration.ofSeconds(15),
-          Probe.DEFAULT,
-          Duration.ofSeconds(30),
-          Duration.ofSeconds(3),
-          PartitionHealing.DEFAULT);
+      SettingsReader.defaults(
+          "ring.", RingConfig.class, SettingsReader.REFERENCE.getDuration("start-timeout"));
 
   public RingConfig {
     require(
@@ -62,13 +55,6 @@ public record RingConfig(
   public record Probe(Duration timeout, int tries, Duration rememberDead) {
     private static final int MAX_TRIES = 10;
 
-    /**
-     * As in {@code reference.conf}. Six tries give one false positive in a million at 5 % message
-     * loss.
-     */
-    public static final Probe DEFAULT =
-        new Probe(Duration.ofMillis(400), 6, Duration.ofSeconds(20));
-
     public Probe {
       requireTime("timeout", timeout);
       Ranges.within("tries", tries, 1, MAX_TRIES);
@@ -89,9 +75,6 @@ public record RingConfig(
    *     constant
    */
   public record PartitionHealing(Duration shortest, Duration longest) {
-    /** As in {@code reference.conf}. */
-    public static final PartitionHealing DEFAULT =
-        new PartitionHealing(Duration.ofSeconds(5), Duration.ofSeconds(30));
 
     public PartitionHealing {
       requireTime("shortest", shortest);

@@ -5,6 +5,7 @@ import com.typesafe.config.ConfigFactory;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.RecordComponent;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -22,6 +23,14 @@ public final class SettingsReader {
   /** The name of the object that holds all settings. */
   public static final String ROOT = "kringle";
 
+  /**
+   * The defaults below {@code kringle}, merged from every {@code reference.conf} on the class path.
+   * Unlike {@code defaultReference()}, they ignore system properties.
+   */
+  public static final Config REFERENCE =
+      ConfigFactory.defaultReferenceUnresolved(SettingsReader.class.getClassLoader())
+          .getConfig(ROOT);
+
   private static final Pattern CAPITAL = Pattern.compile("([A-Z])");
   private static final Pattern SIZE = Pattern.compile("(.*-)?bytes(-.*)?");
   private static final String UNIT = "-bytes";
@@ -29,12 +38,14 @@ public final class SettingsReader {
   private final Config config;
 
   /**
-   * Returns the defaults below {@code kringle}, merged from every {@code reference.conf} on the
-   * class path. Unlike {@code defaultReference()}, this ignores system properties.
+   * Creates a record from the defaults.
+   *
+   * @param path the object that holds its settings, with a trailing dot
+   * @param others the values of the components that are not settings, in their order
    */
-  public static Config reference() {
-    return ConfigFactory.defaultReferenceUnresolved(SettingsReader.class.getClassLoader())
-        .getConfig(ROOT);
+  public static <T extends Record> T defaults(String path, Class<T> type, Object... others) {
+    Iterator<Object> next = List.of(others).iterator();
+    return new SettingsReader(REFERENCE).read(path, type, component -> next.next());
   }
 
   /** Reads from the settings below {@code kringle}. */

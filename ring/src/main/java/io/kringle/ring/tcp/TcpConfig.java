@@ -4,6 +4,7 @@ import static io.kringle.ring.SettingRules.require;
 import static io.kringle.ring.SettingRules.requireTime;
 
 import io.kringle.ring.Endpoint;
+import io.kringle.ring.settings.SettingsReader;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -38,18 +39,11 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
       int maxConnections,
       int maxPerAddress,
       boolean exemptsLoopback) {
-    private static final int QUEUES_IN_HEAP = 8;
 
-    /** As in {@code reference.conf}; frames of 1 MiB. */
+    /** The defaults of {@code reference.conf}. */
     public static final Limits DEFAULT =
-        new Limits(
-            1024 * 1024,
-            8 * 1024 * 1024,
-            Math.max(16L << 20, Runtime.getRuntime().maxMemory() / QUEUES_IN_HEAP),
-            64,
-            1024,
-            128,
-            true);
+        SettingsReader.defaults("transport.", TransportConfig.class)
+            .limits(Runtime.getRuntime().maxMemory());
 
     public Limits {
       if (maxFrameBytes < 1 || maxHandshakes < 1 || maxConnections < 1 || maxPerAddress < 1) {
@@ -95,18 +89,9 @@ public record TcpConfig(Endpoint listen, Limits limits, Timeouts timeouts) {
       Duration silence,
       Duration idle,
       Duration close) {
-    /** As in {@code reference.conf}. */
+    /** The defaults of {@code reference.conf}. */
     public static final Timeouts DEFAULT =
-        new Timeouts(
-            Duration.ofSeconds(3),
-            Duration.ofSeconds(5),
-            Duration.ofMillis(2_500),
-            Duration.ofSeconds(10),
-            Duration.ofSeconds(5),
-            Duration.ofSeconds(15),
-            Duration.ofSeconds(15),
-            Duration.ofMinutes(1),
-            Duration.ofSeconds(3));
+        SettingsReader.defaults("transport.timeouts.", Timeouts.class);
 
     public Timeouts {
       requireTime("connect", connect);

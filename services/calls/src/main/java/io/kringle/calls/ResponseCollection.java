@@ -8,6 +8,7 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -27,6 +28,9 @@ import java.util.function.Consumer;
  * stored response never changes.
  */
 public final class ResponseCollection implements LedCollections.Led {
+  /** A node that is silent for longer counts as lost, and its requests may be handled again. */
+  private static final Duration LEASE = Duration.ofSeconds(4);
+
   /** The maximum number of stored requests per key. The oldest responses are evicted first. */
   static final int MAX_REQUESTS = 1_000;
 
@@ -122,7 +126,7 @@ public final class ResponseCollection implements LedCollections.Led {
 
   private boolean isLost(String request) {
     long now = node.world().now();
-    return now - lastSeen.getOrDefault(request, now) > CollectionContext.LEASE.toNanos();
+    return now - lastSeen.getOrDefault(request, now) > LEASE.toNanos();
   }
 
   private boolean isOld(String request, IdempotencyMessage.RequestRecord known) {

@@ -123,7 +123,7 @@ class NodeConfigTest {
         .hasMessage("kringle.stop-timeout must be between 1ms and 365d, was 0s");
   }
 
-  /** Each layer has its defaults in code too, for simulations and tests that read no files. */
+  /** Simulations and protocol tests run with the same defaults as a node. */
   @Test
   void theReferenceSaysWhatTheLayersDoByDefault() {
     NodeConfig config = NodeConfig.defaults();

@@ -2,7 +2,6 @@ package io.kringle.node.config;
 
 import com.typesafe.config.Config;
 import com.typesafe.config.ConfigObject;
-import com.typesafe.config.ConfigOrigin;
 import com.typesafe.config.ConfigUtil;
 import com.typesafe.config.ConfigValue;
 import com.typesafe.config.ConfigValueType;
@@ -13,7 +12,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Function;
 
 /** The settings that there are: those of {@code reference.conf}, with their defaults. */
 final class KnownSettings {
@@ -31,7 +29,7 @@ final class KnownSettings {
   }
 
   static KnownSettings read() {
-    return new KnownSettings(SettingsReader.reference());
+    return new KnownSettings(SettingsReader.REFERENCE);
   }
 
   private void collect(String prefix, ConfigObject object) {
@@ -52,19 +50,10 @@ final class KnownSettings {
     return reference;
   }
 
-  /**
-   * Returns the names of all settings: top-level ones first, then each object in alphabetical
-   * order. Settings of one file keep their order, and the node's own file comes first.
-   */
+  /** Returns the names of all settings in alphabetical order, top-level settings first. */
   List<String> names() {
-    String ownFile = reference.getValue("listen").origin().withLineNumber(-1).description();
-    Function<String, ConfigOrigin> origin = name -> reference.getValue(name).origin();
     return leaves.keySet().stream()
-        .sorted(
-            Comparator.comparing((String name) -> name.substring(0, name.indexOf('.') + 1))
-                .thenComparing(
-                    name -> !origin.apply(name).withLineNumber(-1).description().equals(ownFile))
-                .thenComparingInt(name -> origin.apply(name).lineNumber()))
+        .sorted(Comparator.comparing(name -> name.contains(".")))
         .toList();
   }
 

@@ -12,7 +12,7 @@ import io.kringle.ring.SettingRules;
 import io.kringle.ring.identity.PeerAuthenticator;
 import io.kringle.ring.identity.ProofOfWork;
 import io.kringle.ring.settings.SettingsReader;
-import io.kringle.ring.tcp.TcpConfig;
+import io.kringle.ring.tcp.TransportConfig;
 import io.kringle.spi.GatewaySettings;
 import io.kringle.storage.MemoryStorageProvider;
 import io.kringle.storage.RocksMemory;
@@ -72,7 +72,7 @@ public record NodeConfig(
     int restarts,
     Duration restartWindow,
     int maxCalls,
-    Transport transport,
+    TransportConfig transport,
     Handlers handlers,
     Capacity.Settings capacity,
     Security security,
@@ -146,64 +146,6 @@ public record NodeConfig(
       return StorageProvider.named(storage.engine().orElse(usual));
     } catch (IllegalArgumentException unknown) {
       throw new IllegalArgumentException("kringle.store.engine: " + unknown.getMessage(), unknown);
-    }
-  }
-
-  /**
-   * Settings of the connections to other nodes.
-   *
-   * @param queueShare the part of the heap that may wait to be sent; more than 0, at most 0.5
-   * @param maxQueuedBytes how much may wait for one peer; 2 MiB or more
-   * @param maxHandshakes accepted connections that have not shaken hands yet; at least 1
-   * @param maxConnections how many others there may be; at least 16
-   * @param maxConnectionsPerAddress how many strangers may come from one address; at least 1
-   * @param timeouts how long it waits for other nodes
-   */
-  public record Transport(
-      double queueShare,
-      int maxQueuedBytes,
-      int maxHandshakes,
-      int maxConnections,
-      int maxConnectionsPerAddress,
-      TcpConfig.Timeouts timeouts) {
-    private static final double MAX_SHARE = 0.5;
-    private static final int MIN_QUEUED = 2 << 20;
-    private static final int MIN_CONNECTIONS = 16;
-
-    /** Checks the ranges. */
-    public Transport {
-      boolean inRange = queueShare > 0 && queueShare <= MAX_SHARE;
-      SettingRules.require(
-          inRange, "queue-share", "must be more than 0 and at most " + MAX_SHARE, queueShare);
-      SettingRules.require(
-          maxQueuedBytes >= MIN_QUEUED,
-          "max-queued",
-          "must be at least 2 MiB",
-          maxQueuedBytes + " bytes");
-      SettingRules.requirePositive("max-handshakes", maxHandshakes);
-      SettingRules.require(
-          maxConnections >= MIN_CONNECTIONS,
-          "max-connections",
-          "must be at least " + MIN_CONNECTIONS,
-          maxConnections);
-      SettingRules.requirePositive("max-connections-per-address", maxConnectionsPerAddress);
-    }
-
-    /**
-     * The limits of the transport of a node.
-     *
-     * @param heapBytes the most that its JVM takes; where the share of it is too small for two
-     *     queues, these may be full nevertheless
-     */
-    public TcpConfig.Limits limits(long heapBytes) {
-      return new TcpConfig.Limits(
-          TcpConfig.Limits.DEFAULT.maxFrameBytes(),
-          maxQueuedBytes,
-          Math.max(2L * maxQueuedBytes, (long) (heapBytes * queueShare)),
-          maxHandshakes,
-          maxConnections,
-          maxConnectionsPerAddress,
-          TcpConfig.Limits.DEFAULT.exemptsLoopback());
     }
   }
 
@@ -339,7 +281,7 @@ public record NodeConfig(
         config.getInt("restarts"),
         config.getDuration("restart-window"),
         config.getInt("max-calls"),
-        reader.read("transport.", Transport.class),
+        reader.read("transport.", TransportConfig.class),
         reader.read("handlers.", Handlers.class),
         reader.read("capacity.", Capacity.Settings.class),
         security(config),

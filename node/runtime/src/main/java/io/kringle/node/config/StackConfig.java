@@ -20,7 +20,7 @@ public record StackConfig(
     FeatureSettings features,
     SecureRoutingConfig defence) {
   /** The defaults of {@code reference.conf}. */
-  public static final StackConfig DEFAULT = read(new SettingsReader(SettingsReader.reference()));
+  public static final StackConfig DEFAULT = read(new SettingsReader(SettingsReader.REFERENCE));
 
   static StackConfig read(SettingsReader reader) {
     return new StackConfig(

@@ -30,6 +30,7 @@ import io.kringle.ring.tcp.RingIdSource;
 import io.kringle.ring.tcp.TcpConfig;
 import io.kringle.ring.tcp.TcpIdentity;
 import io.kringle.ring.tcp.TcpTransport;
+import io.kringle.ring.tcp.TransportConfig;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.RocksStorage;
@@ -186,7 +187,7 @@ final class ProcessNode implements NodeInstance {
   }
 
   private TcpConfig tcp(Endpoint listen) {
-    NodeConfig.Transport settings = config.transport();
+    TransportConfig settings = config.transport();
     return new TcpConfig(
         listen, settings.limits(Runtime.getRuntime().maxMemory()), settings.timeouts());
   }

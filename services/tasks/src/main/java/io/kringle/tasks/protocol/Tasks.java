@@ -22,6 +22,7 @@ import io.kringle.ring.World;
 import io.kringle.tasks.BulkAction;
 import io.kringle.tasks.Schedules;
 import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.origin.BulkCall;
@@ -68,7 +69,8 @@ public final class Tasks implements TaskQueues {
   /** The partitions that this node leads, loaded on first use. */
   private final LedCollections<PartitionLeader> leaders;
 
-  public Tasks(World world, Codec codec, RingView ring, ItemCollections collections) {
+  public Tasks(
+      World world, Codec codec, RingView ring, ItemCollections collections, TasksConfig config) {
     this.node = new CollectionContext(world, codec, ring, collections);
     this.requests = new PartitionClient(node);
     this.producer = new Producer(node, requests);
@@ -78,7 +80,8 @@ public final class Tasks implements TaskQueues {
     this.leaders =
         new LedCollections<>(
             node,
-            (collection, term) -> new PartitionLeader(node, collection, term, clocks, this::evict));
+            (collection, term) ->
+                new PartitionLeader(node, config, collection, term, clocks, this::evict));
     collections.register(Partitions.KIND, new Leader());
   }
 
@@ -349,5 +352,10 @@ public final class Tasks implements TaskQueues {
         .sorted()
         .limit(MAX_LISTED_QUEUES)
         .toList();
+  }
+
+  /** Throws {@link IllegalStateException} if a partition that is led here is inconsistent. */
+  public void checkInvariants() {
+    leaders.all().forEach(PartitionLeader::checkInvariants);
   }
 }

@@ -6,8 +6,11 @@ import io.kringle.node.spi.Layer;
 import io.kringle.node.spi.LayerContext;
 import io.kringle.node.spi.NodeContext;
 import io.kringle.ring.Schema;
+import io.kringle.ring.settings.SettingsReader;
+import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskWireNumbers;
 import io.kringle.tasks.protocol.Tasks;
+import java.util.List;
 
 /** Installs task queues and schedules in a node. */
 public final class TasksFeature implements Feature {
@@ -22,9 +25,15 @@ public final class TasksFeature implements Feature {
   }
 
   @Override
+  public List<Record> settings(SettingsReader reader) {
+    return List.of(reader.read("tasks.", TasksConfig.class));
+  }
+
+  @Override
   public Layer layer(LayerContext context) {
+    TasksConfig config = context.settings().get(TasksConfig.class);
     return new TasksLayer(
-        new Tasks(context.world(), context.codec(), context.ring(), context.collections()));
+        new Tasks(context.world(), context.codec(), context.ring(), context.collections(), config));
   }
 
   @Override

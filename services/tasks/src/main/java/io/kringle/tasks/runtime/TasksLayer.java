@@ -37,4 +37,9 @@ public record TasksLayer(Tasks tasks) implements Layer {
   public List<String> ledQueues() {
     return tasks.led();
   }
+
+  @Override
+  public void checkInvariants() {
+    tasks.checkInvariants();
+  }
 }

@@ -17,8 +17,10 @@ import io.kringle.ring.RingListener;
 import io.kringle.ring.RingView;
 import io.kringle.ring.Schema;
 import io.kringle.ring.World;
+import io.kringle.ring.settings.SettingsReader;
 import io.kringle.ring.wire.KryoCodec;
 import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskWireNumbers;
 import io.kringle.testkit.Simulation;
 import java.time.Duration;
@@ -33,11 +35,17 @@ final class Cluster {
   static final String QUEUE = "mail";
   static final KryoCodec CODEC = codec();
 
+  private final TasksConfig config;
   final Simulation simulation;
   final FakeCollections.Shared collections;
   final List<Node> nodes = new ArrayList<>();
 
   Cluster(long seed, int size) {
+    this(seed, size, SettingsReader.defaults("tasks.", TasksConfig.class));
+  }
+
+  Cluster(long seed, int size, TasksConfig config) {
+    this.config = config;
     simulation = new Simulation(seed, message -> message);
     collections = new FakeCollections.Shared(seed);
     for (int i = 0; i < size; i++) {
@@ -73,7 +81,7 @@ final class Cluster {
           bare -> {
             world = bare;
             mine = new FakeCollections(bare, CODEC, collections);
-            tasks = new Tasks(bare, CODEC, new Alone(peer), mine);
+            tasks = new Tasks(bare, CODEC, new Alone(peer), mine, config);
             replies =
                 new RingIdempotencyStore(new CollectionContext(bare, CODEC, new Alone(peer), mine));
             mine.register(RingIdempotencyStore.KIND, replies);
@@ -185,7 +193,12 @@ final class Cluster {
   }
 
   boolean run(BooleanSupplier until, Duration limit) {
-    return simulation.runUntil(until, limit);
+    return simulation.runUntil(
+        () -> {
+          live().forEach(node -> node.tasks.checkInvariants());
+          return until.getAsBoolean();
+        },
+        limit);
   }
 
   void run(Duration duration) {

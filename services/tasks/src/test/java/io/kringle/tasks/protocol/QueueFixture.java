@@ -10,6 +10,7 @@ import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.TaskQueues.Outcome;
 import io.kringle.tasks.TaskQueues.Run;
 import io.kringle.tasks.TaskQueues.Status;
+import io.kringle.tasks.TasksConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,6 +28,10 @@ final class QueueFixture {
 
   /** When each of the runs began. */
   final List<Long> begun = new ArrayList<>();
+
+  QueueFixture(long seed, int nodes, TasksConfig config) {
+    cluster = new Cluster(seed, nodes, config);
+  }
 
   QueueFixture(long seed, int nodes) {
     cluster = new Cluster(seed, nodes);

@@ -25,9 +25,6 @@ import java.util.Set;
  * and the retry or removal of dead tasks. Memory changes only if the leader accepts the entry.
  */
 final class CompletionBatch {
-  private static final long INITIAL_BACKOFF_MILLIS = Duration.ofSeconds(1).toMillis();
-  private static final long MAX_BACKOFF_MILLIS = Duration.ofMinutes(10).toMillis();
-  private static final int MAX_DOUBLINGS = 10;
 
   final CollectionView.WriteBatch draft;
   private final PartitionState partition;
@@ -114,9 +111,7 @@ final class CompletionBatch {
   }
 
   private long backOffMillis(int attempt) {
-    long max =
-        Math.min(
-            MAX_BACKOFF_MILLIS, INITIAL_BACKOFF_MILLIS << Math.min(attempt - 1, MAX_DOUBLINGS));
+    long max = partition.config.backoff().millisAfter(attempt);
     return max / 2 + partition.node.world().random().nextLong(max / 2 + 1);
   }
 
@@ -233,8 +228,8 @@ final class CompletionBatch {
 
   /** Proposes the batch as one log entry. Returns the failure if the leader rejects it. */
   Optional<Failure> propose() {
-    outcomes.evict(draft, newOutcomes.size(), now);
-    dead.evict(draft, newDead.size(), now);
+    outcomes.evict(draft, newOutcomes.size(), now, partition.config);
+    dead.evict(draft, newDead.size(), now, partition.config);
     Optional<Failure> refusal = draft.isEmpty() ? Optional.empty() : partition.change(draft, open);
     if (refusal.isEmpty()) {
       endedAttempts.forEach(partition::ended);

@@ -145,4 +145,10 @@ final class FairQueue {
         .map(source::untilDue)
         .min(Long::compare);
   }
+
+  /** Returns whether the task at a position is among the waiting tasks in memory. */
+  boolean isWaiting(String position) {
+    TenantQueue queue = byName.get(PartitionKeys.tenantQueue(position));
+    return queue != null && queue.contains(position);
+  }
 }

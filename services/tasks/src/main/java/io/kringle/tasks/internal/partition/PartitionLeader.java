@@ -7,6 +7,7 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Timer;
 import io.kringle.tasks.BulkAction;
+import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.time.Duration;
@@ -53,12 +54,13 @@ public final class PartitionLeader implements LedCollections.Led {
   /** Loads the partition; {@code evict} discards this instance once the partition is deleted. */
   public PartitionLeader(
       CollectionContext node,
+      TasksConfig config,
       Id collection,
       ItemCollections.LeaderTerm term,
       PartitionClocks clocks,
       Consumer<PartitionLeader> evict) {
     this.term = term;
-    this.partition = new PartitionState(node, collection, clocks);
+    this.partition = new PartitionState(node, config, collection, clocks);
     this.dispatcher = new TaskDispatcher(partition);
     this.completer = new TaskCompleter(partition);
     this.enqueues = new EnqueueHandler(partition, completer);
@@ -287,5 +289,10 @@ public final class PartitionLeader implements LedCollections.Led {
     isOver = true;
     jobs.end();
     dispatcher.end();
+  }
+
+  /** Throws {@link IllegalStateException} if the state of the partition is inconsistent. */
+  public void checkInvariants() {
+    partition.checkInvariants();
   }
 }

@@ -6,6 +6,7 @@ import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.tasks.BulkAction;
+import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.RunTimeEstimate;
 import io.kringle.tasks.messages.TaskItem;
@@ -30,6 +31,7 @@ final class PartitionState implements TenantQueue.Source {
   private static final int MAX_TENANT_QUEUES = 16_384;
 
   final CollectionContext node;
+  final TasksConfig config;
   final Id collection;
   final CollectionView items;
   final FairQueue fairQueue = new FairQueue(this);
@@ -62,7 +64,9 @@ final class PartitionState implements TenantQueue.Source {
   }
 
   /** Loads the running attempts and discovers the tenant queues. */
-  PartitionState(CollectionContext node, Id collection, PartitionClocks clocks) {
+  PartitionState(
+      CollectionContext node, TasksConfig config, Id collection, PartitionClocks clocks) {
+    this.config = config;
     this.node = node;
     this.collection = collection;
     this.items = new CollectionView(node, collection);
@@ -309,5 +313,23 @@ final class PartitionState implements TenantQueue.Source {
     String state = isDeleting ? "deleted" : "purged";
     return new TaskMessage.Rejected(
         Failure.Kind.UNAVAILABLE, "the queue is being " + state + "; try again");
+  }
+
+  /**
+   * Checks that the claimed positions are those of the attempts, and that no claimed task waits.
+   */
+  void checkInvariants() {
+    if (claimed.size() != attempts.size()) {
+      throw new IllegalStateException(
+          "%d attempts claim %d tasks of queue '%s'"
+              .formatted(attempts.size(), claimed.size(), metadata.queue()));
+    }
+    for (Attempt attempt : attempts.values()) {
+      if (!claimed.contains(attempt.position()) || fairQueue.isWaiting(attempt.position())) {
+        throw new IllegalStateException(
+            "task %s of queue '%s' is running, but can be dispatched again"
+                .formatted(attempt.task().id(), metadata.queue()));
+      }
+    }
   }
 }

@@ -1,8 +1,8 @@
 package io.kringle.tasks.internal.partition;
 
 import io.kringle.replication.collection.CollectionView;
+import io.kringle.tasks.TasksConfig;
 import io.kringle.tasks.messages.TaskItem;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -12,14 +12,11 @@ import java.util.Set;
 import java.util.function.BiFunction;
 
 /**
- * Limits the retention of one kind of finished task, either outcomes or dead tasks, to {@link
- * #MAX_AGE} and {@value #MAX_TASKS} per partition. Evicted tasks are removed as part of later
- * changes.
+ * Limits the retention of one kind of finished task, either outcomes or dead tasks, to {@code
+ * tasks.retention} and {@code tasks.max-retained} per partition. Evicted tasks are removed as part
+ * of later changes.
  */
 final class RetentionQueue {
-  static final int MAX_TASKS = 10_000;
-  private static final Duration MAX_AGE = Duration.ofDays(7);
-
   /** Oldest first. */
   private final Deque<Entry> entries = new ArrayDeque<>();
 
@@ -60,10 +57,10 @@ final class RetentionQueue {
   }
 
   /** Adds to a batch the removal of the entries that are too old, or in the way of new ones. */
-  void evict(CollectionView.WriteBatch draft, int added, long now) {
-    int excess = entries.size() + added - MAX_TASKS;
+  void evict(CollectionView.WriteBatch draft, int added, long now, TasksConfig config) {
+    int excess = entries.size() + added - config.maxRetained();
     for (Entry oldest : entries) {
-      boolean isOld = now - oldest.at() > MAX_AGE.toMillis();
+      boolean isOld = now - oldest.at() > config.retention().toMillis();
       if (excess-- <= 0 && !(isOld && draft.hasCapacity())) {
         return;
       }

@@ -1,7 +1,6 @@
 package io.kringle.tasks.internal.partition;
 
 import io.kringle.TaskState;
-import io.kringle.replication.collection.CollectionContext;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.tasks.messages.TaskItem;
@@ -74,7 +73,7 @@ final class TaskCompleter {
             batch.fail(
                 attempt,
                 "node " + attempt.claim().node().brief() + " was lost while it ran the task",
-                CollectionContext.LEASE));
+                partition.config.workerLease()));
   }
 
   /** Expires tasks, at most one per lane. If that is rejected, requeues them and returns false. */

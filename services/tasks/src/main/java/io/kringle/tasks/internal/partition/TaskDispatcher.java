@@ -310,7 +310,7 @@ final class TaskDispatcher {
 
   /** Returns whether the worker's lease has expired or its node has restarted. */
   private boolean isGone(Worker worker, long now) {
-    return now - worker.lastSeen > CollectionContext.LEASE.toNanos()
+    return now - worker.lastSeen > partition.config.workerLease().toNanos()
         || workers.values().stream().anyMatch(worker::isBefore);
   }
 

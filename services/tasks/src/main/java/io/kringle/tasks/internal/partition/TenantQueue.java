@@ -122,4 +122,8 @@ final class TenantQueue {
     bytes -= size(first.getValue());
     return new CollectionView.Found<>(first.getKey(), first.getValue());
   }
+
+  boolean contains(String position) {
+    return next.containsKey(position);
+  }
 }

@@ -1,0 +1,53 @@
+package io.kringle.tasks;
+
+import io.kringle.ring.SettingRules;
+import java.time.Duration;
+
+/**
+ * The settings of task queues, below {@code kringle.tasks}.
+ *
+ * @param workerLease how long a worker may be silent before its attempts count as lost
+ * @param retention how long finished and dead tasks are retained
+ * @param maxRetained the maximum number of finished tasks, and of dead tasks, in a partition
+ */
+public record TasksConfig(
+    Duration workerLease, Duration retention, int maxRetained, Backoff backoff) {
+  /** Leaves time for a long poll of a worker, and for a retry of it. */
+  private static final Duration MIN_LEASE = Duration.ofSeconds(4);
+
+  private static final Duration MAX_LEASE = Duration.ofHours(1);
+  private static final int MAX_RETAINED = 100_000;
+
+  /** Validates the ranges. */
+  public TasksConfig {
+    SettingRules.require(
+        workerLease.compareTo(MIN_LEASE) >= 0 && workerLease.compareTo(MAX_LEASE) <= 0,
+        "worker-lease",
+        "must be between 4s and 1h",
+        workerLease);
+    SettingRules.requireTime("retention", retention);
+    SettingRules.require(
+        maxRetained >= 1 && maxRetained <= MAX_RETAINED,
+        "max-retained",
+        "must be between 1 and " + MAX_RETAINED,
+        maxRetained);
+  }
+
+  /** The exponential back-off between the attempts of a task. */
+  public record Backoff(Duration initial, Duration max) {
+    /** The largest shift that cannot overflow the longest initial delay. */
+    private static final int MAX_DOUBLINGS = 27;
+
+    /** Validates the ranges. */
+    public Backoff {
+      SettingRules.requireTime("initial", initial);
+      SettingRules.requireTime("max", max);
+      SettingRules.requireNotShorter("max", max, "initial", initial);
+    }
+
+    /** Returns the delay in milliseconds, before jitter, after an attempt; the first is 1. */
+    public long millisAfter(int attempt) {
+      return Math.min(max.toMillis(), initial.toMillis() << Math.min(attempt - 1, MAX_DOUBLINGS));
+    }
+  }
+}
