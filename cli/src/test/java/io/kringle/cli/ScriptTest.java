@@ -235,8 +235,7 @@ class ScriptTest {
     assertThat(run.exit()).isEqualTo(Exit.FAILED);
     assertThat(run.err())
         .isEqualTo(
-            "kringle: standard input is larger than 921600 bytes, the maximum size of a value"
-                + " have\n");
+            "kringle: standard input is larger than 921600 bytes, the maximum size of a value\n");
   }
 
   @ParameterizedTest

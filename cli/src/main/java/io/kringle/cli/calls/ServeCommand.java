@@ -12,7 +12,6 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** Provides a service by running a program for each request. */
 @Command(
@@ -30,9 +29,6 @@ import picocli.CommandLine.Parameters;
     })
 final class ServeCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
-
-  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the service.")
-  private String service = "";
 
   @Mixin private final WorkerOptions worker = new WorkerOptions();
 
@@ -59,11 +55,11 @@ final class ServeCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     NodeClient client = node.client();
-    return new CommandWorker(client, CommandWorker.Kind.CALLS, service, worker, ServeCommand::input)
+    return new CommandWorker(client, CommandWorker.Kind.CALLS, worker, ServeCommand::input)
         .run(
             () ->
                 client
-                    .get("/v1/services/{service}", service)
+                    .get("/v1/services/{service}", worker.name())
                     .param("deduplicate", deduplicate)
                     .flag("idempotent", isIdempotent)
                     .flag("anywhere", isAnywhere));

@@ -31,6 +31,9 @@ final class TaskCommand {
 
   /** Selects one dead task, or all dead tasks of a queue. */
   static final class DeadTasks {
+    @Parameters(index = "0", paramLabel = "QUEUE", description = "The queue.")
+    private String queue = "";
+
     @Parameters(index = "1", arity = "0..1", paramLabel = "ID", description = "The task id.")
     private Optional<String> id = Optional.empty();
 
@@ -90,24 +93,24 @@ final class TaskCommand {
   }
 
   @Command(description = "Retry one dead task or all of them; exit 3 if no task has that ID.")
-  void retry(@Mixin ClientOptions node, @Mixin QueueName queue, @Mixin DeadTasks tasks) {
+  void retry(@Mixin ClientOptions node, @Mixin DeadTasks tasks) {
     if (tasks.isAll()) {
       node.print(
-          node.client().post(QueueName.PATH + "/dead:retry", queue.name).noTimeout(),
+          node.client().post(QueueName.PATH + "/dead:retry", tasks.queue).noTimeout(),
           TaskJson.Retried.class,
           result -> "retried " + Plural.of(result.retried(), "task"));
     } else {
-      node.client().post(PATH + "/retry", queue.name, tasks.id.orElseThrow()).send();
+      node.client().post(PATH + "/retry", tasks.queue, tasks.id.orElseThrow()).send();
     }
   }
 
   @Command(description = "Remove one dead task or all of them; exit 3 if no dead task has that ID.")
-  void remove(@Mixin ClientOptions node, @Mixin QueueName queue, @Mixin DeadTasks tasks) {
+  void remove(@Mixin ClientOptions node, @Mixin DeadTasks tasks) {
     if (tasks.isAll()) {
-      printRemoved(node, node.client().delete(QueueName.PATH + "/dead", queue.name));
+      printRemoved(node, node.client().delete(QueueName.PATH + "/dead", tasks.queue));
     } else {
       node.client()
-          .delete(QueueName.PATH + "/dead/{id}", queue.name, tasks.id.orElseThrow())
+          .delete(QueueName.PATH + "/dead/{id}", tasks.queue, tasks.id.orElseThrow())
           .send();
     }
   }

@@ -26,15 +26,14 @@ import picocli.CommandLine.Mixin;
     })
 final class TaskWorkCommand implements Callable<Integer> {
   @Mixin private final ClientOptions node = new ClientOptions();
-  @Mixin private final QueueName queue = new QueueName();
+
   @Mixin private final WorkerOptions worker = new WorkerOptions();
 
   @Override
   public Integer call() throws InterruptedException {
     NodeClient client = node.client();
-    return new CommandWorker(
-            client, CommandWorker.Kind.TASKS, queue.name, worker, TaskWorkCommand::input)
-        .run(() -> client.get(QueueName.PATH + "/work", queue.name));
+    return new CommandWorker(client, CommandWorker.Kind.TASKS, worker, TaskWorkCommand::input)
+        .run(() -> client.get(QueueName.PATH + "/work", worker.name()));
   }
 
   private static CommandWorker.Input input(EventStreamReader.Event event) {

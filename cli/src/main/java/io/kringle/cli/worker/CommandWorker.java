@@ -40,7 +40,7 @@ public final class CommandWorker {
 
   private final NodeClient client;
   private final Kind kind;
-  private final String name;
+
   private final WorkerOptions options;
   private final Function<EventStreamReader.Event, Input> parser;
   private final ExecutorService executor;
@@ -77,18 +77,17 @@ public final class CommandWorker {
   /** The standard input and the additional environment variables of a command. */
   public record Input(JsonBytes body, Map<String, String> environment) {}
 
-  /** Creates a worker for the service or queue {@code name}. */
+  /** Creates a worker; {@code parser} extracts the input of a command from an event. */
   public CommandWorker(
       NodeClient client,
       Kind kind,
-      String name,
       WorkerOptions options,
       Function<EventStreamReader.Event, Input> parser) {
     ArgumentChecks.atLeast(1, "--concurrency", options.concurrency);
     Executables.require(options.command.get(0));
     this.client = client;
     this.kind = kind;
-    this.name = name;
+
     this.options = options;
     this.parser = parser;
     this.slots = new Semaphore(options.concurrency);
@@ -162,7 +161,7 @@ public final class CommandWorker {
         resultsPath = event.as(WorkJson.Serving.class).answers();
         streamEnded = new CountDownLatch(1);
         String activity = kind == Kind.CALLS ? "serving" : "working on";
-        System.err.println("kringle: " + activity + " '" + name + "' at " + client.base());
+        System.err.println("kringle: " + activity + " '" + options.name + "' at " + client.base());
       }
       case "request", "task" -> {
         Input input = parser.apply(event);

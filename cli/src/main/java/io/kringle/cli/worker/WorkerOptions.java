@@ -8,6 +8,9 @@ import picocli.CommandLine.Parameters;
 
 /** The arguments that {@code serve} and {@code task work} share. */
 public final class WorkerOptions {
+  @Parameters(index = "0", paramLabel = "NAME", description = "The name of the service or queue.")
+  String name = "";
+
   @Parameters(
       index = "1..*",
       arity = "1..*",
@@ -32,4 +35,8 @@ public final class WorkerOptions {
       paramLabel = "TIME",
       description = "Time that running commands get to finish after SIGTERM. Default: 20s.")
   Duration grace = Duration.ofSeconds(20);
+
+  public String name() {
+    return name;
+  }
 }

@@ -120,7 +120,7 @@ class EventStreamOfProcessTest {
       }
       assertThat(directory.resolve("subscriber.err"))
           .content()
-          .contains("went away")
+          .contains("lost the connection")
           .contains("resuming after message");
     } finally {
       subscriber.destroyForcibly().waitFor();
