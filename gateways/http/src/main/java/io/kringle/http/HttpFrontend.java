@@ -1,13 +1,35 @@
 package io.kringle.http;
 
+import io.kringle.auth.Authenticator;
+import io.kringle.http.route.BodyReader;
+import io.kringle.http.route.ProblemException;
+import io.kringle.http.route.RouteContext;
+import io.kringle.http.route.StreamSlots;
+import io.kringle.http.server.HttpServer;
+import io.kringle.http.server.PemFiles;
+import io.kringle.http.server.Tls;
 import io.kringle.spi.Frontend;
 import io.kringle.spi.FrontendContext;
+import io.kringle.spi.GatewaySettings;
+import io.kringle.spi.HttpSettings;
+import io.micrometer.core.instrument.FunctionCounter;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Starts the HTTP gateway of a node that has {@code kringle.http} set. */
+/** Assembles and starts the HTTP gateway of a node that has {@code kringle.http} set. */
 public final class HttpFrontend implements Frontend {
+  private static final Logger LOG = LoggerFactory.getLogger(HttpFrontend.class);
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
+
   @Override
   public String name() {
     return HTTP;
@@ -15,9 +37,100 @@ public final class HttpFrontend implements Frontend {
 
   @Override
   public CompletionStage<Optional<Server>> start(FrontendContext context) {
-    return context
-        .http()
-        .map(settings -> HttpGateway.start(context, settings).thenApply(Optional::of))
-        .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
+    if (context.http().isEmpty()) {
+      return CompletableFuture.completedFuture(Optional.empty());
+    }
+    HttpSettings settings = context.http().get();
+    return CompletableFuture.completedFuture(settings)
+        .thenCompose(same -> listen(context, settings))
+        .handle(
+            (server, failure) -> {
+              if (failure != null) {
+                Throwable cause = ProblemException.unwrap(failure);
+                throw new IllegalStateException(
+                    "cannot serve HTTP on %s:%d (--http, kringle.http): %s"
+                        .formatted(settings.host(), settings.port(), cause.getMessage()),
+                    cause);
+              }
+              return Optional.of(server);
+            });
+  }
+
+  private static CompletionStage<Server> listen(FrontendContext context, HttpSettings settings) {
+    GatewaySettings gateway = settings.gateway();
+    InetSocketAddress at = new InetSocketAddress(settings.host(), settings.port());
+    Optional<Tls> tls =
+        gateway
+            .tls()
+            .certificates()
+            .map(
+                chain ->
+                    new Tls(
+                        new PemFiles(Path.of(chain), Path.of(gateway.tls().key().orElseThrow()))));
+    List<String> names = new ArrayList<>(gateway.allowedHosts());
+    names.addAll(settings.names());
+    BrowserRules browsers =
+        new BrowserRules(
+            new HostNames(at, names),
+            tls.isPresent() ? "https://" : "http://",
+            gateway.allowedOrigins());
+    AccessCheck access = new AccessCheck(authenticator(context, settings, at));
+    ServerLimits limits = ServerLimits.of(gateway, settings.storeTimeout());
+    StreamSlots slots = new StreamSlots(gateway.maxEventStreams(), limits.waitingBytes());
+    RouteContext shared =
+        new RouteContext(
+            context, settings, limits.maxTimeout(), new BodyReader(limits.waitingBytes()), slots);
+    return HttpServer.start(
+            at, limits.ofConnections(), tls, new HttpGateway(shared, browsers, access))
+        .thenApply(server -> new Running(server, slots).withMeters(context.node().meters()));
+  }
+
+  private static Optional<Authenticator> authenticator(
+      FrontendContext context, HttpSettings settings, InetSocketAddress at) {
+    // An unresolved host counts as local: binding to it fails the start anyway.
+    boolean isLocal = at.isUnresolved() || at.getAddress().isLoopbackAddress();
+    Optional<String> access = settings.gateway().access();
+    if (access.map("open"::equals).orElse(isLocal)) {
+      return Optional.empty();
+    }
+    if (access.isEmpty() && context.data().isEmpty()) {
+      throw new IllegalArgumentException(
+          "remote clients need tokens, and creating the first token needs a data directory: set"
+              + " kringle.data (--data DIR); or set kringle.http-gateway.access to tokens, to"
+              + " accept the ring's existing tokens, or to open, to disable authentication");
+    }
+    if (!isLocal && settings.gateway().tls().certificates().isEmpty()) {
+      LOG.warn(
+          "HTTP on {} accepts tokens without TLS, so they can be intercepted. Set a certificate in"
+              + " kringle.http-gateway.tls.",
+          settings.host());
+    }
+    return Optional.of(Authenticator.of(context));
+  }
+
+  private record Running(HttpServer server, StreamSlots slots) implements Server {
+    Server withMeters(MeterRegistry meters) {
+      meters.gauge("kringle.http.connections", server, HttpServer::openConnections);
+      FunctionCounter.builder(
+              "kringle.http.connections.evicted", server, HttpServer::evictedConnections)
+          .register(meters);
+      RouteTable.ROUTES.stream()
+          .flatMap(route -> route.streamGauge().stream())
+          .distinct()
+          .forEach(gauge -> meters.gauge(gauge, slots, open -> open.count(gauge)));
+      return this;
+    }
+
+    @Override
+    public String endpoint() {
+      String host = server.address().getAddress().getHostAddress();
+      return (host.contains(":") ? "[" + host + "]" : host) + ":" + server.address().getPort();
+    }
+
+    @Override
+    public CompletionStage<Void> stop() {
+      slots.shutDown();
+      return server.stop(STOP_TIMEOUT);
+    }
   }
 }

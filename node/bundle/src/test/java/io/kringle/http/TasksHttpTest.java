@@ -40,7 +40,7 @@ final class TasksHttpTest extends GatewayTest {
       assertThat(over.path("event").asText()).isEqualTo("over");
       assertThat(over.path("number")).isEqualTo(attempt.path("number"));
       assertThat(worker.answer(attempt, "", "done")).isEqualTo(404);
-      assertThat(await(late, "dead").path("reason").asText()).contains("longer than 1500 ms");
+      assertThat(await(late, "dead").path("reason").asText()).contains("timed out after 1500 ms");
 
       String cancelled = add("over/tasks");
       JsonNode second = worker.next();
@@ -69,7 +69,7 @@ final class TasksHttpTest extends GatewayTest {
       HttpResponse<String> refused =
           worker.tell(attempt, "", new byte[KringleQueue.MAX_RESULT_BYTES + 1]);
       assertThat(refused.statusCode()).isEqualTo(413);
-      assertThat(refused.body()).contains("up to 65536 bytes");
+      assertThat(refused.body()).contains("maximum of 65536 bytes");
       assertThat(worker.answer(attempt, "", "")).as("the attempt goes on").isEqualTo(204);
     }
     assertThat(await(task, "done").path("attempt").asInt()).isEqualTo(1);

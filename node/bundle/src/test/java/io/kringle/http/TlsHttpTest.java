@@ -102,7 +102,7 @@ final class TlsHttpTest {
 
       assertThat(get(socket, "/v1/ring"))
           .startsWith("HTTP/1.1 400 ")
-          .contains("this port speaks TLS");
+          .contains("this port requires TLS");
     }
   }
 

@@ -38,7 +38,7 @@ public final class StoreRoutes implements RouteProvider {
             .to(BatchHandler::handle),
         get("/v1/watch", READ, "[watches](#watching-records) a key or a prefix")
             .scope(Scope.QUERY)
-            .stream(WatchStream.GAUGE)
+            .events(WatchStream.GAUGE)
             .parameters("key", "prefix")
             .to(WatchStream::open));
   }

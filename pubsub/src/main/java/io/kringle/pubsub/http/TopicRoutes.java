@@ -59,7 +59,8 @@ public final class TopicRoutes implements RouteProvider {
         post(TOPIC, PUBLISH, "[publishes](#publishing) a message")
             .statuses(202, 413, 415)
             .to(TopicRoutes::publish),
-        get(TOPIC, READ, "[subscribes](#subscribing) to a topic").stream(TopicStreams.GAUGE)
+        get(TOPIC, READ, "[subscribes](#subscribing) to a topic")
+            .events(TopicStreams.GAUGE)
             .parameters(SubscriptionQuery.PARAMETERS)
             .to(TopicStreams::open),
         post(TOPIC + "/streams/{stream}/ack", READ, "[acknowledges](#acknowledging) messages")

@@ -76,7 +76,7 @@ public final class RouteBuilder {
   }
 
   /** Marks the response as an event stream, and names the gauge that counts the open streams. */
-  public RouteBuilder stream(String gauge) {
+  public RouteBuilder events(String gauge) {
     streamGauge = Optional.of(gauge);
     return this;
   }

@@ -3,16 +3,15 @@ package io.kringle.http.server;
 import java.time.Duration;
 
 /**
- * What a client may take of the server.
+ * The limits and timeouts of the connections of a server.
  *
- * @param connections how many may be open; a further one evicts a connection that is waiting for
- *     its client
- * @param head the time in which the request line and the headers have to come; for the first
- *     request it starts with the connection and includes the TLS handshake
- * @param idle a connection is closed after this time without a request, or without the client
- *     taking anything of an answer
- * @param body the time in which the body of a request has to come
- * @param response the time that a handler has from the end of the request on
+ * @param connections the maximum number; a further connection evicts one that is waiting for its
+ *     client
+ * @param head the timeout for the request line and headers; for the first request it starts with
+ *     the connection and includes the TLS handshake
+ * @param idle the maximum time without a request, or without progress in sending a response
+ * @param body the timeout for the request body
+ * @param response the timeout of the handler, from the end of the request
  */
 public record ConnectionLimits(
     int connections, Duration head, Duration idle, Duration body, Duration response) {}

@@ -21,21 +21,21 @@ import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A request and its answer. Runs on the connection's thread. The answer is sent once the request
- * has come to its end, or is not worth waiting for; then the connection ends with the answer.
+ * One request and its response, on the connection's thread. The response is sent when the request
+ * is complete. If the rest of the request is not worth waiting for, the response is sent early and
+ * closes the connection.
  */
-// Justification: a failed write closes the channel, and that is what is listened for.
+// Justification: a failed write closes the channel, which has a listener.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Exchange {
   private static final int NO_CONTENT = 204;
   private static final int NOT_MODIFIED = 304;
 
-  /** Hears of the end. */
   interface Listener {
-    /** The answer was sent; another request may follow, unless this was the last. */
+    /** Called when the response has been sent. */
     void finished(boolean isLast);
 
-    /** Parts of the body may come that had to wait. */
+    /** Called when a held body may be read again. */
     void released();
   }
 
@@ -61,7 +61,6 @@ final class Exchange {
     body = new IncomingBody(channel, head, listener::released);
   }
 
-  /** Has a request answered that has come from an address. */
   void begin(RequestHandler handler, InetAddress from) {
     Executor thread = channel.eventLoop();
     handler
@@ -79,17 +78,16 @@ final class Exchange {
   /** Rejects the request without reading its body, and ends the connection. */
   void reject(Response response) {
     isLast = true;
-    body.abort("it is no request");
+    body.abort("the request was rejected");
     respond(response);
   }
 
-  /** Takes a part of the request's body. */
   void add(HttpContent part) {
     body.add(part);
     sendIfDue();
   }
 
-  /** Takes the answer. A second one is dropped: the first has said that the request is too late. */
+  /** Sets the response. A late response, after the timeout has been reported, is dropped. */
   void respond(Response response) {
     if (isAborted || this.response.isPresent()) {
       response.drop();
@@ -160,11 +158,13 @@ final class Exchange {
     listener.finished(isLast);
   }
 
-  /** The client has closed its side: a body that is incomplete stays so (RFC 9112, section 8). */
+  /**
+   * Handles a half-close by the client: an incomplete body stays incomplete (RFC 9112, section 8).
+   */
   void endOfInput() {
     isLast = true;
     if (!body.isOver()) {
-      body.abort("the client has closed the connection");
+      body.abort("the client closed the connection");
       sendIfDue();
     }
   }
@@ -174,32 +174,29 @@ final class Exchange {
     return stream.isPresent() || (body.isOver() && !isSending);
   }
 
-  /** Whether parts of the body have to wait. */
   boolean isHeld() {
     return body.isHeld();
   }
 
-  /** Whether the answer is a stream that is being sent. */
   boolean isStreaming() {
     return stream.isPresent();
   }
 
-  /** The connection has room again. */
   void writable() {
     stream.ifPresent(StreamWriter::wake);
   }
 
-  /** The connection ends with this exchange. */
+  /** Closes the connection after this exchange. */
   void markLast() {
     isLast = true;
   }
 
-  /** Looks whether something takes too long. */
+  /** Checks the timeouts. */
   void tick(long now, RequestHandler handler) {
     if (isSending) {
       watchProgress(now);
     } else if (response.isEmpty() && body.isLate(now, limits.body())) {
-      body.fail("it was not sent within " + limits.body().toSeconds() + " s");
+      body.fail("the client did not send it within " + limits.body().toSeconds() + " s");
     } else if (response.isEmpty()
         && body.isOver()
         && now - body.lastPart() > limits.response().toNanos()
@@ -210,7 +207,7 @@ final class Exchange {
     }
   }
 
-  /** Closes the connection of a client that takes nothing of what there is for it. */
+  /** Closes the connection of a client that has stopped reading. */
   private void watchProgress(long now) {
     long waiting = waitingBytes();
     if (waiting == 0 || waiting != unsent) {
@@ -226,10 +223,10 @@ final class Exchange {
     return buffer == null ? 0 : buffer.totalPendingWriteBytes() - buffer.currentProgress();
   }
 
-  /** The connection is gone. */
+  /** Cleans up after the connection has closed. */
   void abort() {
     isAborted = true;
-    body.fail("the client has closed the connection");
+    body.fail("the client closed the connection");
     if (stream.isPresent()) {
       stream.get().close();
     } else {

@@ -30,11 +30,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The connection of a client. It answers one request after the other, in their order: a request
- * that comes before the last one was answered waits. Runs on one thread, which is that of many
- * connections.
+ * Serves the requests of one client connection in order: a pipelined request waits for the previous
+ * response. Runs on an event loop that many connections share.
  */
-// Justification: a failed close has closed the channel, and that is what is listened for.
+// Justification: even a failed close closes the channel, which has a listener.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class HttpConnection extends ChannelInboundHandlerAdapter implements Exchange.Listener {
   private static final Logger LOG = LoggerFactory.getLogger(HttpConnection.class);
@@ -82,17 +81,17 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   @Override
-  public void channelRead(ChannelHandlerContext same, Object message) {
+  public void channelRead(ChannelHandlerContext context, Object message) {
     waiting.add((HttpObject) message);
     takeWaiting();
   }
 
   /**
-   * Takes what has come, until a request has to wait for the answer to the one before, or a body
-   * for its reader.
+   * Processes queued messages, until a request must wait for the previous response or a body for
+   * its reader.
    */
   private void takeWaiting() {
-    // An answer that is there at once leads back to here; it must not do so ever deeper.
+    // An immediate response re-enters this method, which must not recurse.
     if (!isTaking) {
       isTaking = true;
       while (!waiting.isEmpty() && isNext(waiting.element())) {
@@ -143,8 +142,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
       next.reject(handler.reject(status(cause), String.valueOf(cause.getMessage())));
     } else if (isOverCapacity && !handler.isProbe(head)) {
       next.reject(
-          handler.reject(
-              503, limits.connections() + " requests are in progress; nothing was done"));
+          handler.reject(503, limits.connections() + " requests are in progress; retry later"));
     } else {
       next.begin(handler, from);
     }
@@ -230,33 +228,33 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
     takeWaiting();
   }
 
-  /** Ends the connection, after the answer to a request that has begun. On any thread. */
+  /** Closes the connection after the response in progress. Thread-safe. */
   void end() {
-    channel.eventLoop().execute(this::endAfterAnswer);
+    channel.eventLoop().execute(this::endAfterResponse);
   }
 
-  private void endAfterAnswer() {
+  private void endAfterResponse() {
     isServerStopping = true;
     exchange.ifPresentOrElse(Exchange::markLast, channel::close);
   }
 
-  /** Ends the connection at once. On any thread. */
+  /** Closes the connection immediately. Thread-safe. */
   void close() {
     channel.close();
   }
 
   @Override
-  public void channelWritabilityChanged(ChannelHandlerContext same) {
+  public void channelWritabilityChanged(ChannelHandlerContext context) {
     if (channel.isWritable()) {
       exchange.ifPresent(Exchange::writable);
     }
   }
 
   /**
-   * A client may end its side when it has asked, and still read the answer, unless that has no end.
+   * A client may half-close after its request and still read the response, unless that is a stream.
    */
   @Override
-  public void userEventTriggered(ChannelHandlerContext same, Object event) {
+  public void userEventTriggered(ChannelHandlerContext context, Object event) {
     if (event instanceof ChannelInputShutdownEvent) {
       if (exchange.map(Exchange::isStreaming).orElse(false)) {
         channel.close();
@@ -268,7 +266,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
   }
 
   @Override
-  public void channelInactive(ChannelHandlerContext same) {
+  public void channelInactive(ChannelHandlerContext context) {
     ticks.cancel(false);
     waiting.forEach(ReferenceCountUtil::release);
     waiting.clear();
@@ -277,11 +275,11 @@ final class HttpConnection extends ChannelInboundHandlerAdapter implements Excha
     server.closed(this);
   }
 
-  /** That a client has gone, or does not speak TLS as it should, is no news. */
+  /** Disconnects and TLS errors of clients are routine, and are not logged as errors. */
   @Override
-  public void exceptionCaught(ChannelHandlerContext same, Throwable cause) {
+  public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
     if (!(cause instanceof IOException || cause instanceof DecoderException)) {
-      LOG.error("a connection of HTTP ended by a mistake in the server", cause);
+      LOG.error("HTTP connection closed by an internal error", cause);
     }
     channel.close();
   }

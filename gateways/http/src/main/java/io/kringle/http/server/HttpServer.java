@@ -25,11 +25,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
-/**
- * An HTTP/1.1 server (RFC 9112) on threads of its own: one for two processors, and four at the
- * most. Thread-safe.
- */
-// Justification: a failed close has closed the channel all the same.
+/** An HTTP/1.1 server (RFC 9112) with one thread per two processors, up to four. Thread-safe. */
+// Justification: even a failed close closes the channel.
 @SuppressWarnings("FutureReturnValueIgnored")
 public final class HttpServer {
   private static final int MAX_THREADS = 4;
@@ -42,7 +39,7 @@ public final class HttpServer {
   private final ConnectionTable<HttpConnection> connections;
   private final CompletableFuture<Channel> listening = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
-  private final AtomicBoolean isAskedToStop = new AtomicBoolean();
+  private final AtomicBoolean isStopRequested = new AtomicBoolean();
   private volatile boolean isStopping;
 
   private HttpServer(RequestHandler handler, ConnectionLimits limits, Optional<Tls> tls) {
@@ -59,10 +56,7 @@ public final class HttpServer {
   }
 
   /**
-   * Starts a server.
-   *
-   * @param tls of its connections; empty: they are plain
-   * @return completes when it listens; fails if it cannot
+   * Starts a server, with plain HTTP if {@code tls} is empty. The result completes when it listens.
    */
   public static CompletionStage<HttpServer> start(
       InetSocketAddress at, ConnectionLimits limits, Optional<Tls> tls, RequestHandler handler) {
@@ -109,10 +103,9 @@ public final class HttpServer {
     }
   }
 
-  /** Called when a connection is gone. */
   void closed(HttpConnection connection) {
     connections.remove(connection);
-    endWhenAllAreGone();
+    endWhenAllClosed();
   }
 
   ConnectionTable<HttpConnection> connections() {
@@ -137,20 +130,19 @@ public final class HttpServer {
     return limits;
   }
 
-  /** Returns the address at which it listens, with the port that the system has chosen. */
+  /** Returns the bound address, with the actual port. */
   public InetSocketAddress address() {
     return (InetSocketAddress) listening.join().localAddress();
   }
 
   /**
-   * Closes the port, and each connection when its request was answered. A second call waits for the
-   * same.
+   * Closes the port, and each connection after its current response. Idempotent.
    *
-   * @param timeout after which connections are closed in any case
-   * @return completes when all are closed
+   * @param timeout after which the remaining connections are closed immediately
+   * @return completes when all connections are closed
    */
   public CompletionStage<Void> stop(Duration timeout) {
-    if (isAskedToStop.compareAndSet(false, true)) {
+    if (isStopRequested.compareAndSet(false, true)) {
       Channel port = listening.join();
       port.eventLoop().execute(() -> port.close().addListener(closed -> drain(timeout)));
     }
@@ -167,10 +159,10 @@ public final class HttpServer {
             TimeUnit.MILLISECONDS);
     isStopping = true;
     connections.all().forEach(HttpConnection::end);
-    endWhenAllAreGone();
+    endWhenAllClosed();
   }
 
-  private void endWhenAllAreGone() {
+  private void endWhenAllClosed() {
     if (isStopping && connections.size() == 0) {
       endThreads();
     }

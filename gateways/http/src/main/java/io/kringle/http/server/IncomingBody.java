@@ -16,15 +16,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The body of the request that a connection is at. All methods run on the connection's thread, and
- * times are those of {@link System#nanoTime}.
+ * Receives the body of the current request, on the connection's thread. Times are {@link
+ * System#nanoTime}.
  *
- * <p>A client may send all of a body before it reads anything. If the server closed the connection
- * with bytes unread, the operating system would reset it, and such a client would lose the answer.
- * So a body that has no reader any more is still read, and thrown away, while that is likely to end
- * soon: {@link #isWorthWaitingFor}.
+ * <p>A client may send its whole body before it reads anything. Closing with unread input would
+ * reset the connection, and that client would lose the response. So a body without a reader is
+ * still read and discarded, as long as it is likely to end soon: see {@link #isWorthWaitingFor}.
  */
-// Justification: a failed write closes the channel, and that is what is listened for.
+// Justification: a failed write closes the channel, which has a listener.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class IncomingBody implements RequestBody {
   private static final long MAX_DISCARDED = 64L << 20;
@@ -44,11 +43,7 @@ final class IncomingBody implements RequestBody {
   private long bytes;
   private long lastPart = begun;
 
-  /**
-   * The body of a request.
-   *
-   * @param released called when parts that had to wait may come
-   */
+  /** Calls {@code released} when a held body may be read again. */
   IncomingBody(Channel channel, HttpRequest head, Runnable released) {
     this.channel = channel;
     this.released = released;
@@ -71,7 +66,7 @@ final class IncomingBody implements RequestBody {
   @Override
   public CompletionStage<Void> read(Reader by) {
     if (bytes > 0) {
-      throw new IllegalStateException("a part of the body has come already");
+      throw new IllegalStateException("a part of the body has already arrived");
     }
     reader = by;
     if (isAwaitingContinue) {
@@ -95,12 +90,10 @@ final class IncomingBody implements RequestBody {
     released.run();
   }
 
-  /** Whether the parts have to wait. */
   boolean isHeld() {
     return isHeld;
   }
 
-  /** Takes what has come. */
   void add(HttpContent part) {
     if (isOver) {
       return;
@@ -121,34 +114,33 @@ final class IncomingBody implements RequestBody {
     }
   }
 
-  /** Ends the reading, since nothing more can be understood. */
+  /** Fails the body because the remaining input cannot be parsed. */
   void abort(String reason) {
     isBroken = true;
     fail(reason);
   }
 
-  /** Ends the reading. What still comes is thrown away. */
+  /** Fails the body, and discards the remaining parts. */
   void fail(String reason) {
     reader = NO_READER;
     end.completeExceptionally(new IOException(reason));
   }
 
-  /** Whether all of it has come. */
+  /** Returns whether the whole body has arrived. */
   boolean isOver() {
     return isOver;
   }
 
-  /** When the last part came, or the request if there is none. */
+  /** Returns when the last part arrived, or else the head. */
   long lastPart() {
     return lastPart;
   }
 
-  /** Whether a body that is not over has taken longer than it may. */
   boolean isLate(long now, Duration limit) {
     return !isOver && now - begun > limit.toNanos();
   }
 
-  /** Whether the answer should wait until the rest has come, although it needs none of it. */
+  /** Returns whether the response should wait for the rest of a body that nobody reads. */
   boolean isWorthWaitingFor(long now, Duration limit) {
     return !isOver
         && !isBroken

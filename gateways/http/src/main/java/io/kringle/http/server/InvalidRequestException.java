@@ -11,7 +11,6 @@ final class InvalidRequestException extends RuntimeException {
     this.status = status;
   }
 
-  /** Returns the status of the response. */
   int status() {
     return status;
   }

@@ -13,9 +13,8 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.Optional;
 
 /**
- * Looks whether a connection begins with text. A client that speaks another protocol, as a node
- * does that takes this port for the one of its peers, sends no line that would ever end, and would
- * wait for an answer in vain.
+ * Rejects a connection that does not start with text. A client of another protocol, such as a node
+ * that mistakes this port for the peer port, may never send a line end and would wait forever.
  */
 final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
   private static final int SNIFFED_BYTES = 16;
@@ -26,12 +25,10 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
     this.rejection = rejection;
   }
 
-  /** Lets text pass. */
   static ProtocolSniffer ofText() {
     return new ProtocolSniffer(Optional.empty());
   }
 
-  /** Refuses whatever comes, and says why. */
   static ProtocolSniffer rejecting(String reason) {
     return new ProtocolSniffer(Optional.of(reason));
   }
@@ -44,7 +41,7 @@ final class ProtocolSniffer extends ChannelInboundHandlerAdapter {
       HttpRequest none = new DefaultHttpRequest(HttpVersion.HTTP_1_0, HttpMethod.GET, "/");
       none.setDecoderResult(
           DecoderResult.failure(
-              new IllegalArgumentException(rejection.orElse("what was sent is not HTTP"))));
+              new IllegalArgumentException(rejection.orElse("the request is not HTTP"))));
       context.pipeline().context(HttpRequestDecoder.class).fireChannelRead(none);
     } else {
       context.fireChannelRead(message);

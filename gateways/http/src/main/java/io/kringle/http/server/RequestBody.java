@@ -4,32 +4,29 @@ import io.netty.buffer.ByteBuf;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletionStage;
 
-/** The body of a request, which comes in parts. */
+/** The body of a request, which arrives in parts. */
 public interface RequestBody {
-  /** Takes the parts, one after the other, on the thread of the connection. */
+  /** Consumes the parts in order, on the connection's thread. */
   interface Reader {
-    /** Takes a part. The server frees the buffer afterwards. */
+    /** Consumes a part. The server releases the buffer afterwards. */
     void take(ByteBuf part);
   }
 
-  /** Its length in bytes, if the client has announced it. */
+  /** Returns the length in bytes, if the client has declared it. */
   OptionalLong length();
 
   /**
-   * Reads the body. A handler calls this at most once, and before it returns, or before it calls
-   * {@link #release}: parts without a reader are thrown away. A client that expects {@code 100
-   * Continue} is told to go on.
+   * Reads the body, and sends {@code 100 Continue} if the client expects it. A handler calls this
+   * at most once, before it returns or calls {@link #release}: parts without a reader are
+   * discarded.
    *
-   * @return completes at the end of the body; fails if that does not come, or not in time
+   * @return completes at the end of the body; fails if the body is incomplete or times out
    */
   CompletionStage<Void> read(Reader reader);
 
-  /**
-   * Has the parts wait, for a handler that must find something out before it can read. A handler
-   * calls this before it returns.
-   */
+  /** Defers the parts until {@link #release}. A handler calls this before it returns. */
   void hold();
 
-  /** Lets the parts come. Called on the thread of the connection. */
+  /** Resumes a held body. Called on the connection's thread. */
   void release();
 }

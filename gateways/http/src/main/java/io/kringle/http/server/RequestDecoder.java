@@ -67,7 +67,7 @@ final class RequestDecoder extends HttpRequestDecoder {
     HttpRequest line = (HttpRequest) super.createMessage(initialLine);
     HttpVersion version = line.protocolVersion();
     if (!version.protocolName().equals("HTTP") || version.majorVersion() != 1) {
-      throw new InvalidRequestException(505, "HTTP/1.1 is spoken here, not " + version);
+      throw new InvalidRequestException(505, "this server supports HTTP/1.1, not " + version);
     }
     return new DefaultHttpRequest(version, line.method(), line.uri(), new RequestHeaders(version));
   }

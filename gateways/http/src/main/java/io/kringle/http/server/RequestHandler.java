@@ -5,14 +5,14 @@ import java.net.InetAddress;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 
-/** Answers the requests of all connections. Called on their threads, and must not block. */
+/** Handles the requests of all connections. Runs on their threads, and must not block. */
 public interface RequestHandler {
   /**
-   * Answers a request, of which the body may still be on its way.
+   * Handles a request whose body may still be arriving.
    *
-   * @param thread the thread of the connection
-   * @param from the other end of the connection
-   * @return completes with the answer, on any thread, and never fails
+   * @param thread the connection's thread
+   * @param from the remote address
+   * @return completes with the response, on any thread, and never fails
    */
   CompletionStage<Response> handle(
       HttpRequest head, RequestBody body, Executor thread, InetAddress from);
@@ -20,7 +20,7 @@ public interface RequestHandler {
   /** Returns whether a request is a health probe, which even a saturated server answers. */
   boolean isProbe(HttpRequest head);
 
-  /** The answer to a request that the server rejects by itself; the connection ends with it. */
+  /** Returns the response to a request that the server rejects; the connection then closes. */
   Response reject(int status, String reason);
 
   /**
@@ -29,6 +29,6 @@ public interface RequestHandler {
    */
   boolean hasResponseTimeout(HttpRequest head);
 
-  /** The answer to a request that {@link #handle} has not answered in time. */
+  /** Returns the response to a request that has timed out. */
   Response timedOut(HttpRequest head);
 }

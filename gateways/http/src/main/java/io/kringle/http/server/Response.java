@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * The answer to one request. A resource makes it, others add headers, and the connection sends it.
- * Nothing keeps it, and it is not thread-safe.
+ * An HTTP response. A handler creates it, the gateway adds headers, and the connection sends it.
+ * Not thread-safe.
  */
 public final class Response {
   private static final byte[] NOTHING = {};
@@ -23,33 +23,30 @@ public final class Response {
     this.stream = stream;
   }
 
-  /** An answer without a body. */
+  /** Creates a response without a body. */
   public static Response of(int status) {
     return new Response(status, NOTHING, Optional.empty());
   }
 
-  /** An answer with a body of a content type. The array is not copied. */
+  /** Creates a response with a body. The array is not copied. */
   public static Response of(int status, String type, byte[] body) {
     return new Response(status, body, Optional.empty()).header("Content-Type", type);
   }
 
-  /** A successful answer whose body is still being made. */
+  /** Creates a 200 response with a streamed body. */
   public static Response of(String type, ResponseStream stream) {
     return new Response(200, NOTHING, Optional.of(stream)).header("Content-Type", type);
   }
 
   /**
-   * Adds a header.
-   *
-   * @return this
-   * @throws IllegalArgumentException if the value has characters that a header cannot have
+   * Adds a header and returns this. Illegal characters cause an {@link IllegalArgumentException}.
    */
   public Response header(String name, String value) {
     headers.add(name, value);
     return this;
   }
 
-  /** Returns this answer with another stream in the place of its own, if it has one. */
+  /** Returns a response whose stream is decorated, or this if it has no stream. */
   public Response streamed(UnaryOperator<ResponseStream> change) {
     if (stream.isEmpty()) {
       return this;
@@ -74,17 +71,15 @@ public final class Response {
     return headers;
   }
 
-  /** Returns the body; empty if there is none, or a stream. */
   byte[] body() {
     return body;
   }
 
-  /** Returns the body that is still being made. */
   Optional<ResponseStream> stream() {
     return stream;
   }
 
-  /** Frees what the answer holds, instead of sending it. */
+  /** Releases a response that will not be sent. */
   void drop() {
     stream.ifPresent(ResponseStream::close);
   }

@@ -4,8 +4,8 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * The body of an answer that is still being made while it is sent. The connection asks for the next
- * part when it has room, so that a slow client costs no memory here.
+ * A response body that is produced while it is sent. The connection pulls the next part only when
+ * it is writable, so a slow client costs no memory here.
  */
 public interface ResponseStream {
   /**
@@ -17,9 +17,7 @@ public interface ResponseStream {
   @SuppressWarnings("ArrayRecordComponent")
   record Part(byte[] text, Runnable sent) {}
 
-  /**
-   * What is sent when there was nothing to send for a time, so that proxies keep the connection.
-   */
+  /** The bytes to send after a period of silence, so that proxies keep the connection open. */
   // Justification: as above.
   @SuppressWarnings("ArrayRecordComponent")
   record Heartbeat(Duration every, byte[] text) {}
@@ -28,9 +26,9 @@ public interface ResponseStream {
   Heartbeat heartbeat();
 
   /**
-   * Begins to be sent. Called once, before {@link #next}.
+   * Starts the stream. Called once, before {@link #next}.
    *
-   * @param ready to be called, on any thread, whenever there is something again, or the end
+   * @param ready to be called, on any thread, when a part is available or the stream ends
    */
   void begin(Runnable ready);
 
@@ -40,6 +38,6 @@ public interface ResponseStream {
   /** Returns whether nothing will follow. */
   boolean isOver();
 
-  /** Frees what it holds. Called once, whether it was sent, broken off, or never begun. */
+  /** Releases the stream. Called once, whether it was sent, aborted, or never started. */
   void close();
 }

@@ -12,13 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Sends a body that is still being made: whenever there is something, and as much as the connection
- * has room for. Runs on the connection's thread, but for {@link #wake}.
+ * Writes a {@link ResponseStream} whenever it has data and the connection is writable. Runs on the
+ * connection's thread, except for {@link #wake}.
  */
-// Justification: a failed write closes the channel, and that is what is listened for.
+// Justification: a failed write closes the channel, which has a listener.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class StreamWriter {
-  /** Parts are put together up to this size, as each write is a system call. */
+  /** Parts are coalesced up to this size, as each write is a system call. */
   private static final int CHUNK = 32 << 10;
 
   private final Channel channel;
@@ -32,11 +32,6 @@ final class StreamWriter {
   private boolean isClosed;
   private Future<?> beat;
 
-  /**
-   * A writer.
-   *
-   * @param sentAll called when the end of the stream was sent
-   */
   StreamWriter(Channel channel, ResponseStream stream, Runnable sentAll) {
     this.channel = channel;
     this.stream = stream;
@@ -50,17 +45,13 @@ final class StreamWriter {
     beatAfter(stream.heartbeat().every().toNanos());
   }
 
-  /**
-   * Has it look for more, in a turn of its own: the connection may be in the middle of a write. On
-   * any thread.
-   */
+  /** Schedules a write as a separate task, since one may be in progress. Thread-safe. */
   void wake() {
     if (isWoken.compareAndSet(false, true)) {
       channel.eventLoop().execute(this::write);
     }
   }
 
-  /** Sends what there is and has room. */
   private void write() {
     isWoken.set(false);
     isCaughtUp = false;
@@ -109,7 +100,7 @@ final class StreamWriter {
     write();
     ResponseStream.Heartbeat heartbeat = stream.heartbeat();
     long rest = heartbeat.every().toNanos() - (System.nanoTime() - lastWrite);
-    // Room alone is not enough: the flush may have made it, and would have an event cut in two.
+    // Being writable is not enough: after a flush, a heartbeat could split an event.
     if (rest <= 0 && isCaughtUp && !isOver && channel.isWritable()) {
       lastWrite = System.nanoTime();
       ByteBuf text = channel.alloc().buffer(heartbeat.text().length).writeBytes(heartbeat.text());
@@ -118,7 +109,7 @@ final class StreamWriter {
     beatAfter(rest <= 0 ? heartbeat.every().toNanos() : rest);
   }
 
-  /** Frees what the stream holds: it was sent, or the connection is gone. */
+  /** Releases the stream, after it was sent or the connection has closed. */
   void close() {
     isOver = true;
     beat.cancel(false);

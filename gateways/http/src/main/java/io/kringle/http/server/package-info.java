@@ -1,7 +1,6 @@
 /**
- * The HTTP/1.1 server below the gateway: connections, requests and their bodies, answers and event
- * streams. It knows nothing of what is served. {@code HttpServer} listens, and calls a {@code
- * RequestHandler}.
+ * The HTTP/1.1 server below the gateway: connections, request bodies, responses and streams. It
+ * knows nothing of routes. {@code HttpServer} listens, and calls a {@code RequestHandler}.
  */
 @NullMarked
 package io.kringle.http.server;

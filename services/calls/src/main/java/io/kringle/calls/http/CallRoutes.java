@@ -32,7 +32,7 @@ public final class CallRoutes implements RouteProvider {
             .statuses(200, 404, 413, 415, 429, 502)
             .to(CallRoutes::call),
         get("/v1/services/{service}", WORK, "[serves](#serving) the calls that reach this node")
-            .stream(WorkStreams.GAUGE)
+            .events(WorkStreams.GAUGE)
             .parameters("concurrency", "confirm", "deduplicate", "idempotent", "needs", "anywhere")
             .statuses(200, 409)
             .to(ClientServices::open));

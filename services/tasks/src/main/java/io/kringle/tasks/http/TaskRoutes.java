@@ -79,8 +79,8 @@ public final class TaskRoutes implements RouteProvider {
         post(TASKS + "/{task}/retry", PUBLISH, "retries a dead task")
             .statuses(204, 404, 409)
             .to(TaskRoutes::retry),
-        get(QUEUE + "/work", WORK, "[runs](#working-on-tasks) the tasks of a queue").stream(
-                WorkStreams.GAUGE)
+        get(QUEUE + "/work", WORK, "[runs](#working-on-tasks) the tasks of a queue")
+            .events(WorkStreams.GAUGE)
             .parameters("concurrency", "confirm", "needs")
             .statuses(200, 409)
             .to(TaskRoutes::work));
