@@ -89,23 +89,23 @@ public interface Ledgers {
   Optional<Page> readLocal(Id ledger, long after);
 
   /** Adds a listener. Every listener hears of every ledger, and ignores those of other features. */
-  void listen(Desk desk);
+  void listen(Listener listener);
 
   /** Listens to the ledgers that this node leads. */
-  interface Desk {
+  interface Listener {
     /**
      * Called with newly committed items, in order and once each, while this node leads.
      *
      * @param items one or more items that were committed together
      * @return the number of subscribers that will receive them, which is reported to the appender
      */
-    int appended(Id ledger, List<Item> items);
+    int onAppended(Id ledger, List<Item> items);
 
     /** Returns the number of subscribers that would receive an item now. */
     int audience(Id ledger);
 
     /** Called when this node has gained or lost the leadership of some ledgers. */
-    void changed();
+    void onLeadershipChanged();
   }
 
   /** The number of an appended item, and its number of subscribers at the leader. */

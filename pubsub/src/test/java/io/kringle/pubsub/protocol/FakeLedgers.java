@@ -28,7 +28,7 @@ public final class FakeLedgers implements Ledgers {
   private final World world;
   private final Peer self;
   private final Shared shared;
-  private Optional<Desk> desk = Optional.empty();
+  private Optional<Listener> desk = Optional.empty();
 
   /** What is in the ledgers of a ring, and which nodes lead them. */
   public static final class Shared {
@@ -195,7 +195,7 @@ public final class FakeLedgers implements Ledgers {
     items.add(item);
     shared.trim(ledger);
     return new Appended(
-        item.sequence(), desk.map(each -> each.appended(ledger, List.of(item))).orElse(0));
+        item.sequence(), desk.map(each -> each.onAppended(ledger, List.of(item))).orElse(0));
   }
 
   @Override
@@ -245,7 +245,7 @@ public final class FakeLedgers implements Ledgers {
   }
 
   @Override
-  public void listen(Desk listener) {
+  public void listen(Listener listener) {
     desk = Optional.of(listener);
   }
 }

@@ -8,18 +8,18 @@ import java.util.List;
 /**
  * Notifies all listeners of ledgers, in the order of registration, and adds up their subscribers.
  */
-final class LedgerListeners implements Ledgers.Desk {
-  private final List<Ledgers.Desk> listeners = new ArrayList<>();
+final class LedgerListeners implements Ledgers.Listener {
+  private final List<Ledgers.Listener> listeners = new ArrayList<>();
 
-  void add(Ledgers.Desk listener) {
+  void add(Ledgers.Listener listener) {
     listeners.add(listener);
   }
 
   @Override
-  public int appended(Id ledger, List<Ledgers.Item> items) {
+  public int onAppended(Id ledger, List<Ledgers.Item> items) {
     int audience = 0;
-    for (Ledgers.Desk listener : listeners) {
-      audience += listener.appended(ledger, items);
+    for (Ledgers.Listener listener : listeners) {
+      audience += listener.onAppended(ledger, items);
     }
     return audience;
   }
@@ -27,14 +27,14 @@ final class LedgerListeners implements Ledgers.Desk {
   @Override
   public int audience(Id ledger) {
     int audience = 0;
-    for (Ledgers.Desk listener : listeners) {
+    for (Ledgers.Listener listener : listeners) {
       audience += listener.audience(ledger);
     }
     return audience;
   }
 
   @Override
-  public void changed() {
-    listeners.forEach(Ledgers.Desk::changed);
+  public void onLeadershipChanged() {
+    listeners.forEach(Ledgers.Listener::onLeadershipChanged);
   }
 }

@@ -39,7 +39,7 @@ public final class ReplicationContext {
   public final Journal journal;
   public final Replicas replicas;
 
-  private final LedgerListeners desk = new LedgerListeners();
+  private final LedgerListeners ledgerListeners = new LedgerListeners();
 
   public final CollectionHandlers collectionHandlers = new CollectionHandlers();
 
@@ -118,16 +118,16 @@ public final class ReplicationContext {
     promises = gate;
   }
 
-  public Ledgers.Desk desk() {
-    return desk;
+  public Ledgers.Listener ledgerListeners() {
+    return ledgerListeners;
   }
 
-  public void tellItemsTo(Ledgers.Desk newDesk) {
-    desk.add(newDesk);
+  public void addLedgerListener(Ledgers.Listener listener) {
+    ledgerListeners.add(listener);
   }
 
   public void leadershipChanged() {
-    desk.changed();
+    ledgerListeners.onLeadershipChanged();
     collectionHandlers.leadershipChanged();
   }
 

@@ -322,9 +322,9 @@ final class LedgerTest {
         .replication
         .ledgers()
         .listen(
-            new Ledgers.Desk() {
+            new Ledgers.Listener() {
               @Override
-              public int appended(Id ledger, List<Item> items) {
+              public int onAppended(Id ledger, List<Item> items) {
                 assertThat(ledger).isEqualTo(LEDGER);
                 heard.addAll(items);
                 return 7;
@@ -336,7 +336,7 @@ final class LedgerTest {
               }
 
               @Override
-              public void changed() {}
+              public void onLeadershipChanged() {}
             });
     List<Cluster.Answer<Appended>> answers = new ArrayList<>();
     for (int i = 1; i <= 20; i++) {
@@ -357,9 +357,9 @@ final class LedgerTest {
     Ledgers ledgers = leader.replication.ledgers();
     List<Boolean> leads = new ArrayList<>();
     ledgers.listen(
-        new Ledgers.Desk() {
+        new Ledgers.Listener() {
           @Override
-          public int appended(Id ledger, List<Item> items) {
+          public int onAppended(Id ledger, List<Item> items) {
             return 0;
           }
 
@@ -369,7 +369,7 @@ final class LedgerTest {
           }
 
           @Override
-          public void changed() {
+          public void onLeadershipChanged() {
             leads.add(ledgers.leads(LEDGER));
           }
         });

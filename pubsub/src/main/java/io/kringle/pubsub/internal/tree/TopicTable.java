@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Invariant: exactly one timer runs while there are topics.
  */
-public final class TopicTable implements RingListener, Ledgers.Desk {
+public final class TopicTable implements RingListener, Ledgers.Listener {
   private final TopicsContext context;
   private final DurableSubscriptions durables;
   private final Map<String, TopicNode> topics = new LinkedHashMap<>();
@@ -87,7 +87,7 @@ public final class TopicTable implements RingListener, Ledgers.Desk {
   }
 
   @Override
-  public int appended(Id ledger, List<Ledgers.Item> items) {
+  public int onAppended(Id ledger, List<Ledgers.Item> items) {
     context.counters().numbered += items.size();
     TopicNode topic = byKey.get(ledger);
     return topic == null ? 0 : topic.appended(items);
@@ -100,7 +100,7 @@ public final class TopicTable implements RingListener, Ledgers.Desk {
   }
 
   @Override
-  public void changed() {
+  public void onLeadershipChanged() {
     all().forEach(TopicNode::updateRole);
   }
 

@@ -143,7 +143,7 @@ public final class RingLedgers implements Ledgers {
   }
 
   @Override
-  public void listen(Desk desk) {
-    node.tellItemsTo(desk);
+  public void listen(Listener listener) {
+    node.addLedgerListener(listener);
   }
 }
