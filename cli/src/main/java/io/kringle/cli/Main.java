@@ -12,6 +12,7 @@ import java.util.List;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExecutionException;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParseResult;
 
 /** The entry point of {@code ./kringle}. */
@@ -22,8 +23,8 @@ import picocli.CommandLine.ParseResult;
     synopsisSubcommandLabel = "COMMAND",
     footer = {
       "",
-      "Exit codes: 0 done, 1 failed, 2 bad usage, 3 not found, 4 version conflict, 5 unavailable;",
-      "above 128 terminated by a signal: 130 Ctrl-C, 137 killed or out of memory, 141 closed pipe.",
+      "Exit codes: 0 done, 1 failed, 2 bad usage, 3 not found, 4 version conflict,",
+      "5 unavailable, 130 Ctrl-C, 137 killed or out of memory, 141 closed pipe.",
       "Run 'kringle COMMAND --help' for the help of a command."
     })
 public final class Main {
@@ -113,10 +114,18 @@ public final class Main {
                 UsageErrors.report(error, oneLine(String.valueOf(error.getMessage()))));
   }
 
+  /** Adds the option itself: picocli's help mixin would shift the arguments of command methods. */
   private static void addHelpOptions(CommandLine command) {
-    if (!command.getCommandSpec().mixinStandardHelpOptions()) {
-      command.getCommandSpec().mixinStandardHelpOptions(true);
+    if (command.getCommandSpec().findOption("--help") == null) {
+      command
+          .getCommandSpec()
+          .addOption(
+              OptionSpec.builder("-h", "--help")
+                  .usageHelp(true)
+                  .description("Show this help message and exit.")
+                  .build());
     }
+
     command.getSubcommands().values().forEach(Main::addHelpOptions);
   }
 
