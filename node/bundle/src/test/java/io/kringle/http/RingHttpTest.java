@@ -158,7 +158,7 @@ final class RingHttpTest extends GatewayTest {
       holdTheLoop(over);
       HttpResponse<String> live = get("/livez");
       assertThat(live.statusCode()).isEqualTo(503);
-      assertThat(json(live).path("problems").path(0).asText()).contains("has not answered for");
+      assertThat(json(live).path("problems").path(0).asText()).contains("has not responded for");
     } finally {
       over.countDown();
     }

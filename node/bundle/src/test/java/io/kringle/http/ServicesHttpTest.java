@@ -197,7 +197,7 @@ final class ServicesHttpTest {
     assertThat(once("/v1/services/charge/ann", "order 2").body()).isEqualTo("charge 2");
     assertThat(once("/v1/services/forgetful/ann", "order 1"))
         .returns(400, HttpResponse::statusCode)
-        .satisfies(refused -> assertThat(refused.body()).contains("does not remember"));
+        .satisfies(refused -> assertThat(refused.body()).contains("is not deduplicated"));
   }
 
   private static HttpResponse<String> once(String path, String key) {
@@ -213,6 +213,6 @@ final class ServicesHttpTest {
     worker.close();
 
     assertThat(refused.statusCode()).isEqualTo(429);
-    assertThat(refused.body()).contains("needs more 'gpu' than kringle.capacity");
+    assertThat(refused.body()).contains("needs more 'gpu' than this node has");
   }
 }

@@ -77,7 +77,7 @@ class RememberedServiceTest {
     assertThatThrownBy(
             () ->
                 Await.join(service("forgetful").call("ann", "10", CALL.idempotencyKey("order 1"))))
-        .hasMessageContaining("does not remember")
+        .hasMessageContaining("is not deduplicated")
         .hasRootCauseInstanceOf(KringleException.class);
     assertThat(handled).hasValue(0);
   }
@@ -108,7 +108,7 @@ class RememberedServiceTest {
     KringleService<String, Integer> huge = service("huge").deduplicated(Duration.ofHours(1));
     Registration tooLarge = huge.needs(ResourceRequest.cpu(10_000)).handle(amount -> 1);
     assertThatThrownBy(() -> Await.join(huge.call("ann", "10", CALL.idempotencyKey("order 1"))))
-        .hasMessageContainingAll("has no room", "needs more 'cpu' than kringle.capacity");
+        .hasMessageContainingAll("is overloaded", "needs more 'cpu' than this node has");
     tooLarge.close();
     huge.handle(amount -> 2);
     Await.await()

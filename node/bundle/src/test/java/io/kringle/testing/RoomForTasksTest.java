@@ -110,7 +110,7 @@ class RoomForTasksTest {
   @Test
   void aNodeWithoutTheResourceSaysSo() {
     assertThatThrownBy(() -> work(0, "render", ResourceRequest.of("gpu", 1)))
-        .hasMessageContaining("more 'gpu' than kringle.capacity");
+        .hasMessageContaining("more 'gpu' than this node has");
   }
 
   @Test

@@ -42,8 +42,8 @@ final class SimulatedHealthTest {
       assertThat(alone.isReady()).isFalse();
       assertThat(alone.problems())
           .isNotEmpty()
-          .allMatch(line -> line.matches("arc .* has had no settled leader for (29|30)\\d s: .*"))
-          .allMatch(line -> line.contains("is this node") && line.contains("is not reached"));
+          .allMatch(line -> line.matches("arc .* has had no established leader for (29|30)\\d s: .*"))
+          .allMatch(line -> line.contains("is this node") && line.contains("is unreachable"));
       assertThat(arcs(ring, survivor)).containsExactly("unavailable");
 
       ring.restart(1 - survivor);
@@ -116,7 +116,7 @@ final class SimulatedHealthTest {
         assertThat(alone.isReady()).isFalse();
         assertThat(alone.problems())
             .anyMatch(line -> line.startsWith("none of the 2 peers that this node remembers"))
-            .anyMatch(line -> line.contains("has had no settled leader"));
+            .anyMatch(line -> line.contains("has had no established leader"));
         assertThat(arcs(ring, node)).containsExactly("unavailable");
       }
     }

@@ -8,7 +8,7 @@ import io.kringle.replication.protocol.Replication;
 import java.time.Duration;
 import java.util.List;
 
-/** Metrics of the arcs that a node keeps. */
+/** Collects the metrics of the arcs that a node replicates. */
 final class ArcMetrics {
   private static final double MILLIS = 1e3;
 

@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * Determines the health of a node, in its steps. A node is ready when it has joined its ring, and
- * every arc that it keeps has a settled leader with a majority. After that, an arc may be without a
- * leader for as long as an election takes.
+ * Determines the health of a node. A node is ready when it has joined its ring, and each of its
+ * arcs has an established leader with a majority. After that, an arc may be leaderless for the
+ * duration of an election. Used in steps of the node.
  */
 public final class HealthCheck implements RingListener {
-  /** How many peers a problem names. */
+  /** The maximum number of peers that one message names. */
   private static final int NAMED = 8;
 
   private final Ring ring;
@@ -44,7 +44,7 @@ public final class HealthCheck implements RingListener {
     hasMetPeers = true;
   }
 
-  /** Returns the health of a node that does not answer. */
+  /** Returns the health of a node that does not respond. */
   public static Health dead(String reason) {
     return new Health(false, false, List.of(reason), List.of());
   }
@@ -101,7 +101,7 @@ public final class HealthCheck implements RingListener {
     return hasMetPeers || remembered.size() == 0
         ? Optional.empty()
         : Optional.of(
-            "none of the %d peers that this node remembers was reached: %s"
+            "none of the %d peers that this node remembers is reachable: %s"
                 .formatted(remembered.size(), named()));
   }
 
@@ -117,7 +117,7 @@ public final class HealthCheck implements RingListener {
   private void lookAtArcs(List<String> problems) {
     replication.diskProblem().ifPresent(problems::add);
     if (!replication.hasReplicas()) {
-      problems.add("the node keeps no arc: no group has taken it in yet");
+      problems.add("the node has no replica: no replica group has added it yet");
     }
     replication.unavailableArcs().stream()
         .filter(arc -> arc.isOverdue() || !hasSettled)
@@ -129,7 +129,7 @@ public final class HealthCheck implements RingListener {
   }
 
   private String line(UnavailableArc arc) {
-    return "arc %016x, %s to %s, has had no settled leader for %d s: %s%s"
+    return "arc %016x, %s to %s, has had no established leader for %d s: %s%s"
         .formatted(
             arc.number(),
             arc.arc().from().brief(),
@@ -144,7 +144,7 @@ public final class HealthCheck implements RingListener {
     String state =
         peer.equals(ring.self())
             ? "is this node"
-            : member.isReachable() ? "is reached" : "is not reached";
+            : member.isReachable() ? "is reachable" : "is unreachable";
     return "%s at %s %s%s"
         .formatted(
             peer.id().brief(),

@@ -5,18 +5,14 @@ import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 
 /**
- * Handlers that run at once on the calling thread: on the event loop of a real node, or on the one
- * thread of a simulation.
+ * Runs handlers directly on the calling thread: the event loop of a real node, or the single thread
+ * of a simulation.
  */
 public final class InlineHandlers implements Handlers {
   private final BiConsumer<String, Runnable> running;
   private final HandlerFailureLog failures;
 
-  /**
-   * Makes such handlers.
-   *
-   * @param running runs a call; its first argument describes the handler
-   */
+  /** Creates an instance; {@code running} receives a handler's name and runs its call. */
   public InlineHandlers(BiConsumer<String, Runnable> running, HandlerFailureLog failures) {
     this.failures = failures;
     this.running = running;

@@ -18,12 +18,14 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Takes a node out of its ring for good, and reports the progress. Thread-safe.
+ * Removes a node from its ring permanently, and reports the progress. Thread-safe.
  *
  * <p>Invariant: {@code attempt} is the latest attempt, and its stage completes once.
  */
 final class LeaveOperation {
-  /** The node answers for this long after it has left, so that a client can read that it has. */
+  /**
+   * The node keeps responding for this long after it has left, so that a client can see the result.
+   */
   private static final Duration LINGER = Duration.ofSeconds(1);
 
   private final CallQueue calls;
@@ -31,7 +33,6 @@ final class LeaveOperation {
   private final Runnable end;
   private volatile Attempt attempt = Attempt.NONE;
 
-  /** One attempt to leave. */
   private record Attempt(
       LeaveProgress.State state,
       int arcs,
@@ -46,11 +47,7 @@ final class LeaveOperation {
     }
   }
 
-  /**
-   * Makes an operation that has not begun.
-   *
-   * @param end ends the node when it has left
-   */
+  /** Creates the operation; {@code end} stops the node after it has left. */
   LeaveOperation(CallQueue calls, KringleClock clock, Runnable end) {
     this.calls = calls;
     this.clock = clock;
@@ -76,7 +73,7 @@ final class LeaveOperation {
       CompletableFuture<Void> drained,
       Consumer<Result<LeaveProgress>> done) {
     if (attempt.state() == LeaveProgress.State.DRAINING) {
-      done.accept(Result.failed(Failure.Kind.REFUSED, "the node is leaving already"));
+      done.accept(Result.failed(Failure.Kind.REFUSED, "the node is already leaving"));
       return;
     }
     List<String> obstacles = stack.obstaclesToLeaving();
@@ -114,7 +111,6 @@ final class LeaveOperation {
     }
   }
 
-  /** Returns the progress. */
   CompletionStage<LeaveProgress> progress() {
     return calls.read(this::progress);
   }

@@ -46,7 +46,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link Kringle} of a node in this process or in a simulation. */
+/** Implements {@link Kringle} for a real or simulated node, with all installed features. */
 public final class LiveNode implements Kringle {
   private static final Logger LOG = LoggerFactory.getLogger(LiveNode.class);
 
@@ -107,7 +107,7 @@ public final class LiveNode implements Kringle {
               node.tell(
                   stack -> {
                     features.forEach(feature -> feature.attach(stack));
-                    leaving.interrupted("the node has started again, and stays");
+                    leaving.interrupted("the node has restarted, and stays in the ring");
                   });
               runSetup();
               startFrontends();
@@ -277,7 +277,7 @@ public final class LiveNode implements Kringle {
           CompletableFuture.failedFuture(
               new KringleException(
                   KringleException.Kind.INVALID,
-                  "an arc has a number of 16 hexadecimal digits, not '" + arc + "'")));
+                  "an arc number must have 16 hexadecimal digits, was '" + arc + "'")));
     }
   }
 
@@ -386,13 +386,13 @@ public final class LiveNode implements Kringle {
         .thenCompose(Supplier::get)
         .exceptionally(
             failure -> {
-              LOG.warn("{} failed, and the node goes on stopping", what, failure);
+              LOG.warn("{} failed; the node continues to stop", what, failure);
               return null;
             });
   }
 
   private void release(@Nullable Throwable failure) {
-    leaving.interrupted("the node has ended before it had left");
+    leaving.interrupted("the node stopped before it had left the ring");
     stopFrontends()
         .thenCompose(closed -> platform.release())
         .whenComplete(

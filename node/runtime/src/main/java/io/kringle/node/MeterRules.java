@@ -16,12 +16,12 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
 
-/** Gives each meter its help text, and buckets to those that measure times. */
+/** Adds help texts to meters, and histogram buckets to timers. */
 final class MeterRules implements MeterFilter {
-  /** Meters that {@code promtool} objects to, and that say nothing new. */
+  /** Redundant meters that {@code promtool} rejects. */
   private static final List<String> LEFT_OUT = List.of("process.cpu.time", "system.cpu.count");
 
-  /** The upper bounds of the buckets of times. */
+  /** The upper bounds of the timer buckets. */
   private static final double[] BUCKETS =
       List.of(1, 2, 5, 10, 25, 50, 100, 250, 500, 1_000, 2_500, 5_000, 10_000).stream()
           .mapToDouble(millis -> Duration.ofMillis(millis).toNanos())

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * The meters of a node. The values of the protocol layers are copied in when the metrics are read,
- * so that counting costs the node nothing.
+ * The meter registry of a node. The layers' values are copied in at each scrape, so counting costs
+ * the node nothing.
  */
 final class Meters {
   private final PrometheusMeterRegistry registry =
@@ -27,8 +27,7 @@ final class Meters {
   }
 
   /**
-   * Takes the values of the protocol layers, and returns all meters in Prometheus' text format.
-   * Thread-safe.
+   * Copies the layers' values, and returns all meters in the Prometheus text format. Thread-safe.
    */
   synchronized String scrape(MetricsSnapshot metrics) {
 

@@ -8,7 +8,7 @@ import io.kringle.ring.Peer;
 import java.util.List;
 import java.util.Locale;
 
-/** Translates what a node knows of itself and its arcs into the types of the Java API. */
+/** Converts a node's view of itself and its arcs to the types of the Java API. */
 final class NodeInfos {
   private NodeInfos() {}
 

@@ -18,18 +18,16 @@ sealed interface NodeMessage extends Message {
   record DescribeNode() implements NodeMessage {}
 
   /**
-   * A node, as it describes itself to other nodes.
+   * A node's description of itself.
    *
-   * @param self the node
-   * @param ringId the id of its ring; empty until it has joined
-   * @param active whether it has joined
-   * @param from the first id that it owns
-   * @param to the first id after those that it owns
-   * @param successor the next node clockwise; itself if it is alone
+   * @param ringId empty until the node has joined
+   * @param from the first id that the node owns
+   * @param to the end of its arc, exclusive
+   * @param successor the next node clockwise; the node itself if it is alone
    * @param clockwise its leaves clockwise, nearest first
    * @param counterClockwise its leaves counter-clockwise, nearest first
-   * @param arcs the replicas that it keeps
-   * @param queues of which it leads a part
+   * @param arcs its replicas
+   * @param queues the queues of which it leads a partition
    */
   record NodeDescription(
       Peer self,
@@ -68,10 +66,10 @@ sealed interface NodeMessage extends Message {
     }
   }
 
-  /** Asks the owner of an id how far away it is. */
+  /** Asks the owner of an id for the number of hops that this message took. */
   record CountHops() implements NodeMessage {}
 
-  /** How many hops a {@link CountHops} took. */
+  /** The reply to {@link CountHops}. */
   record HopCount(int hops) implements NodeMessage {
     public HopCount {
       Ranges.count("hops", hops);

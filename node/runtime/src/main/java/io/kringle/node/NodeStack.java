@@ -47,8 +47,8 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The protocol layers of a node. This class connects them, and passes each message to the layer
- * that it belongs to. It is the same in a simulation and on a network.
+ * Connects the protocol layers of a node, and dispatches each message to its layer. Simulated and
+ * real nodes run the same stack.
  */
 public final class NodeStack implements ProtocolStack {
 
@@ -62,10 +62,9 @@ public final class NodeStack implements ProtocolStack {
   private boolean recovered;
 
   /**
-   * Makes the layers of a node that is in no ring.
+   * Creates the layers of a node that has not joined a ring.
    *
-   * @param self the node
-   * @param storage the records from before the start, if there are any
+   * @param storage the records of the previous run, if any
    * @param remembered the peers that the node remembers; kept up to date
    */
   public NodeStack(
@@ -78,10 +77,7 @@ public final class NodeStack implements ProtocolStack {
     this(world, codec, self, config, storage, remembered, UnaryOperator.identity());
   }
 
-  /**
-   * The same, with something between the services and the item collections on which they keep what
-   * they know: an exploration plants faults there.
-   */
+  /** Creates the layers with a wrapper around the item collections, for fault injection. */
   public NodeStack(
       World world,
       Codec codec,
@@ -126,8 +122,8 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /**
-   * Makes the first arc, unless this node has it already: it may have ended before it could store
-   * the id of its ring.
+   * Creates the first arc, unless it exists: the node may have crashed before it stored the ring
+   * id.
    */
   private void bootstrap() {
     if (!replication.hasReplicas()) {
@@ -135,7 +131,7 @@ public final class NodeStack implements ProtocolStack {
     }
   }
 
-  /** Reads the stored replicas, once, also if joining is tried several times. */
+  /** Loads the stored replicas once, even if joining is retried. */
   private void recover() {
     if (!recovered) {
       recovered = true;
@@ -194,11 +190,10 @@ public final class NodeStack implements ProtocolStack {
   }
 
   /**
-   * Leaves the ring, unless this node turns out to keep records. The other nodes of the ring take
-   * over what it leads.
+   * Hands over this node's leaderships and leaves the ring, unless the node turns out to hold data.
    *
    * @param done runs in the step in which the node has left
-   * @param kept runs if the node keeps something, and stays
+   * @param kept runs if the node holds data, and stays
    */
   public void giveWay(Runnable done, Runnable kept) {
     replication.handOver(
@@ -332,7 +327,9 @@ public final class NodeStack implements ProtocolStack {
     return layers.stream().flatMap(layer -> layer.ledQueues().stream()).toList();
   }
 
-  /** Returns the peers that this node needs: its leaves, and the members of its replica groups. */
+  /**
+   * Returns the peers whose connections are pinned: the leaves and fellow replica group members.
+   */
   public Collection<Peer> companions() {
     Map<Id, Peer> companions = new LinkedHashMap<>();
     for (ArcStatus arc : replication.records().arcs()) {
@@ -355,12 +352,12 @@ public final class NodeStack implements ProtocolStack {
     replication.onOutdated(listener);
   }
 
-  /** As {@link Replication#unavailableArcs}. */
+  /** Returns {@link Replication#unavailableArcs}. */
   public List<UnavailableArc> unserved() {
     return replication.unavailableArcs();
   }
 
-  /** As {@link Replication#durableSequenceOf}. */
+  /** Returns {@link Replication#durableSequenceOf}. */
   public long durablyHeardOf(Peer other) {
     return replication.durableSequenceOf(other);
   }

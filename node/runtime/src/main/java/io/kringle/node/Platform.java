@@ -17,7 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * What a node of the Java API runs on: the threads, sockets and files of this process, or a
+ * The environment in which a node runs: the threads, sockets and files of this process, or a
  * simulation.
  */
 public interface Platform {
@@ -29,30 +29,28 @@ public interface Platform {
   Executor callbacks();
 
   /**
-   * Makes a pool for the application's handlers. Each kind of handler has a pool of its own, so
-   * that handlers that block take no threads from those of another kind.
+   * Creates a pool for one kind of application handler. Separate pools keep blocking handlers from
+   * starving handlers of another kind.
    */
   Handlers handlers();
 
   /**
-   * Begins no more handlers that must run in order, and waits for those that run.
+   * Stops starting ordered handlers, and waits for the running handlers and for {@code work}.
    *
-   * @param work is waited for as well
-   * @return always completes, at the latest after half of {@code kringle.stop-timeout} and a second
+   * @return always completes, at the latest after half of {@code kringle.stop-timeout} plus a
+   *     second
    */
   CompletionStage<Void> quiesce(CompletionStage<Void> work);
 
-  /** Adds the meters of the process, where the node is in a process. */
+  /** Registers the JVM and process meters of a real node. */
   void bind(MeterRegistry registry);
 
   /** Adds metrics of the threads. May be called from any thread. */
   void measure(MetricsSnapshot metrics);
 
   /**
-   * Adds problems and warnings that only the platform sees. If the protocol layers do not answer,
-   * because something blocks the event loop, the platform answers alone.
-   *
-   * @param ofTheLayers the health of the protocol layers
+   * Adds the platform's problems and warnings to the health of the layers. If a blocked event loop
+   * keeps the layers from responding, the platform responds alone.
    */
   CompletionStage<Health> health(CompletionStage<Health> ofTheLayers);
 
@@ -63,11 +61,11 @@ public interface Platform {
   KringleClock loopClock();
 
   /**
-   * Makes the supervisor of the node.
+   * Creates the supervisor of the node.
    *
    * @param calls is connected to each instance of the node
-   * @param begun gets the mailbox of each instance before anything else is sent there
-   * @param restarted runs when a later instance has joined the ring
+   * @param begun receives the mailbox of each instance before any other step is sent
+   * @param restarted runs when a restarted instance has joined the ring
    */
   Supervisor supervisor(CallQueue calls, Consumer<Mailbox> begun, Runnable restarted);
 
@@ -87,6 +85,6 @@ public interface Platform {
   /** Called after {@link #release}, with the failure that ended the node, if any. */
   default void ended(Optional<KringleException> failure) {}
 
-  /** Frees everything when the node has ended. */
+  /** Releases all resources after the node has ended. */
   CompletionStage<Void> release();
 }

@@ -17,11 +17,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Asks one node after the other, clockwise, to describe itself. If a node does not answer, the next
- * is asked, as the last one that answered knows it. Used in steps of one node.
+ * Lists the nodes of the ring by querying one after another, clockwise. It skips an unresponsive
+ * node by using the leaf set of the last node that responded. Used in steps of one node.
  */
 final class RingWalk {
-  /** How many nodes a walk visits at most. */
   static final int MAX_NODES = 1_000;
 
   private static final AskOptions TIMEOUT =
@@ -39,12 +38,7 @@ final class RingWalk {
     this.done = done;
   }
 
-  /**
-   * Begins a walk.
-   *
-   * @param start the node with which it begins
-   * @param timeLeft whether it may go on
-   */
+  /** Starts a walk at the given node; it continues while {@code timeLeft} is true. */
   static void from(
       NodeMessage.NodeDescription start,
       Routing routing,

@@ -7,11 +7,11 @@ import io.kringle.ring.membership.RingWireNumbers;
 import io.kringle.ring.wire.WireMessages;
 import io.kringle.routing.messages.RoutingWireNumbers;
 
-/** The messages of all layers. */
+/** Builds the wire schema of the core layers and all installed features. */
 public final class Schemas {
   private Schemas() {}
 
-  /** Returns a new schema with all messages between nodes, and all entries of logs. */
+  /** Returns a new schema with all messages and log entries. */
   public static Schema all() {
     Schema schema = new Schema();
     WireMessages.register(schema);

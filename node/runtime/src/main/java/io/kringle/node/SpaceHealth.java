@@ -4,7 +4,7 @@ import io.kringle.replication.SpaceLevel;
 import io.kringle.replication.StorageSpace;
 import java.util.Optional;
 
-/** The health messages about the space of a node's storage. */
+/** Formats the health messages about free storage space. */
 final class SpaceHealth {
   private SpaceHealth() {}
 

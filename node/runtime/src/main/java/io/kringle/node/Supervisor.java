@@ -10,13 +10,13 @@ public interface Supervisor {
   /** Starts the node. Completes when it has joined or started its ring. */
   CompletionStage<?> start();
 
-  /** Stops the node in order. Completes when everything is closed. */
+  /** Stops the node gracefully. Completes when everything is closed. */
   CompletionStage<Void> stop();
 
-  /** Ends a node that has left its ring for good. Completes when everything is closed. */
+  /** Stops a node that has left its ring permanently. Completes when everything is closed. */
   CompletionStage<Void> endLeft();
 
-  /** Completes when the node has stopped; fails if it broke down and cannot start again. */
+  /** Completes when the node has stopped; fails if the node failed and cannot restart. */
   CompletionStage<Void> ended();
 
   /**

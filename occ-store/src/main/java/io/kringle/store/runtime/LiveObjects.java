@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The {@link KringleObjects} of a node in this process. */
+/** Implements {@link KringleObjects}: stores application objects as JSON. */
 final class LiveObjects<T> implements KringleObjects<T> {
   private final LiveStore store;
   private final CallQueue calls;

@@ -36,18 +36,18 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
-/** The {@link KringleStore} of a node in this process. */
+/** Implements {@link KringleStore} by passing each call to the store layer. */
 final class LiveStore implements KringleStore {
-  /** How many entries {@link #forEach} reads at a time. */
+  /** The page size of {@link #forEach}. */
   private static final int PAGE = 500;
 
   private final CallQueue calls;
   private final StoreWatches watches;
 
-  /** The store of a stack, or a cache in front of it. */
+  /** Selects a stack's store, or a cache in front of it. */
   private final Function<ProtocolStack, KeyValues> values;
 
-  /** Runs the changes of updates, and the consumers of {@link #forEach}. */
+  /** Runs update functions and the consumers of {@link #forEach}. */
   private final Handlers handlers;
 
   private final Handlers watchers;
@@ -113,7 +113,7 @@ final class LiveStore implements KringleStore {
                   ? walk(page.next(), prefix, each, met)
                   : CompletableFuture.completedFuture(met);
             },
-            task -> handlers.run("a walk over all keys", task));
+            task -> handlers.run("a scan of all keys", task));
   }
 
   @Override
@@ -185,9 +185,9 @@ final class LiveStore implements KringleStore {
   }
 
   /**
-   * Returns a resolver that runs as a handler, and brings its result back into the stack.
+   * Returns a resolver that runs on a handler thread, and passes its result back to the stack.
    *
-   * @param details takes the exception if the resolver throws
+   * @param details receives the exception if the resolver throws
    */
   KeyValues.AsyncResolver elsewhere(
       ProtocolStack stack, KeyValues.Resolver resolver, FailureDetails details) {

@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watch in the Java API. When the node starts again, the watch begins again: the listener gets a
- * reset for all keys, and then all that exist.
+ * Implements {@link StoreWatch}. After a restart of the node, the listener receives a reset of all
+ * keys, followed by all existing entries.
  */
 final class LiveWatch implements StoreWatch {
   private static final Logger LOG = LoggerFactory.getLogger(LiveWatch.class);
@@ -41,7 +41,7 @@ final class LiveWatch implements StoreWatch {
   private volatile @Nullable Watch current;
   private volatile boolean closed;
 
-  /** Completes when the listener has taken the latest list. Used in steps of the node only. */
+  /** Completes when the listener has processed the latest batch. Used in steps of the node only. */
   private CompletableFuture<Void> delivered = CompletableFuture.completedFuture(null);
 
   LiveWatch(
@@ -58,7 +58,6 @@ final class LiveWatch implements StoreWatch {
     this.whenClosed = whenClosed;
   }
 
-  /** Describes a watcher in log lines. */
   static String name(WatchTarget what) {
     return "a watcher of '" + what.text() + "'";
   }
@@ -85,7 +84,7 @@ final class LiveWatch implements StoreWatch {
                 });
   }
 
-  /** Closes at once if {@link #close} was called meanwhile. */
+  /** Closes the watch if {@link #close} was called meanwhile. */
   private Watch opened(Watch watch) {
     current = watch;
     if (closed) {
@@ -98,7 +97,7 @@ final class LiveWatch implements StoreWatch {
     return (events, taken) -> deliver(stack, changes(events), taken);
   }
 
-  /** Runs after all earlier calls, also those of an earlier stack. */
+  /** Runs after all earlier calls, including those of a previous stack. */
   private void deliver(ProtocolStack stack, List<StoreChange> changes, Runnable taken) {
     delivered = delivered.thenComposeAsync(before -> take(changes), lane);
     var unused = delivered.whenComplete((done, mistake) -> calls.enter(stack, taken));

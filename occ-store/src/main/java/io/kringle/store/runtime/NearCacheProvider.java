@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * Gives the near cache of the node's current stack. When the node starts again, a new cache is
- * made. Used in steps of the node only.
+ * Provides the near cache of the node's current stack, and creates a new cache after a restart.
+ * Used in steps of the node only.
  */
 final class NearCacheProvider implements Function<ProtocolStack, KeyValues> {
   private final NearCacheOptions options;

@@ -11,7 +11,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
-/** The open watches of the Java API. They stay open when the node starts again. */
+/** Tracks the open watches of the Java API, to reopen them after a restart of the node. */
 final class StoreWatches {
   private final CallQueue calls;
   private final Set<LiveWatch> open = ConcurrentHashMap.newKeySet();
@@ -34,7 +34,6 @@ final class StoreWatches {
             });
   }
 
-  /** Opens all watches again at a new stack. */
   void reopen() {
     open.forEach(LiveWatch::reopen);
   }

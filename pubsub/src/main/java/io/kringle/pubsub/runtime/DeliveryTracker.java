@@ -7,10 +7,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 
 /**
- * Tracks which messages of a topic a subscriber has got, and which of them it has not acknowledged.
- * When the node starts again, the new subscription begins before the first message that is not
- * acknowledged, and no message is delivered twice. The number of messages here is bounded by the
- * subscriber's options.
+ * Tracks which messages of a topic a subscriber has received and acknowledged. After a restart of
+ * the node, the subscription resumes at the first unacknowledged message, and no message is
+ * delivered twice. The subscriber's options bound the number of tracked messages.
  */
 final class DeliveryTracker {
   private final ConcurrentNavigableMap<Long, CompletableFuture<Void>> unfinished =
@@ -21,7 +20,6 @@ final class DeliveryTracker {
    */
   private volatile long next;
 
-  /** Returns whether the number of the next message is known. */
   boolean hasBegun() {
     return next != 0;
   }
@@ -31,11 +29,7 @@ final class DeliveryTracker {
     next = Math.max(next, sequence);
   }
 
-  /**
-   * Skips messages that will not come.
-   *
-   * @return the first of them that was not delivered before
-   */
+  /** Skips messages that will not arrive, and returns the first of them that was not delivered. */
   long skip(long from, long end) {
     long first = Math.max(from, next);
     begin(end);
@@ -47,7 +41,7 @@ final class DeliveryTracker {
     return sequence < next;
   }
 
-  /** Returns the number of the last message up to which all are acknowledged. */
+  /** Returns the highest number up to which all messages are acknowledged. */
   long settled() {
     // Read first: a message that is acknowledged in between has a lower number.
     long upcoming = next;

@@ -22,12 +22,12 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The {@link KringleBroadcasts} of a node in this process. */
+/** Implements {@link KringleBroadcasts}, with a bounded queue for each listener. */
 final class LiveBroadcasts implements KringleBroadcasts {
-  /** How many messages may wait for a slow listener. */
+  /** The maximum number of messages queued for a listener. */
   private static final int MAX_WAITING = 1_024;
 
-  /** How many bytes they may have together. A single message may have more. */
+  /** Their maximum total size. A single message may exceed it. */
   private static final long MAX_WAITING_BYTES = 4 << 20;
 
   private static final Logger LOG = LoggerFactory.getLogger(KringleBroadcasts.class);
@@ -46,7 +46,6 @@ final class LiveBroadcasts implements KringleBroadcasts {
     this.listeners = listeners;
   }
 
-  /** The listeners of this node. */
   private static final class Listeners {
     private final AtomicInteger count = new AtomicInteger();
     private final List<Handler> all = new CopyOnWriteArrayList<>();
@@ -63,7 +62,8 @@ final class LiveBroadcasts implements KringleBroadcasts {
     Handler added = new Handler(Objects.requireNonNull(handler, "the handler is null"), where);
     if (listeners.count.incrementAndGet() > MAX_LISTENERS) {
       listeners.count.decrementAndGet();
-      throw new IllegalStateException(MAX_LISTENERS + " handlers of broadcasts are enough");
+      throw new IllegalStateException(
+          MAX_LISTENERS + " broadcast handlers are already registered, which is the maximum");
     }
     listeners.all.add(added);
     return () -> {
@@ -88,7 +88,7 @@ final class LiveBroadcasts implements KringleBroadcasts {
     return calls.ask((stack, done) -> TopicsLayer.broadcasts(stack).flood(bytes, hops, done));
   }
 
-  /** Takes the broadcasts that arrive at a stack. */
+  /** Listens to the broadcasts that arrive at a stack. */
   void attach(ProtocolStack stack) {
     TopicsLayer.broadcasts(stack).listen(this::heard);
   }
@@ -110,11 +110,11 @@ final class LiveBroadcasts implements KringleBroadcasts {
   private void drop() {
     long before = listeners.dropped.getAndIncrement();
     if (before % MAX_WAITING == 0) {
-      LOG.warn("a handler of broadcasts is slow: {} messages were dropped", before + 1);
+      LOG.warn("a broadcast handler is too slow: {} messages were dropped", before + 1);
     }
   }
 
-  /** Returns how many messages were dropped because a listener was slow. */
+  /** Returns the number of messages dropped because a listener was slow. */
   long dropped() {
     return listeners.dropped.get();
   }

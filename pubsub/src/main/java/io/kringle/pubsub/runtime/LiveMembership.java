@@ -25,8 +25,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A member of a group in the Java API. It joins again when the node starts again. Messages that the
- * handler had not acknowledged by then are delivered again, to it or to another member.
+ * Implements {@link GroupMembership}. The member rejoins after a restart of the node;
+ * unacknowledged messages are then redelivered to it or to another member.
  */
 final class LiveMembership implements GroupMembership {
   private static final Logger LOG = LoggerFactory.getLogger(LiveMembership.class);
@@ -42,11 +42,7 @@ final class LiveMembership implements GroupMembership {
   private volatile TopicOperations.@Nullable Membership current;
   private volatile boolean closed;
 
-  /**
-   * Makes a member that has not joined.
-   *
-   * @param over runs when the member has left, or its membership has ended
-   */
+  /** Creates a member; {@code over} runs when its membership ends. */
   LiveMembership(
       CallQueue calls,
       Handlers handlers,
@@ -74,7 +70,7 @@ final class LiveMembership implements GroupMembership {
         .thenApply(this::opened);
   }
 
-  /** Leaves at once if {@link #leave} was called meanwhile. */
+  /** Leaves the group if {@link #leave} was called meanwhile. */
   private GroupMembership opened(TopicOperations.Membership membership) {
     current = membership;
     if (closed) {
@@ -83,7 +79,7 @@ final class LiveMembership implements GroupMembership {
     return this;
   }
 
-  /** Joins again at a new stack. That may take a while, as the node has to find its ring first. */
+  /** Rejoins on a new stack. This may take a while, because the node must find its ring first. */
   void reopen() {
     open()
         .whenComplete(
@@ -94,9 +90,9 @@ final class LiveMembership implements GroupMembership {
             });
   }
 
-  /** If the new stack broke down as well, the next one joins again. */
+  /** If the new stack has failed too, the next one rejoins. */
   private void notReopened(KringleException failure) {
-    LOG.warn("cannot join '{}' of '{}' again: {}", group, topic, failure.getMessage());
+    LOG.warn("cannot rejoin group '{}' of topic '{}': {}", group, topic, failure.getMessage());
     KringleException.Kind kind = failure.kind();
     if (kind == KringleException.Kind.TIMEOUT && !closed) {
       reopen();
@@ -121,7 +117,7 @@ final class LiveMembership implements GroupMembership {
   }
 
   /**
-   * A slow handler is not buried in repetitions: a message waits for it once, and not at all if an
+   * Protects a slow handler from redeliveries: a message is queued once, and is skipped if an
    * earlier delivery has succeeded meanwhile.
    */
   private TopicOperations.Member member(ProtocolStack stack) {

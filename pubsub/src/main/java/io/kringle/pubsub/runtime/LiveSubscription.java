@@ -27,16 +27,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A subscriber in the Java API. It subscribes again when the node starts again, and goes on with
- * the first message that it has not acknowledged. No message is delivered twice.
+ * Implements {@link TopicSubscription}. After a restart of the node it resubscribes, and resumes at
+ * the first unacknowledged message. No message is delivered twice.
  */
 final class LiveSubscription implements TopicSubscription {
   private static final Logger LOG = LoggerFactory.getLogger(LiveSubscription.class);
 
-  /**
-   * How many anycasts may wait for a slow handler. More are refused, so that another subscriber
-   * gets them.
-   */
+  /** The maximum number of anycasts queued for a handler. Further ones go to other subscribers. */
   private static final int MAX_UNDECIDED = 256;
 
   private final CallQueue calls;
@@ -52,14 +49,9 @@ final class LiveSubscription implements TopicSubscription {
   private final DeliveryTracker tracker = new DeliveryTracker();
   private volatile long first;
 
-  /** Anycasts that the handler has not decided. */
   private final AtomicInteger undecided = new AtomicInteger();
 
-  /**
-   * Makes a subscriber that has not subscribed.
-   *
-   * @param over runs when the subscription is cancelled or has ended
-   */
+  /** Creates a subscription; {@code over} runs when it is cancelled or ends. */
   LiveSubscription(
       CallQueue calls,
       Handlers handlers,
@@ -88,16 +80,14 @@ final class LiveSubscription implements TopicSubscription {
         .subscribe(topic, subscriber(stack), now, result -> done.accept(result.map(this::placed)));
   }
 
-  /**
-   * Notes where the subscription begins. The subscriber still learns what it misses before that.
-   */
+  /** Records the start offset. The subscriber is still notified of messages missed before it. */
   private TopicOperations.Subscription placed(TopicOperations.Subscription subscription) {
     tracker.begin(subscription.settled() + 1);
     first = first == 0 ? subscription.next() : first;
     return subscription;
   }
 
-  /** Cancels at once if {@link #cancel} was called meanwhile. */
+  /** Cancels the subscription if {@link #cancel} was called meanwhile. */
   private TopicOperations.Subscription opened(TopicOperations.Subscription subscription) {
     current = subscription;
     if (closed) {
@@ -107,7 +97,7 @@ final class LiveSubscription implements TopicSubscription {
   }
 
   /**
-   * Subscribes again at a new stack. That may take a while, as the node has to find its ring first.
+   * Resubscribes on a new stack. This may take a while, because the node must find its ring first.
    */
   void reopen() {
     open()
@@ -119,9 +109,9 @@ final class LiveSubscription implements TopicSubscription {
             });
   }
 
-  /** If the new stack broke down as well, the next one subscribes again. */
+  /** If the new stack has failed too, the next one resubscribes. */
   private void notReopened(KringleException failure) {
-    LOG.warn("cannot subscribe to '{}' again: {}", topic, failure.getMessage());
+    LOG.warn("cannot resubscribe to '{}': {}", topic, failure.getMessage());
     KringleException.Kind kind = failure.kind();
     if (kind == KringleException.Kind.TIMEOUT && !closed) {
       reopen();
@@ -188,7 +178,7 @@ final class LiveSubscription implements TopicSubscription {
       public void offered(TopicOperations.Event event, Consumer<Result<Bytes>> decide) {
         if (undecided.incrementAndGet() > MAX_UNDECIDED) {
           undecided.decrementAndGet();
-          decide.accept(LiveTopics.refused("too many anycasts wait for it"));
+          decide.accept(LiveTopics.refused("too many anycasts are queued for the subscriber"));
           return;
         }
         Consumer<Result<Bytes>> decided =
@@ -224,7 +214,7 @@ final class LiveSubscription implements TopicSubscription {
     return done;
   }
 
-  /** Runs after all earlier calls, also those of an earlier stack. */
+  /** Runs after all earlier calls, including those of a previous stack. */
   private void deliver(Runnable call) {
     lane.execute(() -> guarded(call));
   }
@@ -252,7 +242,7 @@ final class LiveSubscription implements TopicSubscription {
     return Objects.requireNonNull(handler.accept(message), "it returned null");
   }
 
-  /** Asks the handler about an anycast. The stage never fails. */
+  /** Offers an anycast to the handler. The stage never fails. */
   private CompletionStage<Result<Bytes>> offer(TopicMessage message) {
     return offered(message)
         .thenApply(LiveSubscription::verdict)

@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 
-/** The {@link KringleTopic} of a node in this process: it turns messages into bytes and back. */
+/** Implements {@link KringleTopic}: serializes and deserializes the messages of one topic. */
 final class LiveTopic<M> implements KringleTopic<M> {
   private final KringleTopics topics;
   private final String name;

@@ -31,7 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Flow;
 
-/** The {@link KringleTopics} of a node in this process. */
+/** Implements {@link KringleTopics} by passing each call to the topics layer. */
 final class LiveTopics implements KringleTopics {
   private final CallQueue calls;
   private final Handlers handlers;
@@ -206,14 +206,13 @@ final class LiveTopics implements KringleTopics {
   }
 
   /**
-   * Cancels the durable subscriptions, which stores their places, because the node is about to
-   * stop. Does not wait.
+   * Cancels the durable subscriptions before the node stops, which commits their offsets. Does not
+   * wait.
    */
   void leave() {
     subscriptions.stream().filter(LiveSubscription::isDurable).forEach(LiveSubscription::cancel);
   }
 
-  /** Subscribes again when the node has started again. */
   void resubscribe() {
     subscriptions.forEach(LiveSubscription::reopen);
     memberships.forEach(LiveMembership::reopen);

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A topic as a reactive stream. Each subscriber of the stream has a subscription of its own. */
+/** Publishes a topic as a reactive stream, with a separate subscription for each subscriber. */
 final class TopicPublisher implements Flow.Publisher<TopicEvent> {
   private static final Logger LOG = LoggerFactory.getLogger(TopicPublisher.class);
 
@@ -59,7 +59,7 @@ final class TopicPublisher implements Flow.Publisher<TopicEvent> {
     private volatile @Nullable Throwable failure;
     private volatile boolean isOver;
 
-    /** Whether events that wait are dropped because of the failure. */
+    /** Whether the failure discards the queued events. */
     private volatile boolean isUrgent;
 
     private Delivery(Flow.Subscriber<? super TopicEvent> subscriber) {
@@ -182,7 +182,10 @@ final class TopicPublisher implements Flow.Publisher<TopicEvent> {
       try {
         to.onNext(next.event());
       } catch (RuntimeException mistake) {
-        LOG.warn("a subscriber of '{}' threw, and is taken to have cancelled", topic, mistake);
+        LOG.warn(
+            "a subscriber of '{}' threw an exception, so its subscription is cancelled",
+            topic,
+            mistake);
         cancel();
       }
       next.done().complete(null);

@@ -14,10 +14,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Reads records from settings, so that each is named in one place, its record. A component {@code
- * ackDelay} is the setting {@code ack-delay}; a record within a record is an object within an
- * object. A size in bytes may leave out {@code bytes} in the name of its setting, since its value
- * has a unit: {@code maxValueBytes} is {@code max-value = 900 KiB}.
+ * Binds settings to records by the names of their components. The component {@code ackDelay} is the
+ * setting {@code ack-delay}, and a nested record is a nested object. A size may omit {@code bytes}
+ * from its name, since its value has a unit: {@code maxValueBytes} is {@code max-value = 900 KiB}.
  */
 public final class SettingsReader {
   /** The name of the object that holds all settings. */
@@ -48,16 +47,16 @@ public final class SettingsReader {
     return new SettingsReader(REFERENCE).read(path, type, component -> next.next());
   }
 
-  /** Reads from the settings below {@code kringle}. */
+  /** Creates a reader of the settings below {@code kringle}. */
   public SettingsReader(Config config) {
     this.config = config;
   }
 
   /**
-   * A record of which every component is a setting.
+   * Reads a record whose components are all settings.
    *
-   * @param path of the object that holds them, with a dot behind it; empty: {@code kringle} itself
-   * @throws IllegalArgumentException if the record refuses a value; the message names the setting
+   * @param path the object that holds the settings, with a trailing dot
+   * @throws IllegalArgumentException if a value is invalid; the message names the setting
    */
   public <T extends Record> T read(String path, Class<T> type) {
     return read(
@@ -69,10 +68,9 @@ public final class SettingsReader {
   }
 
   /**
-   * A record of which some components are no settings, but constants or set by the caller: these
-   * are as in {@code defaults}.
+   * Reads a record, and takes the components that are not settings from {@code defaults}.
    *
-   * @throws IllegalArgumentException if the record refuses a value; the message names the setting
+   * @throws IllegalArgumentException if a value is invalid; the message names the setting
    */
   public <T extends Record> T read(String path, T defaults) {
     @SuppressWarnings("unchecked") // the class of a T, which has no subclasses
@@ -92,7 +90,7 @@ public final class SettingsReader {
       Throwable reason = refused.getTargetException();
       throw new IllegalArgumentException(ROOT + "." + path + reason.getMessage(), reason);
     } catch (ReflectiveOperationException impossible) {
-      throw new IllegalStateException(type + " is no public record", impossible);
+      throw new IllegalStateException(type + " is not a public record", impossible);
     }
   }
 

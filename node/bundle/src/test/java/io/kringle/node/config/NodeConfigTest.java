@@ -76,7 +76,7 @@ class NodeConfigTest {
     for (String listen : List.of("0.0.0.0:7400", "[::]:7400", "0:7400")) {
       assertThatThrownBy(() -> NodeConfig.load(Optional.empty(), Map.of("listen", listen)))
           .isInstanceOf(IllegalArgumentException.class)
-          .hasMessageContaining("kringle.listen is " + listen)
+          .hasMessageContaining("kringle.listen is the wildcard address " + listen)
           .hasMessageContaining("--advertise");
       NodeConfig.load(Optional.empty(), Map.of("listen", listen, "advertise", "10.0.0.1:7400"));
     }
@@ -98,7 +98,7 @@ class NodeConfigTest {
   void anAdvertisedNameThatThisMachineDoesNotKnowIsRefusedAtTheStart() {
     assertThatThrownBy(() -> Kringle.builder().advertise("nowhere.invalid:7400").startAndWait())
         .isInstanceOf(KringleException.class)
-        .hasMessageContaining("kringle.advertise has nowhere.invalid:7400");
+        .hasMessageContaining("kringle.advertise, nowhere.invalid:7400");
   }
 
   @Test

@@ -242,7 +242,7 @@ class NodeSettingsTest {
 
     assertThatThrownBy(() -> read(file))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("node.conf includes 'comon.conf', which is not there");
+        .hasMessageContaining("node.conf includes 'comon.conf', which is missing");
     write("comon.conf", "kringle.restarts = 7");
     assertThat(read(file).config().restarts()).isEqualTo(7);
   }

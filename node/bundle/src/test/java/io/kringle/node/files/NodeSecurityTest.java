@@ -78,14 +78,14 @@ class NodeSecurityTest {
             "kringle ring-key admit --node " + NodeKeyFile.readOrCreate(data()).publicText())
         .hasMessageContaining("--insecure");
     assertThatThrownBy(() -> security("advertise", "10.0.0.1:7400"))
-        .hasMessageContaining("other machines reach 10.0.0.1:7400");
+        .hasMessageContaining("other machines can reach 10.0.0.1:7400");
     assertThatThrownBy(
             () ->
                 security(
                     "listen", "0.0.0.0:7400",
                     "advertise", "10.0.0.1:7400",
                     "security.mode", "require"))
-        .hasMessageContaining("no ring has admitted this node");
+        .hasMessageContaining("this node has no certificate");
     assertThat(
             security(
                     "listen", "0.0.0.0:7400",
@@ -170,8 +170,8 @@ class NodeSecurityTest {
       inPublic(6).settleId(again);
       assertThat(again.identity().id()).isEqualTo(worked);
       assertThatThrownBy(() -> inPublic(30).settleId(again))
-          .hasMessageContaining("is " + worked + " already, an id without the work")
-          .hasMessageContaining("give it a new data directory");
+          .hasMessageContaining("already has the id " + worked + ", which lacks the required proof of work")
+          .hasMessageContaining("use a new data directory");
       assertThat(again.identity().id()).isEqualTo(worked);
 
       long found = nonce(nonce);
@@ -191,7 +191,7 @@ class NodeSecurityTest {
     try (DataDirectory directory = open()) {
       directory.joinedRing(Id.MAX);
       assertThatThrownBy(() -> inPublic(0).settleId(directory))
-          .hasMessageContaining("give it a new data directory");
+          .hasMessageContaining("use a new data directory");
     }
     admit(Optional.empty(), QUARTER);
     assertThatThrownBy(() -> inPublic(0)).hasMessageContaining("has a certificate");
@@ -258,7 +258,7 @@ class NodeSecurityTest {
     Files.writeString(issuers, ring.certificatePem());
 
     assertThatThrownBy(() -> security("security.certificate", certificate.toString()))
-        .hasMessageContaining("kringle.security.certificate needs key and issuers as well");
+        .hasMessageContaining("kringle.security.certificate must be set together with key and issuers");
     assertThat(
             security(
                     "security.certificate", certificate.toString(),

@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** The settings that there are: those of {@code reference.conf}, with their defaults. */
+/** The names and defaults of all settings, from {@code reference.conf}. */
 final class KnownSettings {
   static final String ROOT = SettingsReader.ROOT;
 
@@ -45,7 +45,6 @@ final class KnownSettings {
         });
   }
 
-  /** Every default, below {@code kringle}. */
   Config defaults() {
     return reference;
   }
@@ -67,10 +66,9 @@ final class KnownSettings {
   }
 
   /**
-   * Refuses what is not the name of a setting, an empty object too, and a value in the place of an
-   * object.
+   * Rejects unknown settings (even empty objects), and a value where an object is expected.
    *
-   * @throws IllegalArgumentException which names it, and where it stands
+   * @throws IllegalArgumentException with the name and origin of the setting
    */
   void refuseUnknown(Config given) {
     refuseUnknown("", given.root());
@@ -97,7 +95,7 @@ final class KnownSettings {
     return origin.replaceFirst("^file:", "").replaceFirst(": (\\d+)$", ", line $1");
   }
 
-  /** What may have been meant, as the end of a sentence. */
+  /** Returns a "did you mean" suffix for an error message, or an empty string. */
   String suggestion(String name) {
     Set<String> all = new TreeSet<>(leaves.keySet());
     all.addAll(objects);

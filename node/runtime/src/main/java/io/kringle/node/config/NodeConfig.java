@@ -27,33 +27,12 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Everything that can be set of a node. {@code reference.conf} holds the defaults and says what
- * each means; {@link #read} is the only place where settings are read by name, and {@link
- * NodeSettings} says where they come from.
+ * The validated settings of a node. Each component is the setting of the same name, which {@code
+ * reference.conf} describes. {@link NodeSettings} merges the sources of the settings.
  *
- * @param listen where it listens for other nodes; port 0 lets the system choose
- * @param advertise where others reach it, if that differs
- * @param seeds nodes to join through
- * @param data where its identity and records are kept; empty: nowhere
- * @param http where HTTP is served; empty: nowhere
- * @param id its id; empty: drawn at random, or as the data directory says
- * @param expect how many of the seeds start a ring together; 0: none does
- * @param mayStartRing whether it may start a ring of its own when no seed answers
- * @param replicas how many nodes keep each record; 1 to {@link ReplicationConfig#MAX_REPLICAS}
- * @param durability when a write counts as written down
- * @param startTimeout until joining is given up; 1 ms to 365 d
- * @param stopTimeout until an orderly stop is given up; 1 ms to 365 d
- * @param keepPlace how long the node is expected back after an orderly stop; a second to a day
- * @param restarts how often a broken node comes back by itself within the window; at least 0
- * @param restartWindow how long a restart counts; 1 ms to 365 d
- * @param maxCalls how many calls may wait at a time; at least 1
- * @param transport of the connections to other nodes
- * @param handlers of what the application wants called
- * @param security of its identity towards other nodes
- * @param storage of the records on its disk
- * @param gateway of the HTTP gateway
- * @param layers of its protocols, without what settings of the whole node say of them: see {@link
- *     StackConfig#of}
+ * @param storage the settings below {@code store} that concern the storage engine
+ * @param layers the settings of the protocol layers, before {@link StackConfig#of} applies the
+ *     node-wide settings to them
  */
 public record NodeConfig(
     Endpoint listen,
@@ -81,10 +60,10 @@ public record NodeConfig(
     StackConfig layers) {
   private static final Duration MIN_ABSENCE = Duration.ofSeconds(1);
 
-  /** The largest that {@code store.max-value} may be, in bytes. */
+  /** The upper bound of {@code store.max-value}, in bytes. */
   public static final int MAX_VALUE_BYTES = RequestLimits.MAX_VALUE_BYTES;
 
-  /** Checks the ranges and copies the list. */
+  /** Validates the ranges and copies the list. */
   public NodeConfig {
     seeds = List.copyOf(seeds);
     Ranges.within(KnownSettings.ROOT + ".replicas", replicas, 1, ReplicationConfig.MAX_REPLICAS);
@@ -108,8 +87,8 @@ public record NodeConfig(
         keepPlace);
     if (advertise.isEmpty() && listen.isWildcard()) {
       throw new IllegalArgumentException(
-          ("kringle.listen is %s, which leads other nodes nowhere: say by kringle.advertise"
-                  + " (--advertise HOST:PORT) where they reach this node")
+          ("kringle.listen is the wildcard address %s, which other nodes cannot connect to: set"
+                  + " kringle.advertise (--advertise HOST:PORT)")
               .formatted(listen));
     }
     if (storageProvider(storage, data).isPersistent() && data.isEmpty()) {
@@ -121,7 +100,7 @@ public record NodeConfig(
     seeds.forEach(endpoint -> requireReachable("seeds", endpoint));
   }
 
-  /** Whether the records of one life are there in the next. */
+  /** Returns whether records survive a restart. */
   public boolean remembersRecords() {
     return data.isPresent() && durability != Durability.MEMORY && storageProvider().isPersistent();
   }
@@ -135,7 +114,7 @@ public record NodeConfig(
         .orElse(new Widest(MAX_VALUE_BYTES, gateway.walkTimeout()));
   }
 
-  /** The storage engine. */
+  /** Returns the storage engine. */
   public StorageProvider storageProvider() {
     return storageProvider(storage, data);
   }
@@ -149,63 +128,35 @@ public record NodeConfig(
     }
   }
 
-  /**
-   * Settings of handlers: services, subscribers, watches, and what else the application wants
-   * called.
-   *
-   * @param threads how many run at a time where the JVM has no virtual threads; at least 1
-   * @param virtualThreads how many run at a time where it has; at least 1
-   */
+  /** The maximum concurrency of each kind of handler, without and with virtual threads. */
   public record Handlers(int threads, int virtualThreads) {
-    /** Checks the ranges. */
+    /** Validates the ranges. */
     public Handlers {
       SettingRules.requirePositive("threads", threads);
       SettingRules.requirePositive("virtual-threads", virtualThreads);
     }
   }
 
-  /**
-   * Settings of a node's identity towards other nodes.
-   *
-   * @param mode which connections it makes and accepts; empty: as its certificate and the address
-   *     where it listens suggest
-   * @param idWork the work that a public ring asks of ids, in bits; 0 to {@link
-   *     ProofOfWork#MAX_BITS}
-   * @param certificate a PEM file with its certificate, if an authority of the operator's own has
-   *     issued it, and with those between
-   * @param key the PEM file with the private key of that certificate
-   * @param issuers a PEM file with the certificates of the authorities that admit nodes
-   */
+  /** The settings below {@code kringle.security}. An empty mode is derived at startup. */
   public record Security(
       Optional<PeerAuthenticator.Mode> mode,
       int idWork,
       Optional<String> certificate,
       Optional<String> key,
       Optional<String> issuers) {
-    /** Checks the range, and that the files are there together. */
+    /** Validates the range, and that the three files are set together. */
     public Security {
       Ranges.within(KnownSettings.ROOT + ".security.id-work", idWork, 0, ProofOfWork.MAX_BITS);
       SettingRules.require(
           certificate.isPresent() == key.isPresent()
               && certificate.isPresent() == issuers.isPresent(),
           KnownSettings.ROOT + ".security.certificate",
-          "needs key and issuers as well, and they need it",
+          "must be set together with key and issuers",
           certificate.orElse(""));
     }
   }
 
-  /**
-   * Settings of the records on a node's disk.
-   *
-   * @param reserveBytes no values are taken with less than this free on disk; at least 0
-   * @param memoryShare the share of the heap from which the memory engine rejects new data; more
-   *     than 0, at most 0.8
-   * @param engine the name of the storage engine; empty: RocksDB with a data directory, memory
-   *     without
-   * @param acceptDamage whether a node with damaged records that no other node has may start
-   *     without them
-   * @param rocksdb how much memory RocksDB takes, where it is the engine
-   */
+  /** The settings of the storage engine, below {@code kringle.store}. */
   public record Storage(
       long reserveBytes,
       double memoryShare,
@@ -214,7 +165,7 @@ public record NodeConfig(
       RocksMemory rocksdb) {
     private static final double MAX_MEMORY_SHARE = 0.8;
 
-    /** Checks the ranges. */
+    /** Validates the ranges. */
     public Storage {
       SettingRules.requireNotNegative("reserve", reserveBytes);
       SettingRules.require(
@@ -243,18 +194,18 @@ public record NodeConfig(
     SettingRules.requireTime(KnownSettings.ROOT + "." + key, value);
   }
 
-  /** The defaults. */
+  /** Returns the default settings. */
   public static NodeConfig defaults() {
     return read(KnownSettings.read().defaults());
   }
 
   /**
-   * Reads settings as an application's node does, which asks no environment.
+   * Reads settings like an embedded node, which ignores the environment.
    *
    * @param file HOCON with an object {@code kringle}
-   * @param overrides settings by their name below {@code kringle}, which win over the file
-   * @throws IllegalArgumentException if the file cannot be read, or a setting is unknown or out of
-   *     range; the message is one line and names it
+   * @param overrides settings by their name below {@code kringle}, which override the file
+   * @throws IllegalArgumentException if the file is unreadable, or a setting is unknown or invalid;
+   *     the message is one line and names it
    */
   public static NodeConfig load(Optional<Path> file, Map<String, ?> overrides) {
     return NodeSettings.read(
@@ -304,7 +255,8 @@ public record NodeConfig(
       return PeerAuthenticator.Mode.valueOf(name.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException unknown) {
       throw new IllegalArgumentException(
-          "kringle.security.mode is open, prefer, require or public, not '" + name + "'", unknown);
+          "kringle.security.mode must be open, prefer, require or public, was '" + name + "'",
+          unknown);
     }
   }
 
@@ -326,9 +278,7 @@ public record NodeConfig(
       return Path.of(text);
     } catch (InvalidPathException unmappable) {
       throw new IllegalArgumentException(
-          "kringle.data is not the name of a directory: '"
-              + text
-              + "'; one that is not ASCII needs a UTF-8 locale",
+          "kringle.data is not a valid path: '" + text + "'; a non-ASCII path needs a UTF-8 locale",
           unmappable);
     }
   }
@@ -338,7 +288,7 @@ public record NodeConfig(
       return Id.ofHex(hex);
     } catch (IllegalArgumentException malformed) {
       throw new IllegalArgumentException(
-          "kringle.id is not '" + hex + "': " + malformed.getMessage(), malformed);
+          "kringle.id is invalid, was '" + hex + "': " + malformed.getMessage(), malformed);
     }
   }
 
@@ -347,7 +297,7 @@ public record NodeConfig(
       return Durability.valueOf(name.toUpperCase(Locale.ROOT));
     } catch (IllegalArgumentException unknown) {
       throw new IllegalArgumentException(
-          "kringle.durability is memory, os or fsync, not '" + name + "'", unknown);
+          "kringle.durability must be memory, os or fsync, was '" + name + "'", unknown);
     }
   }
 }

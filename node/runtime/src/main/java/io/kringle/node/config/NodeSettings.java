@@ -15,10 +15,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings of a node with where each comes from. The strongest first: what the caller says (the
- * command line or the builder), variables of the environment, a file, defaults of the caller's own,
- * {@code reference.conf}. System properties set nothing, and one that names a setting is refused.
- * Immutable.
+ * Merges the settings of a node, and remembers the origin of each. In order of precedence: the
+ * command line or builder, environment variables, a file, the caller's defaults, {@code
+ * reference.conf}. A system property that names a setting is rejected. Immutable.
  */
 public final class NodeSettings {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSettings.class);
@@ -34,13 +33,13 @@ public final class NodeSettings {
   }
 
   /**
-   * Where settings come from, but for {@code reference.conf}.
+   * The sources of settings, other than {@code reference.conf}.
    *
-   * @param caller the name of the source of {@code explicit}, such as {@code the command line}
-   * @param explicit settings by their name below {@code kringle}, which win over all others
-   * @param environment variables of the environment; empty: it is not asked
+   * @param caller names the source of {@code explicit}, such as {@code the command line}
+   * @param explicit settings by their name below {@code kringle}, which override all others
+   * @param environment the environment variables; empty to ignore them
    * @param file HOCON with an object {@code kringle}
-   * @param defaults of the caller, which win over {@code reference.conf} alone
+   * @param defaults the caller's defaults, which override only {@code reference.conf}
    */
   public record Sources(
       String caller,
@@ -50,10 +49,10 @@ public final class NodeSettings {
       Map<String, ?> defaults) {}
 
   /**
-   * Reads settings.
+   * Reads and merges the settings.
    *
-   * @throws IllegalArgumentException if the file cannot be read, or a setting is unknown or out of
-   *     range; the message is one line and names it
+   * @throws IllegalArgumentException if the file is unreadable, or a setting is unknown or invalid;
+   *     the message is one line and names it
    */
   public static NodeSettings read(Sources sources) {
     KnownSettings known = KnownSettings.read();
@@ -100,7 +99,7 @@ public final class NodeSettings {
         throw new IllegalArgumentException(
             "the system property "
                 + name
-                + " sets nothing: say it by the builder, the command line, the environment ("
+                + " has no effect: use the builder, the command line, the environment ("
                 + SettingsEnvironment.variable(setting)
                 + ") or a file");
       }
@@ -121,15 +120,12 @@ public final class NodeSettings {
     return end < 0 ? text : text.substring(0, end);
   }
 
-  /** The settings, checked. */
+  /** Returns the validated settings. */
   public NodeConfig config() {
     return config;
   }
 
-  /**
-   * The effective settings, one a line, in the order of {@code reference.conf}, each with its
-   * origin in a comment. The lines are HOCON: as a file they say the same.
-   */
+  /** Returns the effective settings as lines of HOCON, each with its origin in a comment. */
   public List<String> lines() {
     List<String> lines = new ArrayList<>();
     for (String name : known.names()) {

@@ -15,15 +15,15 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * Settings as variables of the environment: {@code KRINGLE_} and the setting's name in capitals,
- * with {@code _} for {@code .} and {@code -}. A list has commas between its items.
+ * Reads settings from environment variables: {@code KRINGLE_} plus the setting's name in upper
+ * case, with {@code _} for {@code .} and {@code -}. Lists are comma-separated.
  */
 final class SettingsEnvironment {
   static final String PREFIX = "KRINGLE_";
 
   /**
-   * What Kubernetes sets in each container for a service with a name that begins with {@code
-   * kringle} (its documentation: "Accessing the Service", environment variables).
+   * Matches the variables that Kubernetes sets for a service whose name starts with {@code kringle}
+   * (see its documentation, "Accessing the Service").
    */
   private static final Pattern SERVICE_LINK =
       Pattern.compile(
@@ -31,16 +31,12 @@ final class SettingsEnvironment {
 
   private SettingsEnvironment() {}
 
-  /** The variable of a setting, by its name below {@code kringle}. */
+  /** Returns the variable of a setting, given its name below {@code kringle}. */
   static String variable(String setting) {
     return PREFIX + setting.toUpperCase(Locale.ROOT).replace('.', '_').replace('-', '_');
   }
 
-  /**
-   * The settings among these variables.
-   *
-   * @throws IllegalArgumentException if the value of a setting is not UTF-8
-   */
+  /** Returns the settings among the variables, or throws if a value is not UTF-8. */
   static Config read(Map<String, String> environment, KnownSettings known) {
     Map<String, String> settings = new LinkedHashMap<>();
     known.names().forEach(name -> settings.put(variable(name), name));

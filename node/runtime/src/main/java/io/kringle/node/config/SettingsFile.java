@@ -17,18 +17,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * A file of settings: HOCON with an object {@code kringle}. What stands beside that object is the
- * file's own affair, such as variables or the settings of an application around the node; but not
- * settings that were meant to stand in it.
+ * Reads a HOCON file with an object {@code kringle}. Other top-level entries, such as variables or
+ * the application's own settings, are ignored unless they look like misplaced Kringle settings.
  */
 final class SettingsFile {
   private SettingsFile() {}
 
   /**
-   * What the file says below {@code kringle}.
+   * Returns the file's settings below {@code kringle}.
    *
-   * @throws IllegalArgumentException if it cannot be read, or says nothing below {@code kringle};
-   *     the message names it
+   * @throws IllegalArgumentException if the file is unreadable or has no such settings
    * @throws ConfigException if it is not HOCON
    */
   static Config read(Path file, KnownSettings known) {
@@ -48,7 +46,7 @@ final class SettingsFile {
     return all.getConfig(KnownSettings.ROOT);
   }
 
-  /** What a file includes is looked for in its folder, which HOCON takes from its path alone. */
+  /** HOCON resolves includes against the directory in the file's path, so the path needs one. */
   private static Path inFolder(Path file) {
     return file.getParent() == null ? Path.of(".").resolve(file) : file;
   }
@@ -81,7 +79,7 @@ final class SettingsFile {
                 + key
                 + " in "
                 + KnownSettings.where(entry.getValue())
-                + " stands outside kringle { … }, where it says nothing");
+                + " is outside kringle { … }, where it has no effect");
       }
       if (entry.getValue() instanceof ConfigObject
           && Suggestions.to(key, List.of(KnownSettings.ROOT)).isPresent()) {

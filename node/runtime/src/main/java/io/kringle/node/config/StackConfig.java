@@ -41,7 +41,7 @@ public record StackConfig(
     return new StackConfig(ring, routing, replication, features.with(changed), defence);
   }
 
-  /** What a node's settings mean for its layers: some settings of the node hold for several. */
+  /** Returns the layers' settings with the node-wide settings applied. */
   public static StackConfig of(NodeConfig node) {
     StackConfig layers = node.layers();
     return new StackConfig(
@@ -52,17 +52,17 @@ public record StackConfig(
         layers.defence);
   }
 
-  /** Returns the same for a node that looks for others so long before it serves alone. */
+  /** Returns a copy with another {@code ring.resume-alone}. */
   public StackConfig withResumeAlone(Duration time) {
     return new StackConfig(ring.withResumeAlone(time), routing, replication, features, defence);
   }
 
-  /** Returns the same for a node that defends itself in this way. */
+  /** Returns a copy with another protection against hostile nodes. */
   public StackConfig withDefence(SecureRoutingConfig chosen) {
     return new StackConfig(ring, routing, replication, features, chosen);
   }
 
-  /** Some of the time is left for the last words. */
+  /** Leaves a fifth of the stop timeout for the final messages. */
   private static ReplicationConfig.Stop stop(NodeConfig node) {
     Duration within = node.stopTimeout().multipliedBy(4).dividedBy(5);
     return new ReplicationConfig.Stop(within, node.keepPlace());

@@ -7,18 +7,14 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * Includes files as HOCON does, but refuses files that are missing or empty. HOCON ignores a
- * missing file, and so all its settings, unless the name is {@code required(…)}.
+ * Resolves HOCON includes, but rejects missing or empty files. By default HOCON silently ignores a
+ * missing file unless it is {@code required(…)}.
  */
 final class StrictIncluder implements ConfigIncluder {
   private final Path file;
   private final Optional<ConfigIncluder> usual;
 
-  /**
-   * Makes an includer. The parser then passes its usual one.
-   *
-   * @param file the file that is read, for error messages
-   */
+  /** Creates an includer for a file. The parser then supplies its default includer as fallback. */
   StrictIncluder(Path file) {
     this(file, Optional.empty());
   }
@@ -39,11 +35,7 @@ final class StrictIncluder implements ConfigIncluder {
     ConfigObject included = usual.orElseThrow().include(context, what);
     if (included.isEmpty()) {
       throw new IllegalArgumentException(
-          "the configuration file "
-              + file
-              + " includes '"
-              + what
-              + "', which is not there or empty");
+          "the configuration file " + file + " includes '" + what + "', which is missing or empty");
     }
     return included;
   }

@@ -4,11 +4,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Optional;
 
-/** Finds what a misspelt name probably was meant to be. */
+/** Suggests the intended name for a misspelt one. */
 public final class Suggestions {
   private Suggestions() {}
 
-  /** The nearest of the candidates, the first of several; empty if none is near. */
+  /** Returns the first nearest candidate, or empty if none is near. */
   public static Optional<String> to(String name, Collection<String> candidates) {
     int furthest = Math.max(1, name.length() / 3);
     return candidates.stream()
@@ -17,8 +17,7 @@ public final class Suggestions {
   }
 
   /**
-   * How many characters have to be put in, taken out, replaced or swapped with the next, none of
-   * them twice (optimal string alignment).
+   * Returns the optimal string alignment distance: insertions, deletions, substitutions and swaps.
    */
   static int distance(String a, String b) {
     int[][] rows = new int[a.length() + 1][b.length() + 1];

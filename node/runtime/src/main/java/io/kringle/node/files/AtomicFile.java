@@ -23,7 +23,7 @@ final class AtomicFile {
 
   private AtomicFile() {}
 
-  /** Writes a temporary file, forces it to the disk, renames it, and forces the directory. */
+  /** Writes and syncs a temporary file, renames it, and syncs the directory. */
   static void write(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + ".new");
     try (FileChannel channel =

@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files with the identity of a node: those of the settings, or else {@code node.crt} and {@code
- * node.key} of its data directory, with {@code trusted.crt} during a rotation of the ring key. Not
- * thread-safe.
+ * Loads a node's certificate and key: from the configured files, or else from {@code node.crt} and
+ * {@code node.key} in its data directory, plus {@code trusted.crt} during a rotation of the ring
+ * key. Not thread-safe.
  */
 final class CredentialFiles {
   private final NodeConfig.Security settings;
@@ -31,7 +31,7 @@ final class CredentialFiles {
     data = config.data();
   }
 
-  /** The file that an admission by the ring's key is put in. */
+  /** Returns the file for a certificate issued with the ring's key. */
   static Path admission(Path directory) {
     return directory.resolve("node.crt");
   }
@@ -41,13 +41,13 @@ final class CredentialFiles {
     return directory.resolve("trusted.crt");
   }
 
-  /** Whether a ring's key or an authority has admitted the node. */
+  /** Returns whether the node has a certificate from a ring's key or an authority. */
   boolean sayAdmitted() {
     return settings.certificate().isPresent()
         || data.map(CredentialFiles::admission).filter(Files::exists).isPresent();
   }
 
-  /** The key that the node has made for itself; a node without data has one until it ends. */
+  /** Returns the node's self-generated key, which is temporary without a data directory. */
   SigningKey ownKey() {
     SigningKey key = ownKey;
     if (key == null) {
@@ -105,12 +105,12 @@ final class CredentialFiles {
 
   private static KringleException unusable(Path file, Exception why) {
     return ApiFailures.cannotStart(
-        "cannot use the certificate %s: %s; replace it by one that 'kringle ring-key admit' prints"
+        "cannot use the certificate %s: %s; replace it with the output of 'kringle ring-key admit'"
             .formatted(file, reason(why)),
         why);
   }
 
-  /** What is wrong with a file, for a person. */
+  /** Describes a file error for an operator. */
   static String reason(Exception why) {
     return why instanceof NoSuchFileException missing
         ? "there is no file " + missing.getFile()
@@ -119,7 +119,7 @@ final class CredentialFiles {
             : DataDirectory.reason(why);
   }
 
-  /** Whether a file was written since the last reading. */
+  /** Returns whether a file has changed since it was last read. */
   boolean haveChanged() {
     return !times().equals(seen);
   }

@@ -17,15 +17,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides how a node with damaged records starts. That depends on its replica groups:
+ * Decides how a node with damaged records starts, depending on its replica groups:
  *
  * <ul>
  *   <li>Each group has a majority without this node: the others have all records, and this node
  *       starts as a new member.
- *   <li>A group has one other member: this node goes on with what was written before the damage, as
- *       the other member has the rest. Without both of them the group could decide nothing.
- *   <li>This node is alone: no other node has the records. It refuses to start, unless {@code
- *       kringle.store.accept-damage} is set.
+ *   <li>A group has one other member: this node continues with what was written before the damage,
+ *       since the other member has the rest and the group needs both for a majority.
+ *   <li>This node is alone: it refuses to start unless {@code kringle.store.accept-damage} is set.
  * </ul>
  */
 public final class DamagedRecords {
@@ -36,11 +35,7 @@ public final class DamagedRecords {
   private final DataDirectory directory;
   private final boolean knowsOthers;
 
-  /**
-   * Looks at the records of a directory.
-   *
-   * @param knowsOthers whether the node has ever met another node
-   */
+  /** Creates an instance; {@code knowsOthers} says whether the node has ever met another node. */
   public DamagedRecords(
       NodeConfig config, Codec codec, DataDirectory directory, boolean knowsOthers) {
     this.config = config;
@@ -50,7 +45,7 @@ public final class DamagedRecords {
   }
 
   /**
-   * Opens the records as they were before the damage, if the node is to go on with them.
+   * Opens the records up to the damage, if the node may continue with them.
    *
    * @throws RecordsLostException if the node has to start as a new member
    * @throws KringleException if the node must not start
@@ -64,8 +59,8 @@ public final class DamagedRecords {
     if (redundancy == Redundancy.ALONE && !config.storage().acceptDamage()) {
       throw ApiFailures.cannotStart(
           damage.getMessage()
-              + ". No other node has these records. Put back a copy of the directory, or accept the"
-              + " loss of what was written after that place: kringle.store.accept-damage = true",
+              + ". No other node has these records. Restore the directory from a backup, or accept"
+              + " the loss of all later writes with kringle.store.accept-damage = true",
           damage);
     }
     return openBeforeDamage(damage, options);
@@ -90,7 +85,7 @@ public final class DamagedRecords {
     try {
       ArcStorage before = engine.openBeforeDamage(place, options);
       LOG.error(
-          "{}: going on without the records that were written after that position",
+          "{}: continuing without the records that were written after that position",
           damage.getMessage());
       return before;
     } catch (DamagedStorageException noSuchMoment) {

@@ -62,10 +62,10 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Opens a directory, or makes a new one.
+   * Opens or creates a directory.
    *
-   * @param wanted the id that the node is to have; empty: in a new directory it is that of the
-   *     node's key. An existing directory has an id already
+   * @param wanted the id that the node must have; if empty, a new directory derives the id from the
+   *     node's key
    * @param random draws a new incarnation
    */
   public static DataDirectory open(Path path, Optional<Id> wanted, RandomGenerator random) {
@@ -93,7 +93,7 @@ public final class DataDirectory implements AutoCloseable {
       requireSameId(path, identity, wanted);
       DataDirectory opened = new DataDirectory(path, lock, identity);
       if (Files.exists(opened.left())) {
-        LOG.info("the node of {} has left its ring for good: it starts as a new member", path);
+        LOG.info("the node of {} has left its ring permanently: it starts as a new member", path);
       }
       return opened;
     } catch (RuntimeException refused) {
@@ -103,11 +103,11 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Refuses a name of a directory that Java and the storage engine would encode differently. The
-   * engine gets names in the JVM's variant of UTF-8, which differs from UTF-8 beyond U+FFFF; Java
-   * encodes the names of files as the locale says.
+   * Rejects a directory name that Java and the storage engine would encode differently. The engine
+   * receives modified UTF-8, which differs from UTF-8 beyond U+FFFF, while Java encodes file names
+   * according to the locale.
    *
-   * @param encoding in which Java encodes the names of files
+   * @param encoding Java's encoding of file names
    */
   static void requireNameable(String name, String encoding) {
     if (name.codePoints().anyMatch(point -> point > 0xFFFF)) {
@@ -115,7 +115,7 @@ public final class DataDirectory implements AutoCloseable {
           "the data directory "
               + name
               + " has a character beyond U+FFFF in its name, which the storage engine cannot open;"
-              + " name it without");
+              + " rename it");
     }
     boolean isAscii = name.codePoints().allMatch(point -> point < 0x80);
     if (!isAscii && !encoding.equalsIgnoreCase("UTF-8")) {
@@ -149,7 +149,7 @@ public final class DataDirectory implements AutoCloseable {
     return channel;
   }
 
-  /** Takes the permissions of other users away, with a warning. */
+  /** Removes the permissions of other users, with a warning. */
   private static void closeToOthers(Path path) {
     try {
       // A certificate is no secret, and most were copied there by an operator.
@@ -159,8 +159,8 @@ public final class DataDirectory implements AutoCloseable {
               .toList();
       if (!open.isEmpty()) {
         LOG.warn(
-            "other users could use {} ({}) and {} more files of the data directory {}; now they"
-                + " cannot",
+            "other users had access to {} ({}) and {} more files of the data directory {}; the"
+                + " permissions are now restricted",
             open.get(0).path(),
             open.get(0).mode(),
             open.size() - 1,
@@ -174,14 +174,12 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /**
-   * Does the same for new files, silently: RocksDB makes them with the permissions of the umask.
-   */
+  /** Silently restricts new files, because RocksDB creates them according to the umask. */
   public void closeNewFiles() {
     try {
       PrivateFiles.close(path);
     } catch (IOException notNow) {
-      LOG.debug("cannot close {} to other users: {}", path, reason(notNow));
+      LOG.debug("cannot restrict the permissions of {}: {}", path, reason(notNow));
     }
   }
 
@@ -198,8 +196,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Refuses records without an identity. They belong to some node, and under a new identity they
-   * could break what that node has promised.
+   * Rejects records without an identity. Under a new identity they could break the promises of the
+   * node that wrote them.
    */
   private static void refuseOrphans(Path path) {
     if (Files.exists(path.resolve(RECORDS))) {
@@ -239,20 +237,18 @@ public final class DataDirectory implements AutoCloseable {
     }
   }
 
-  /** Returns the identity of the node. */
   public Identity identity() {
     return identity;
   }
 
-  /** Whether the node has been in a ring, and so cannot take another id. */
+  /** Returns whether the node has been in a ring, and so cannot change its id. */
   boolean hasPlace() {
     return identity.ringId().isPresent() || holdsRecords();
   }
 
   /**
-   * Takes the id that a ring has admitted the node with.
-   *
-   * @throws KringleException if the node has a place in a ring already, under another id
+   * Adopts the id in the node's certificate, or throws if the node has been in a ring under
+   * another.
    */
   void admittedAs(Id id) {
     if (id.equals(identity.id())) {
@@ -260,7 +256,7 @@ public final class DataDirectory implements AutoCloseable {
     }
     if (hasPlace()) {
       throw ApiFailures.cannotStart(
-          "the data directory %s belongs to node %s, and its certificate admits node %s: have the ring's key admit it again, with --keep-id %s"
+          "the data directory %s belongs to node %s, but its certificate is for node %s: run 'kringle ring-key admit' again with --keep-id %s"
               .formatted(path, identity.id(), id, identity.id()));
     }
     Identity changed = new Identity(id, identity.incarnation(), Optional.empty());
@@ -268,7 +264,7 @@ public final class DataDirectory implements AutoCloseable {
     identity = changed;
   }
 
-  /** Stores the id of the ring. It is on the disk when this returns. */
+  /** Persists the id of the ring. */
   public void joinedRing(Id ringId) {
     if (identity.ringId().filter(ringId::equals).isEmpty()) {
       Identity changed = identity.inRing(ringId);
@@ -287,8 +283,8 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Stores that the node has left its ring for good. The next start is that of a new member without
-   * records and peers, and the log says so.
+   * Records that the node has left its ring permanently. It next starts as a new member without
+   * records and peers, and logs that.
    */
   public void leftForGood(long newIncarnation) {
     Identity changed = new Identity(identity.id(), newIncarnation, Optional.empty());
@@ -298,7 +294,7 @@ public final class DataDirectory implements AutoCloseable {
     delete(records());
     delete(peers());
     try {
-      AtomicFile.write(left(), "This node has left its ring for good.\n".getBytes(UTF_8));
+      AtomicFile.write(left(), "This node has left its ring permanently.\n".getBytes(UTF_8));
     } catch (IOException unwritable) {
       throw ApiFailures.cannotStart(
           "cannot write to " + path + ": " + reason(unwritable), unwritable);
@@ -311,12 +307,11 @@ public final class DataDirectory implements AutoCloseable {
   }
 
   /**
-   * Makes the node a new member without records, and moves the present records aside. If the
-   * process ends in the middle, the next start finishes it. So records are never used under an
-   * incarnation that is not theirs, and no promise of the old member is broken.
+   * Makes the node a new member, and moves its records to a backup. After a crash the next start
+   * finishes the move, so records are never used under another incarnation and no promise of the
+   * old member is broken.
    *
-   * @param reason for the log
-   * @return the new place of the records
+   * @return the directory of the backup
    */
   public Path becomeNewMember(String reason, RandomGenerator random) {
     Identity changed = identity.withIncarnation(random.nextLong());
@@ -324,14 +319,14 @@ public final class DataDirectory implements AutoCloseable {
     identity = changed;
     Path place = setAside(path, changed);
     LOG.error(
-        "{}: the node starts as a new member and is filled by the others; its records are kept in"
-            + " {}",
+        "{}: the node starts as a new member and catches up from the others; its old records are"
+            + " kept in {}",
         reason,
         place);
     return place;
   }
 
-  /** Also finishes the work of a process that ended in the middle. */
+  /** Also finishes a move that a crash interrupted. */
   private static Path setAside(Path path, Identity identity) {
     try {
       Path records = path.resolve(RECORDS);
@@ -340,11 +335,11 @@ public final class DataDirectory implements AutoCloseable {
       return place;
     } catch (IOException failed) {
       throw ApiFailures.cannotStart(
-          "cannot set the records of " + path + " aside: " + reason(failed), failed);
+          "cannot move the records of " + path + " to a backup: " + reason(failed), failed);
     }
   }
 
-  /** Keeps a copy of files that are about to be changed. */
+  /** Backs up files that are about to be changed. */
   void copyAside(List<Path> files) throws IOException {
     Path place = new RecordBackups(path).copy(files);
     LOG.warn("a copy of the damaged files is kept in {}", place);
@@ -382,7 +377,7 @@ public final class DataDirectory implements AutoCloseable {
           ? Optional.of(Endpoint.parse(Files.readString(endpoint()).strip()))
           : Optional.empty();
     } catch (IOException | IllegalArgumentException unreadable) {
-      LOG.warn("ignoring {}, which cannot be read: {}", endpoint(), reason(unreadable));
+      LOG.warn("ignoring unreadable {}: {}", endpoint(), reason(unreadable));
       return Optional.empty();
     }
   }
@@ -415,7 +410,7 @@ public final class DataDirectory implements AutoCloseable {
     try {
       RecordBackups.delete(path.resolve(SCRATCH));
     } catch (IOException | UncheckedIOException failed) {
-      LOG.warn("Failed to remove {}: {}", path.resolve(SCRATCH), reason(failed));
+      LOG.warn("cannot remove {}: {}", path.resolve(SCRATCH), reason(failed));
     }
     try {
       lockFile.close();

@@ -4,15 +4,15 @@ import io.kringle.ring.Id;
 import java.util.Optional;
 
 /**
- * The identity of a node, which its data directory keeps.
+ * The persistent identity of a node.
  *
- * @param id the place of the node on the ring
+ * @param id the node's position on the ring
  * @param incarnation a random number, new whenever the node starts without its earlier records
- * @param ringId the id of its ring; empty until the node has first joined or started one
+ * @param ringId the id of its ring; empty until the node has joined or started one
  */
 public record Identity(Id id, long incarnation, Optional<Id> ringId) {
 
-  /** Returns the identity of a new member at the same place. */
+  /** Returns the identity of a new member with the same id. */
   public Identity withIncarnation(long newIncarnation) {
     return new Identity(id, newIncarnation, ringId);
   }

@@ -12,8 +12,8 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * The file {@code identity.json} in a data directory. Every error is a {@link KringleException} of
- * kind {@code CANNOT_START} that names the file.
+ * Reads and writes {@code identity.json} in a data directory. Every error is a {@link
+ * KringleException} of kind {@code CANNOT_START} that names the file.
  */
 final class IdentityFile {
   /** The format that this version reads and writes. */
@@ -46,7 +46,6 @@ final class IdentityFile {
     }
   }
 
-  /** Reads the identity. */
   Identity read() {
     try {
       JsonNode json = json();

@@ -10,7 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The file {@code node.key} in a data directory: the secret by which a node is known. */
+/** Reads and creates {@code node.key}, the node's private key in its data directory. */
 public final class NodeKeyFile {
   private NodeKeyFile() {}
 
@@ -34,8 +34,7 @@ public final class NodeKeyFile {
   }
 
   /**
-   * Reads the key of a data directory, or makes one if there is none. Only the owner of the
-   * directory can read it.
+   * Reads the key of a data directory, or creates one that only the owner can read.
    *
    * @throws KringleException of kind {@code CANNOT_START} that names the file
    */

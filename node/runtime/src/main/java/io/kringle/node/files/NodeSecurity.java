@@ -25,13 +25,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The identity of a node towards its peers, and what it asks of theirs, as settings and files say.
- * The same for all instances of a node.
+ * Derives a node's credentials and its authentication of peers from the settings and files. Shared
+ * by all instances of a node.
  */
 public final class NodeSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(NodeSecurity.class);
 
-  /** With this many days or fewer until the certificate expires, there is a warning in the log. */
+  /** A warning is logged when the certificate expires within each of these numbers of days. */
   private static final List<Long> WARNED_AT_DAYS = List.of(1L, 7L, 30L);
 
   private final NodeConfig config;
@@ -44,10 +44,10 @@ public final class NodeSecurity {
   private long warnedAt = Long.MAX_VALUE;
 
   /**
-   * Reads what there is.
+   * Loads the credentials.
    *
-   * @throws KringleException of kind {@code CANNOT_START} if a file cannot be used, or if the node
-   *     would be open to other machines without an identity
+   * @throws KringleException of kind {@code CANNOT_START} if a file is unusable, or if other
+   *     machines could reach a node that has no certificate
    */
   public NodeSecurity(NodeConfig config) {
     this.config = config;
@@ -77,7 +77,7 @@ public final class NodeSecurity {
         || !config.advertise().map(NodeSecurity::isLoopback).orElse(true);
   }
 
-  /** Whether only this machine reaches it. A host that is unknown ends the start in its own way. */
+  /** Returns whether only this machine can connect. An unknown host fails the start elsewhere. */
   private static boolean isLoopback(Endpoint endpoint) {
     try {
       return InetAddress.getByName(endpoint.host()).isLoopbackAddress();
@@ -86,18 +86,18 @@ public final class NodeSecurity {
     }
   }
 
-  /** Whichever node connects would belong to the ring. */
+  /** Without authentication, any node that connects could join the ring. */
   private KringleException unprotected() {
     String way =
         config
             .data()
             .map(
                 path ->
-                    "store in %s what 'kringle ring-key admit --node %s' prints"
+                    "save as %s the output of 'kringle ring-key admit --node %s'"
                         .formatted(CredentialFiles.admission(path), files.ownKey().publicText()))
-            .orElse("give it a data directory (--data), and have the ring's key admit it");
+            .orElse("give it a data directory (--data) and run 'kringle ring-key admit'");
     return ApiFailures.cannotStart(
-        "other machines reach %s, and no ring has admitted this node: %s, or start it with --insecure (kringle.security.mode = open)"
+        "other machines can reach %s, but this node has no certificate: %s, or start it with --insecure (kringle.security.mode = open)"
             .formatted(config.advertise().orElse(config.listen()), way));
   }
 
@@ -105,30 +105,30 @@ public final class NodeSecurity {
     Endpoint shown = config.advertise().orElse(config.listen());
     if (files.sayAdmitted()) {
       throw ApiFailures.cannotStart(
-          "kringle.security.mode is public, and the node has a certificate, which admits it to"
-              + " another ring: give it a new data directory (--data)");
+          "kringle.security.mode is public, but the node has a certificate of another ring: use a"
+              + " new data directory (--data)");
     } else if (!shown.isAddress()) {
       throw ApiFailures.cannotStart(
-          "kringle.security.mode is public, and other nodes are told to reach this one at %s: in a public ring that has to be an address, not a name (--advertise)"
+          "kringle.security.mode is public, but the node advertises %s: a public ring requires an IP address, not a name (--advertise)"
               .formatted(shown));
     }
     return new PublicIdentity(
         files.ownKey(), config.data(), new ProofOfWork(config.security().idWork()));
   }
 
-  /** What the node does against hostile nodes of its ring. */
+  /** Returns the protection against hostile members of the ring. */
   public SecureRoutingConfig defence(Peer self) {
     return inPublic
         .map(own -> SecureRoutingConfig.inPublic(own.signatures(self)))
         .orElse(SecureRoutingConfig.NONE);
   }
 
-  /** Proves the node's identity to its peers. */
+  /** Returns the authenticator for connections to peers. */
   public PeerAuthenticator identification() {
     return identification;
   }
 
-  /** The id of a node that keeps nothing. */
+  /** Returns the id of a node without a data directory. */
   public Id idWithoutData(Id drawn) {
     if (files.sayAdmitted() || inPublic.isPresent()) {
       return sameAsConfigured(identification.credentials().id());
@@ -140,21 +140,18 @@ public final class NodeSecurity {
     Optional<Id> other = config.id().filter(id -> !id.equals(proven));
     if (other.isPresent()) {
       throw ApiFailures.cannotStart(
-          "kringle.id is %s, and the node can only prove to be %s: leave it out"
+          "kringle.id is %s, but the node can only prove the id %s: remove the setting"
               .formatted(other.get(), proven));
     }
     return proven;
   }
 
-  /**
-   * Gives the node of a directory the id that it was admitted with, or has worked for, if it has no
-   * other place.
-   */
+  /** Adopts the id of the certificate or the proof of work, unless the node has been in a ring. */
   public void settleId(DataDirectory directory) {
     Id id = directory.identity().id();
     if (directory.hasPlace() && inPublic.filter(own -> !own.hasWorkedFor(id)).isPresent()) {
       throw ApiFailures.cannotStart(
-          "kringle.security.mode is public, and the node in %s is %s already, an id without the work that this ring asks for (kringle.security.id-work = %d): delete its node.nonce if that was changed, or give it a new data directory (--data)"
+          "kringle.security.mode is public, but the node in %s already has the id %s, which lacks the required proof of work (kringle.security.id-work = %d): delete its node.nonce if that file was changed, or use a new data directory (--data)"
               .formatted(
                   config.data().map(Path::toString).orElse(""), id, config.security().idWork()));
     }
@@ -162,13 +159,13 @@ public final class NodeSecurity {
       directory.admittedAs(sameAsConfigured(identification.credentials().id()));
     } else if (mode == Mode.REQUIRE && !id.equals(files.ownKey().id())) {
       throw ApiFailures.cannotStart(
-          "kringle.security.mode is require, and the id of the node in %s is not that of its key: have the ring's key admit it, with --keep-id %s"
+          "kringle.security.mode is require, but the id of the node in %s is not derived from its key: run 'kringle ring-key admit' with --keep-id %s"
               .formatted(config.data().map(Path::toString).orElse(""), id));
     }
   }
 
   /**
-   * Looks for files that have changed: renewed credentials take effect without a restart.
+   * Reloads changed files, so renewed credentials take effect without a restart.
    *
    * @return revocations that an operator has added
    */
@@ -195,7 +192,7 @@ public final class NodeSecurity {
             renewed.issuerNames());
       } else {
         LOG.warn(
-            "ignoring the new certificate: it admits node {}, and this is node {}: have it admitted"
+            "ignoring the new certificate: it is for node {}, but this is node {}: issue it again"
                 + " with --keep-id {}",
             renewed.id(),
             before,
@@ -226,7 +223,7 @@ public final class NodeSecurity {
     return Duration.between(identification.now(), identification.credentials().until());
   }
 
-  /** The security warnings for the health of the node. Thread-safe. */
+  /** Returns the security warnings for the node's health. Thread-safe. */
   public List<String> warnings() {
     return Stream.of(
             modeWarning(),
@@ -260,8 +257,8 @@ public final class NodeSecurity {
   }
 
   /**
-   * What the health of the node has to say about its certificate: that it expires within 30 days.
-   * Where an authority renews short ones again and again, that is only news in their last third.
+   * Warns if the certificate expires within 30 days. A short-lived certificate causes a warning
+   * only in the last third of its lifetime.
    */
   private Optional<String> expiryWarning() {
     if (!files.sayAdmitted()) {
@@ -273,7 +270,7 @@ public final class NodeSecurity {
         left.toDays() <= WARNED_AT_DAYS.get(WARNED_AT_DAYS.size() - 1)
             && left.compareTo(shown.validity().dividedBy(3)) < 0;
     return Optional.of(
-            "the certificate of this node %s at %s: have it admitted again"
+            "the certificate of this node %s at %s: renew it"
                 .formatted(left.isNegative() ? "has expired" : "expires", shown.until()))
         .filter(warning -> isLate);
   }

@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file with the peers that a node remembers. The node can do without them: a file that cannot
- * be read is ignored, and one that cannot be written is written again after the next change; both
- * are logged. Used by one thread at a time.
+ * Persists the peers that a node remembers. Errors are only logged: an unreadable file is ignored,
+ * and a failed write is repeated after the next change. Not thread-safe.
  */
 public final class PeersFile {
   private static final Logger LOG = LoggerFactory.getLogger(PeersFile.class);
@@ -42,8 +41,7 @@ public final class PeersFile {
       }
       return new RememberedPeers(peers);
     } catch (IOException | IllegalArgumentException unreadable) {
-      LOG.warn(
-          "ignoring {}, which cannot be read: {}", file, unreadable.getClass().getSimpleName());
+      LOG.warn("ignoring unreadable {}: {}", file, unreadable.getClass().getSimpleName());
       return new RememberedPeers();
     }
   }

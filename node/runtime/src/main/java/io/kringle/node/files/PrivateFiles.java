@@ -18,8 +18,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Files and directories that only their owner may use, with permissions 0600 and 0700. Does nothing
- * where the file system has no POSIX permissions.
+ * Restricts files and directories to their owner (0600 and 0700). Does nothing on a file system
+ * without POSIX permissions.
  */
 final class PrivateFiles {
   private static final Set<PosixFilePermission> FILE = PosixFilePermissions.fromString("rw-------");
@@ -36,12 +36,12 @@ final class PrivateFiles {
    */
   record Open(Path path, String mode) {}
 
-  /** Returns the attributes for a new file at a place. */
+  /** Returns the attributes for a new private file. */
   static FileAttribute<?>[] attributes(Path place) {
     return hasPermissions(place) ? asAttributes(FILE) : NOTHING;
   }
 
-  /** Makes a private directory if it does not exist. Missing parents get the usual permissions. */
+  /** Creates a private directory if it does not exist. Missing parents get default permissions. */
   static void createDirectory(Path path) throws IOException {
     if (Files.isDirectory(path)) {
       return;
@@ -62,11 +62,11 @@ final class PrivateFiles {
   }
 
   /**
-   * Takes all permissions of other users on a directory and its content away. Files that are made
-   * or deleted meanwhile may be missed; links are not followed.
+   * Removes all permissions of other users from a directory tree. Concurrently created files may be
+   * missed; links are not followed.
    *
-   * @return what was open, the directory first
-   * @throws IOException if permissions cannot be changed, because the file belongs to another user
+   * @return the files that were accessible, the directory first
+   * @throws IOException if a file belongs to another user
    */
   static List<Open> close(Path top) throws IOException {
     List<Open> found = new ArrayList<>();

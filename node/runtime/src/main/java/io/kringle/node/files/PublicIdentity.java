@@ -22,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The identity of a node in a public ring: its key, and the nonce that gives the key an id which
- * has cost work. The file {@code node.nonce} of the data directory has the nonce, and the time at
- * which the node has last signed its address. Not thread-safe.
+ * The identity of a node in a public ring: its key, and the proof-of-work nonce from which its id
+ * derives. The file {@code node.nonce} holds the nonce and the time at which the node last signed
+ * its address. Not thread-safe.
  */
 final class PublicIdentity {
   private static final Logger LOG = LoggerFactory.getLogger(PublicIdentity.class);
@@ -35,16 +35,14 @@ final class PublicIdentity {
   private Optional<Kept> kept = Optional.empty();
 
   /**
-   * What the file has.
-   *
-   * @param since the time of the last signed address, in milliseconds since 1970; 0: there is none
+   * The content of the file; {@code since} is the epoch millisecond of the last signature, or 0.
    */
   private record Kept(long nonce, long since) {
     static Kept parse(String line) {
       String[] numbers = line.strip().split(" ", -1);
       if (numbers.length != 2) {
         throw new NumberFormatException(
-            "it has not two numbers; delete it, and the node finds them again");
+            "it must contain two numbers; delete it, and the node recomputes them");
       }
       return new Kept(Long.parseLong(numbers[0]), Long.parseLong(numbers[1]));
     }
@@ -54,25 +52,21 @@ final class PublicIdentity {
     }
   }
 
-  /**
-   * An identity that may not have been worked for yet.
-   *
-   * @param data the directory of the node; empty: the work is done again at each start
-   */
+  /** Creates an identity. Without a data directory, the proof of work is computed at each start. */
   PublicIdentity(SigningKey key, Optional<Path> data, ProofOfWork asked) {
     this.key = key;
     this.file = data.map(directory -> directory.resolve("node.nonce"));
     this.asked = asked;
   }
 
-  /** What the node shows to its peers; at the first call it may have to work for its id. */
+  /** Returns the credentials. The first call may compute the proof of work. */
   Credentials credentials() {
     return Credentials.withProofOfWork(key, identity().nonce, asked);
   }
 
   /**
-   * Signs the address of the node, which is there from now on. Of two signed addresses others take
-   * the later one, so this one is later than the last, also where the clock was set back.
+   * Signs the node's current address. Peers prefer the later of two signed addresses, so the
+   * timestamp increases even if the clock was set back.
    */
   PeerSignatures signatures(Peer self) {
     long nonce = identity().nonce;
@@ -82,8 +76,8 @@ final class PublicIdentity {
   }
 
   /**
-   * Whether the node has this id, and has worked for it already. If the file was lost, the same
-   * work finds the same nonce again.
+   * Returns whether the node has a proof of work for this id. If the file was lost, the search
+   * finds the same nonce again.
    */
   boolean hasWorkedFor(Id id) {
     boolean isLost = file.filter(Files::exists).isEmpty();
@@ -104,7 +98,7 @@ final class PublicIdentity {
     return kept.orElseThrow();
   }
 
-  /** What an earlier start has found, if it is enough. */
+  /** Returns the stored nonce, if its work is sufficient. */
   private Optional<Kept> stored() {
     if (file.filter(Files::exists).isEmpty()) {
       return Optional.empty();
@@ -140,11 +134,12 @@ final class PublicIdentity {
       return asked.search(key, new Progress(asked, System::nanoTime));
     } catch (InterruptedException interrupted) {
       Thread.currentThread().interrupt();
-      throw ApiFailures.cannotStart("interrupted while the node worked for its id", interrupted);
+      throw ApiFailures.cannotStart(
+          "interrupted while computing the proof of work for the node's id", interrupted);
     }
   }
 
-  /** Tells an operator now and then why the node is not there yet. */
+  /** Periodically logs the progress of the proof of work. */
   static final class Progress implements LongConsumer {
     private static final long FIRST = Duration.ofSeconds(1).toNanos();
     private static final long EVERY = Duration.ofSeconds(10).toNanos();
@@ -165,7 +160,7 @@ final class PublicIdentity {
       if (now - next >= 0) {
         next = now + EVERY;
         LOG.info(
-            "the node works for its id: {} nonces tried, and one in {} will do"
+            "computing the proof of work for the node's id: {} nonces tried, about {} needed"
                 + " (kringle.security.id-work = {})",
             tried,
             1L << asked.bits(),

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * Old records that a node no longer uses, kept in its data directory for an operator to examine:
- * {@code records.aside-1}, {@code records.aside-2} and so on. The latest {@value #KEPT} are kept.
+ * Keeps records that a node no longer uses, for an operator to examine: {@code records.aside-1},
+ * {@code records.aside-2} and so on. The latest {@value #KEPT} are retained.
  */
 final class RecordBackups {
   static final int KEPT = 2;

@@ -19,9 +19,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file {@code revoked.txt} in a data directory: revoked node keys, one per line. An operator
- * may add lines; the node adds those that it hears of, and takes none away. Only {@link #warning}
- * is thread-safe.
+ * Reads and extends {@code revoked.txt}, which lists revoked node keys, one per line. An operator
+ * may add lines; the node appends revocations from its peers, and never removes any. Only {@link
+ * #warning} is thread-safe.
  */
 final class RevocationFile {
   private static final Logger LOG = LoggerFactory.getLogger(RevocationFile.class);
@@ -47,11 +47,7 @@ final class RevocationFile {
     return warning;
   }
 
-  /**
-   * Reads new lines, and adds what the node has heard of since.
-   *
-   * @return what was new in the file
-   */
+  /** Appends the revocations received from peers, and returns those that were new in the file. */
   List<Revocation> exchange() {
     List<Revocation> fresh = new ArrayList<>();
     try {
@@ -120,7 +116,7 @@ final class RevocationFile {
     List<Revocation> missing =
         identification.revocations().stream().filter(each -> !inFile.contains(each)).toList();
     if (!missing.isEmpty()) {
-      // The last line of an operator may have no end.
+      // The operator's last line may lack a newline.
       SecretFile.append(
           file, missing.stream().map(each -> "\n" + each).collect(Collectors.joining()) + "\n");
       inFile.addAll(missing);

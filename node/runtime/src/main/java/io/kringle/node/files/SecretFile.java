@@ -16,9 +16,9 @@ public final class SecretFile {
   private SecretFile() {}
 
   /**
-   * Makes a new file.
+   * Creates a file.
    *
-   * @throws IOException if there is one already, or it cannot be written
+   * @throws IOException if it exists or cannot be written
    */
   public static void create(Path file, String content) throws IOException {
     try (FileChannel empty =
@@ -30,13 +30,13 @@ public final class SecretFile {
     } catch (FileAlreadyExistsException taken) {
       throw taken;
     } catch (IOException failed) {
-      // A part of a secret would only be in the way of the next try.
+      // A partial secret would block the next attempt.
       Files.deleteIfExists(file);
       throw failed;
     }
   }
 
-  /** Adds to a file, which is made if there is none. */
+  /** Appends to a file, and creates it if necessary. */
   public static void append(Path file, String content) throws IOException {
     try (FileChannel end =
         FileChannel.open(

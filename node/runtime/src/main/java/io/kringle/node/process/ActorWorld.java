@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** The {@link World} of a real node. Timers come back to the node's actor as messages. */
+/** Implements {@link World} for a real node. Timers return to the node's actor as messages. */
 final class ActorWorld implements World {
   private final ActorRef<Step> self;
   private final EventExecutor loop;
@@ -27,12 +27,10 @@ final class ActorWorld implements World {
       new BootTimeClock(System::nanoTime, System::currentTimeMillis);
   private long now = System.nanoTime();
 
-  /** The network. */
+  /** The network operations of {@link World}. */
   interface Links {
-    /** As {@link World#send}. */
     boolean send(Peer to, Message message);
 
-    /** As {@link World#contact}. */
     void contact(Endpoint to, Message message);
   }
 
@@ -97,7 +95,7 @@ final class ActorWorld implements World {
     events.add(event);
   }
 
-  /** Writes the events that still wait to the log. */
+  /** Flushes the pending events to the log. */
   void close() {
     events.flush();
   }

@@ -4,23 +4,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The time that has passed, also while the machine was suspended: the monotonic clock of most
- * systems stands still then ({@code CLOCK_MONOTONIC} of Linux), and a leader would take its lease
- * for young. So a leap of the wall clock between two looks is added. If it was set forward by hand,
- * a lease ends too early, which is safe.
- *
- * <p>Used by one thread.
+ * A monotonic clock that includes the time for which the machine was suspended. The system's
+ * monotonic clock ({@code CLOCK_MONOTONIC} on Linux) stops then, so a leader would trust an expired
+ * lease. This clock therefore adds any forward jump of the wall clock between two readings. A
+ * manual jump ends a lease early, which is safe. Not thread-safe.
  */
 final class BootTimeClock {
-  /**
-   * Leaps that are as small as the steps of the wall clock, or as its corrections, do not count.
-   */
+  /** Smaller jumps are ticks or corrections of the wall clock, and are ignored. */
   private static final long MIN_LEAP = TimeUnit.MILLISECONDS.toNanos(5);
 
   private final LongSupplier nanos;
   private final LongSupplier wallMillis;
 
-  /** By how much the wall clock was ahead when both were last looked at. */
+  /** The offset of the wall clock at the last reading. */
   private long ahead;
 
   private long slept;

@@ -5,7 +5,7 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** An event as text: {@code name key=value key="a value with spaces"}. */
+/** Formats an event as text: {@code name key=value key="a value with spaces"}. */
 public final class EventLine {
   private static final Pattern BARE =
       Pattern.compile("[\\w.,:;/+@%-]+", Pattern.UNICODE_CHARACTER_CLASS);
@@ -23,10 +23,7 @@ public final class EventLine {
         .collect(Collectors.joining(" "));
   }
 
-  /**
-   * Quotes a value if necessary. Other nodes determine some values; none can end the line or the
-   * quotes.
-   */
+  /** Quotes and escapes a value if necessary, because peers control some values. */
   private static String value(String text) {
     String shown = text.length() <= MAX_VALUE ? text : text.substring(0, MAX_VALUE) + "...";
     if (BARE.matcher(shown).matches()) {

@@ -16,10 +16,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the events of a node to the log, at most one line a second for each kind of event. Further
- * events wait for up to {@value #WAITING} of a kind, and their lines say how late they are. Beyond
- * that they are counted, and the next line says how many were suppressed. Events about the same arc
- * or node keep their order. Used in steps of the node only.
+ * Logs the events of a node, at most one line a second for each kind of event. Up to {@value
+ * #WAITING} further events of a kind are queued, and their lines state the delay. The rest are
+ * counted, and the next line reports that count. Events about the same arc or node keep their
+ * order. Used in steps of the node only.
  */
 final class EventLog {
   /** The logger of the events, so that an application can treat them separately. */
@@ -41,7 +41,7 @@ final class EventLog {
 
   private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
 
-  /** Takes the lines of a real node, each of which starts with the name of its event. */
+  /** Logs the lines of a real node, each of which starts with the name of its event. */
   static final Consumer<String> TO_SLF4J =
       line -> {
         if (WARNINGS.contains(line.split(" ", 2)[0])) {
@@ -60,10 +60,9 @@ final class EventLog {
   private final Consumer<String> out;
   private final Map<String, Kind> kinds = new LinkedHashMap<>();
 
-  /** In the order in which the events came. */
+  /** In order of arrival. */
   private final List<Waiting> waiting = new ArrayList<>();
 
-  /** An event that waits. */
   private record Waiting(Event event, Kind kind, String about, long since) {}
 
   /** The events with one name. */
@@ -75,12 +74,6 @@ final class EventLog {
     private boolean resting;
   }
 
-  /**
-   * Makes an empty log.
-   *
-   * @param world has the clock and the timers
-   * @param out takes the lines
-   */
   EventLog(World world, Consumer<String> out) {
     this.world = world;
     this.out = out;
@@ -139,7 +132,7 @@ final class EventLog {
     out.accept(EventLine.of(event));
   }
 
-  /** Writes all events that wait, at once. */
+  /** Writes all queued events immediately. */
   void flush() {
     waiting.forEach(this::write);
     waiting.clear();

@@ -19,22 +19,20 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notices when something holds the node's event loop for more than {@link #LIMIT}, already while it
- * does.
+ * Detects when something blocks the node's event loop for more than {@link #LIMIT}, while it is
+ * still blocked.
  *
- * <p>The event loop notes what it begins and when that ends, which costs almost nothing. Another
- * thread looks at these notes regularly. So a step that never ends is named too, with the line of
- * code at which it is.
+ * <p>The event loop cheaply records the start and end of each step, and another thread polls these
+ * records. So even a step that never ends is reported, with its current line of code.
  *
- * <p>Two delays are not counted, as no step causes them. If the regular look is late itself, the
- * whole process stood still. If the event loop could run but gets no processor, the machine is
- * overloaded.
+ * <p>Two delays are ignored, because no step causes them: a late poll means that the whole process
+ * was paused, and a runnable loop without processor time means that the machine is overloaded.
  */
 final class EventLoopWatchdog {
   /** A step that takes longer delays everything else on the node. */
   static final Duration LIMIT = Duration.ofMillis(50);
 
-  /** How often {@link #tick} is to be called: twice within the limit. */
+  /** The interval of {@link #tick}: twice within the limit. */
   static final Duration EVERY = Duration.ofMillis(25);
 
   private static final String CALLBACK = "a callback of a stage";
@@ -61,28 +59,21 @@ final class EventLoopWatchdog {
   private long lastTick;
   private long lastSeen = IDLE;
 
-  /**
-   * When {@link #tick} first saw the present step, and how long the loop had used a processor by
-   * then.
-   */
+  /** When {@link #tick} first saw the current step, and the loop's CPU time at that moment. */
   private long firstSeenAt;
 
   private long workedBefore;
   private long counted = IDLE;
   private long holds;
 
-  /** How long all holds have lasted, and how much of that is of the last one. */
+  /** The total duration of all holds, and the part that belongs to the last one. */
   private long heldNanos;
 
   private long lastHeldNanos;
   private @Nullable Hold worst;
 
   /**
-   * A step that took too long.
-   *
-   * @param began when it began, which identifies it
-   * @param what what held the loop
-   * @param nanos how long, as far as is known
+   * A step that took too long. Its start time identifies it; {@code nanos} is its duration so far.
    */
   private record Hold(long began, String what, long nanos) {}
 
@@ -95,11 +86,10 @@ final class EventLoopWatchdog {
   }
 
   /**
-   * Makes a watch for an idle loop.
+   * Creates a watchdog.
    *
-   * @param nanos the time, as {@link System#nanoTime}
-   * @param processor returns for how many nanoseconds a thread has used a processor
-   * @param log takes a line for each hold, at most one a second
+   * @param processor returns a thread's CPU time in nanoseconds
+   * @param log receives a line for each hold, at most one a second
    */
   EventLoopWatchdog(LongSupplier nanos, ToLongFunction<Thread> processor, Consumer<String> log) {
     this.nanos = nanos;
@@ -109,7 +99,7 @@ final class EventLoopWatchdog {
     loggedAt = lastTick - LOG_INTERVAL_NANOS;
   }
 
-  /** Returns a watch for the event loop of a real node. */
+  /** Returns a watchdog for the event loop of a real node. */
   static EventLoopWatchdog ofProcess() {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     boolean isKnown = threads.isThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled();
@@ -119,11 +109,7 @@ final class EventLoopWatchdog {
         EventLog.TO_SLF4J);
   }
 
-  /**
-   * Notes that a step begins. Called on the event loop.
-   *
-   * @param now the time
-   */
+  /** Records the start of a step. Called on the event loop. */
   void begin(Step step, long now) {
     if (loop == null) {
       loop = Thread.currentThread();
@@ -132,22 +118,21 @@ final class EventLoopWatchdog {
     since.setRelease(now == IDLE ? 1 : now);
   }
 
-  /** Notes which part of the step runs, to be named if it takes too long. */
+  /** Records which part of the step is running, for the report. */
   void at(Object part) {
     holder.setRelease(part);
   }
 
-  /** Notes that the step has ended. */
   void end() {
     since.setRelease(IDLE);
   }
 
-  /** Runs a handler, and notes its name if this is the event loop. */
+  /** Runs a handler, and records its name if this is the event loop. */
   void handler(String name, Runnable task) {
     run(new Handling(name), task);
   }
 
-  /** Runs a callback of a stage, and notes that if this is the event loop. */
+  /** Runs a callback of a stage, and records that if this is the event loop. */
   void callback(Runnable task) {
     run(CALLBACK, task);
   }
@@ -166,7 +151,7 @@ final class EventLoopWatchdog {
     }
   }
 
-  /** Looks at the loop. To be called every {@link #EVERY}, from any thread. */
+  /** Checks the loop. Must be called every {@link #EVERY}, from any thread. */
   synchronized void tick() {
     long now = nanos.getAsLong();
     boolean isLate = now - lastTick > EVERY.toNanos() + LATE_NANOS;
@@ -244,10 +229,7 @@ final class EventLoopWatchdog {
     return part instanceof Step step ? step.what() : part.toString();
   }
 
-  /**
-   * Returns the line of code at which the loop is: the innermost of the application, else of
-   * Kringle.
-   */
+  /** Returns the loop's innermost stack frame of the application, or else of Kringle. */
   private Optional<String> line() {
     Thread thread = loop;
     List<StackTraceElement> frames =
@@ -281,7 +263,7 @@ final class EventLoopWatchdog {
         : Optional.of(
             String.format(
                 Locale.ROOT,
-                "within the last minute the node's loop was held for %d ms by %s",
+                "within the last minute, the event loop was blocked for %d ms by %s",
                 millis(known.nanos()),
                 known.what()));
   }

@@ -14,15 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs handlers on a limited number of threads; further calls wait in a queue. Calls of one handler
- * that must run in order have one place in the queue together. One service uses at most half of the
- * threads, so that a service that blocks leaves some to the others. {@link WorkerPool} decides how
- * many threads there are.
+ * Runs handlers on a bounded number of threads, and queues further calls. The ordered calls of one
+ * handler share one queue entry. One service uses at most half of the threads, so a blocking
+ * service cannot starve the others. {@link WorkerPool} manages the threads.
  */
 final class HandlerPool implements Handlers {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerPool.class);
 
-  /** How many calls of one handler run before another has its turn. */
+  /** The maximum number of consecutive calls of one handler. */
   private static final int TURN = 64;
 
   /** How long interrupted handlers have to finish. */
@@ -35,12 +34,12 @@ final class HandlerPool implements Handlers {
   private volatile boolean stopping;
 
   /**
-   * Makes a pool without threads.
+   * Creates a pool.
    *
-   * @param max how many calls run at a time; positive
-   * @param threads gives each worker a thread
-   * @param alarm looks after calls that wait
-   * @param onLoop handlers that run on the event loop; the pool shares their log of failures
+   * @param max the maximum concurrency; positive
+   * @param threads provides a thread for each worker
+   * @param alarm schedules checks of waiting calls
+   * @param onLoop the handlers on the event loop, whose failure log the pool shares
    */
   HandlerPool(int max, Executor threads, WorkerPool.Alarm alarm, Handlers onLoop) {
     this.max = max;
@@ -91,10 +90,8 @@ final class HandlerPool implements Handlers {
   }
 
   /**
-   * Begins no more calls that must run in order, and waits for all others. After {@code patience}
-   * it begins no calls at all, interrupts those that run, and waits one second more.
-   *
-   * @return always completes
+   * Stops starting ordered calls, and waits for all others. After the timeout it starts no calls at
+   * all, interrupts the running ones, and waits one more second. The stage always completes.
    */
   CompletionStage<Void> quiesce(Duration timeout) {
     stopping = true;
@@ -111,7 +108,7 @@ final class HandlerPool implements Handlers {
                 return quiet;
               }
               LOG.warn(
-                  "{} handlers run for longer than {}: interrupted",
+                  "interrupting {} handlers that ran for longer than {}",
                   workers.count(),
                   DurationText.of(timeout));
               interrupt();
@@ -121,17 +118,17 @@ final class HandlerPool implements Handlers {
             });
   }
 
-  /** Interrupts the running calls, and begins no more. */
+  /** Interrupts the running calls, and starts no more. */
   void interrupt() {
     workers.interrupt();
   }
 
-  /** Returns how many calls run. May be called from any thread. */
+  /** Thread-safe. */
   int running() {
     return workers.count();
   }
 
-  /** Returns how many calls wait for a thread. May be called from any thread. */
+  /** Thread-safe. */
   int waiting() {
     return workers.waiting();
   }
@@ -173,10 +170,7 @@ final class HandlerPool implements Handlers {
       }
     }
 
-    /**
-     * Calls in order can go on later where they were, so the pool does not wait for them when it
-     * stops.
-     */
+    /** Ordered calls can resume later, so a stopping pool does not wait for them. */
     private boolean goesOn() {
       return !(width == 1 && stopping);
     }

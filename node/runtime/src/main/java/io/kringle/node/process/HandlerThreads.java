@@ -12,9 +12,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Threads for handlers: virtual threads where the JVM has them (JEP 444, JDK 21 and later), else
- * threads that end after ten idle seconds. The byte code is that of Java 17, so the newer methods
- * are found by reflection.
+ * Provides threads for handlers: virtual threads where the JVM has them (JEP 444, JDK 21 and
+ * later), otherwise threads that end after ten idle seconds. The byte code targets Java 17, so
+ * newer methods are found by reflection.
  */
 final class HandlerThreads {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerThreads.class);
@@ -24,12 +24,11 @@ final class HandlerThreads {
 
   private HandlerThreads() {}
 
-  /** Returns whether the JVM has virtual threads. */
   static boolean areVirtual() {
     return VIRTUAL.isPresent();
   }
 
-  /** Returns an executor that runs each task at once on a thread of its own. */
+  /** Returns an executor that immediately runs each task on its own thread. */
   static Executor start() {
     return VIRTUAL.map(HandlerThreads::each).orElseGet(HandlerThreads::pooled);
   }
@@ -52,18 +51,14 @@ final class HandlerThreads {
         });
   }
 
-  /**
-   * Returns the application's executor, with threads of the node for tasks that it rejects. So no
-   * task is lost.
-   */
+  /** Wraps the application's executor, so that a rejected task runs on a thread of the node. */
   static Executor of(Executor application) {
     Executor spare = start();
     return task -> {
       try {
         application.execute(task);
       } catch (RejectedExecutionException full) {
-        LOG.warn(
-            "the callback executor has rejected a task, which runs on a thread of the node", full);
+        LOG.warn("the callback executor rejected a task; running it on a thread of the node", full);
         spare.execute(task);
       }
     };
@@ -82,7 +77,7 @@ final class HandlerThreads {
         | NoSuchMethodException
         | IllegalAccessException
         | InvocationTargetException older) {
-      LOG.debug("no virtual threads here", older);
+      LOG.debug("virtual threads are unavailable", older);
       return Optional.empty();
     }
   }

@@ -13,9 +13,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Collects what the transport reports in one turn of the event loop, and passes it to the node's
- * actor in one message, in order. That saves most of the cost of the actor's mailbox. Used on the
- * event loop only.
+ * Batches the transport's events of one event loop iteration into one actor message, in order. This
+ * saves most of the mailbox's cost. Used on the event loop only.
  */
 final class InboundBatch implements Inbound {
   private final CompletableFuture<ActorRef<Step>> node;
@@ -27,7 +26,6 @@ final class InboundBatch implements Inbound {
     this.watch = watch;
   }
 
-  /** A message from a peer. */
   private record Received(Peer from, Message message) implements Step {
     @Override
     public void run(ProtocolStack stack) {

@@ -13,8 +13,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets an Akka dispatcher run on an existing event loop. Akka makes dispatchers from configuration,
- * which can hold only a name. So {@link #offer} registers the loop under a name first.
+ * Lets an Akka dispatcher run on an existing event loop. Akka creates dispatchers from
+ * configuration, which can hold only a name, so {@link #offer} first registers the loop under a
+ * name.
  */
 final class LoopExecutor extends ExecutorServiceConfigurator {
   private static final Map<String, Executor> LOOPS = new ConcurrentHashMap<>();

@@ -45,13 +45,12 @@ final class NodeActor extends AbstractBehavior<Step> {
   }
 
   /**
-   * Makes the behaviour of a node.
+   * Creates the actor's behaviour.
    *
-   * @param world makes the world for the actor's reference
-   * @param assemble makes the stack, within the actor
-   * @param watch notes what runs on the event loop
-   * @param over returns after each step whether it was the last
-   * @param broken takes the exception if a step throws; called once, on the event loop
+   * @param world creates the world, given the actor's reference
+   * @param assemble creates the stack, inside the actor
+   * @param over tells after each step whether it was the last
+   * @param broken receives the exception if a step throws; called once, on the event loop
    */
   static Behavior<Step> create(
       Function<ActorRef<Step>, ActorWorld> world,
@@ -66,7 +65,7 @@ final class NodeActor extends AbstractBehavior<Step> {
         });
   }
 
-  /** Returns the message that ends the actor, after the messages that wait already. */
+  /** Returns the message that stops the actor after the messages already queued. */
   static Step end() {
     return End.END;
   }
@@ -93,7 +92,8 @@ final class NodeActor extends AbstractBehavior<Step> {
       step.run(stack);
       return over.getAsBoolean() ? onEnd() : this;
     } catch (Throwable brokenInvariant) {
-      LOG.error("a step of the node failed; its state cannot be trusted any more", brokenInvariant);
+      LOG.error(
+          "a step of the node failed, so its state can no longer be trusted", brokenInvariant);
       world.close();
       broken.accept(brokenInvariant);
       return Behaviors.stopped();

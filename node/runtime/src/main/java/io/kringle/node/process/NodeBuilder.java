@@ -17,7 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The {@link KringleBuilder} for nodes in this process. */
+/** Implements {@link KringleBuilder} for nodes in this process. */
 public final class NodeBuilder implements KringleBuilder {
   /** Settings that any other source overrides. */
   private static final Map<String, String> DEFAULTS = Map.of("listen", "127.0.0.1:0", "http", "");

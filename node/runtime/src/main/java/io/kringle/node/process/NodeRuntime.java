@@ -36,7 +36,7 @@ final class NodeRuntime {
   private final ActorSystem<Void> system;
   private final EventLoopWatchdog watch = EventLoopWatchdog.ofProcess();
 
-  /** Looks at the loop from outside. */
+  /** Runs the watchdog outside the loop. */
   private final ScheduledExecutorService watcher =
       Executors.newSingleThreadScheduledExecutor(new DefaultThreadFactory("kringle-watch", true));
 
@@ -57,12 +57,11 @@ final class NodeRuntime {
     var unused = watcher.scheduleAtFixedRate(watch::tick, every, every, TimeUnit.NANOSECONDS);
   }
 
-  /** Returns the watch that notices what blocks the event loop. */
   EventLoopWatchdog watch() {
     return watch;
   }
 
-  /** Returns the event loop, which the node's sockets and its actor share. */
+  /** Returns the event loop that the node's sockets and its actor share. */
   EventLoop loop() {
     return group.next();
   }

@@ -56,16 +56,16 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A real instance of a node: TCP, a storage engine, and the stack between them. Fields that are not
- * final are used on the event loop only.
+ * Runs one instance of a real node: TCP, a storage engine, and the protocol stack between them.
+ * Fields that are not final are used on the event loop only.
  */
 final class ProcessNode implements NodeInstance {
   private static final Duration CLOSE_WITHIN = Duration.ofSeconds(5);
-  private static final Duration CONCURRENCY = Duration.ofMillis(1);
+  private static final Duration NO_PEER_SEARCH = Duration.ofMillis(1);
   private static final long PEERS_SAVED_INTERVAL_MILLIS = 1_000;
   private static final long FILES_CLOSED_INTERVAL_MILLIS = 10_000;
 
-  /** A revocation is to hold in the whole ring within ten seconds. */
+  /** A revocation must take effect in the whole ring within ten seconds. */
   private static final long SECURITY_READ_INTERVAL_MILLIS = 2_000;
 
   private final NodeConfig config;
@@ -79,7 +79,7 @@ final class ProcessNode implements NodeInstance {
   private final RememberedPeers remembered;
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final CompletableFuture<ActorRef<Step>> node = new CompletableFuture<>();
-  private final ArcStorage storage;
+  private final StorageOpener opener; private final ArcStorage storage;
   private final TcpTransport transport;
   private final CompletableFuture<Void> ringGivenUp = new CompletableFuture<>();
   private final CompletableFuture<String> outdated = new CompletableFuture<>();
@@ -96,9 +96,8 @@ final class ProcessNode implements NodeInstance {
   /**
    * Opens the storage, then the socket.
    *
-   * @param listen the address; the port is that of the earlier instance, if there was one
-   * @param security the node's identity towards its peers
-   * @param disk writes small files, one after the other
+   * @param listen the address, with the port of the previous instance if there was one
+   * @param disk writes small files sequentially
    */
   ProcessNode(
       NodeConfig config,
@@ -121,7 +120,7 @@ final class ProcessNode implements NodeInstance {
     remembered = peersFile.map(PeersFile::load).orElseGet(RememberedPeers::new);
     savedPeers = remembered.version();
     endpointBefore = data.flatMap(DataDirectory::endpointBefore);
-    storage = openRecords();
+    opener = new StorageOpener(config, codec, remembered); storage = opener.open(data, this::inStep);
     transport =
         bind(
             listen,
@@ -143,47 +142,12 @@ final class ProcessNode implements NodeInstance {
     return runtime.loop().scheduleAtFixedRate(chore, 0, millis, TimeUnit.MILLISECONDS);
   }
 
-  /** Passes on to the ring what an operator has revoked. */
+  /** Sends an operator's new revocations to the ring. */
   private void refreshSecurity() {
     List<Revocation> fresh = security.refresh();
     if (!fresh.isEmpty()) {
       runtime.loop().execute(() -> transport.revoked(fresh));
     }
-  }
-
-  private ArcStorage openRecords() {
-    try {
-      return config.storageProvider().open(data.map(this::placeOfRecords), storageOptions());
-    } catch (DamagedStorageException damage) {
-      return openDamaged(data.orElseThrow(), damage);
-    } catch (IOException unreadable) {
-      throw ApiFailures.cannotStart(String.valueOf(unreadable.getMessage()), unreadable);
-    }
-  }
-
-  private Path placeOfRecords(DataDirectory directory) {
-    return config.remembersRecords() ? directory.records() : directory.scratch();
-  }
-
-  private StorageOptions storageOptions() {
-    return new StorageOptions(
-        config.durability(),
-        config.storage().reserveBytes(),
-        (long) (Runtime.getRuntime().maxMemory() * config.storage().memoryShare()),
-        config.storage().rocksdb(),
-        this::inStep);
-  }
-
-  private ArcStorage openDamaged(DataDirectory directory, DamagedStorageException damage) {
-    try {
-      return damaged(directory).open(damage, storageOptions());
-    } catch (IOException unreadable) {
-      throw ApiFailures.cannotStart(String.valueOf(unreadable.getMessage()), unreadable);
-    }
-  }
-
-  private DamagedRecords damaged(DataDirectory directory) {
-    return new DamagedRecords(config, codec, directory, !remembered.snapshot().isEmpty());
   }
 
   private TcpConfig tcp(Endpoint listen) {
@@ -192,18 +156,15 @@ final class ProcessNode implements NodeInstance {
         listen, settings.limits(Runtime.getRuntime().maxMemory()), settings.timeouts());
   }
 
-  /**
-   * Refuses an advertised name that this machine does not know, as other nodes will probably not
-   * know it either.
-   */
+  /** Rejects an advertised name that does not resolve here, as it probably resolves nowhere. */
   private static void requireKnownHost(Endpoint advertised) {
     try {
       InetAddress.getByName(advertised.host());
     } catch (UnknownHostException unknown) {
       throw ApiFailures.cannotStart(
-          "kringle.advertise has "
+          "cannot resolve the host of kringle.advertise, "
               + advertised
-              + ", a host that this machine does not know: "
+              + ": "
               + unknown.getMessage(),
           unknown);
     }
@@ -323,7 +284,6 @@ final class ProcessNode implements NodeInstance {
         });
   }
 
-  /** Returns the port at which this instance listens. */
   int listeningPort() {
     return transport.listening().port();
   }
@@ -371,13 +331,13 @@ final class ProcessNode implements NodeInstance {
   }
 
   /**
-   * Returns how the layers of this instance behave. There may be no other node to look for: if this
-   * one has never met any, and no copy of it runs where it was before, as it has that address.
+   * Returns the layers' settings. A node that has never met a peer and has kept its address does
+   * not search for peers: not even a copy of it can be running.
    */
   private StackConfig layers(Peer self) {
     StackConfig layers = StackConfig.of(config).withDefence(security.defence(self));
     boolean isWhereItWas = endpointBefore.filter(self.endpoint()::equals).isPresent();
-    return isWhereItWas && knowsNoOther() ? layers.withResumeAlone(CONCURRENCY) : layers;
+    return isWhereItWas && knowsNoOther() ? layers.withResumeAlone(NO_PEER_SEARCH) : layers;
   }
 
   private boolean knowsNoOther() {
@@ -404,10 +364,7 @@ final class ProcessNode implements NodeInstance {
     return ask((target, done) -> target.create(fresh, config.seeds(), done));
   }
 
-  /**
-   * Looks for another node with this identity at the earlier address. If there is one, this node
-   * runs on a copy of its directory.
-   */
+  /** Probes the previous address for this identity, to detect a start from a copied directory. */
   private void lookBack() {
     endpointBefore
         .filter(before -> !before.equals(self().endpoint()))
@@ -430,8 +387,7 @@ final class ProcessNode implements NodeInstance {
   }
 
   /**
-   * Stores the peers before the id of the ring: a node that knows its ring must also know a way
-   * back.
+   * Stores the peers before the ring id: a node that knows its ring must also be able to rejoin it.
    */
   private void entered(CompletableFuture<Id> answer, Result<Id> result) {
     savePeers();
@@ -474,7 +430,7 @@ final class ProcessNode implements NodeInstance {
   }
 
   private boolean isKeptByOthers(DataDirectory directory) {
-    return damaged(directory).areKeptByOthers();
+    return opener.damaged(directory).areKeptByOthers();
   }
 
   @Override
@@ -502,15 +458,15 @@ final class ProcessNode implements NodeInstance {
       bound.enteredRing();
     }
 
-    /** Ends this instance. Later ones learn the same when they join, and end as well. */
+    /** Ends this instance. Later instances detect the same duplicate when they join. */
     @Override
     public void duplicateDetected(String reason) {
       broken.accept(ApiFailures.cannotStart(reason));
     }
 
     /**
-     * Stores the peer at once: a node that started its ring must not return as if it had been alone
-     * in it.
+     * Stores the peer immediately: a node that started its ring must not restart as if it were
+     * alone.
      */
     @Override
     public void arrived(Peer peer) {

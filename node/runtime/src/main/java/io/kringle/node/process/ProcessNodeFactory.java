@@ -19,9 +19,9 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Starts the instances of a real node, one after the other. They share the data directory and the
- * port. A node that keeps no records when it stops gets a new incarnation each time: it has
- * forgotten its votes, and log entries that a majority relies on.
+ * Starts the successive instances of a real node, which share the data directory and the port. A
+ * node that does not persist its records gets a new incarnation each time, because it has forgotten
+ * its votes and log entries that a majority relies on.
  */
 final class ProcessNodeFactory implements NodeInstance.Factory {
   private final NodeConfig config;
@@ -29,7 +29,7 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
   private final SecureRandom random = new SecureRandom();
   private final Id drawnId;
 
-  /** Read at the first start: files that cannot be used are a reason not to start. */
+  /** Read at the first start, which fails if a file is unusable. */
   private volatile @Nullable NodeSecurity security;
 
   private final ExecutorService disk =
@@ -49,7 +49,6 @@ final class ProcessNodeFactory implements NodeInstance.Factory {
     drawnId = config.id().orElseGet(() -> Id.random(random));
   }
 
-  /** The security warnings for the health of the node. */
   List<String> warnings() {
     NodeSecurity present = security;
     return present == null ? List.of() : present.warnings();

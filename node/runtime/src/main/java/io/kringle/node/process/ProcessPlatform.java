@@ -42,9 +42,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The platform of a real node: an event loop, sockets and files. */
+/** Implements {@link Platform} for a real node: an event loop, sockets and files. */
 final class ProcessPlatform implements Platform {
-  /** After this time without an answer, the event loop counts as blocked. */
+  /** The event loop counts as blocked after this time without a response. */
   private static final Duration STUCK = Duration.ofSeconds(1);
 
   private final NodeConfig config;
@@ -61,10 +61,8 @@ final class ProcessPlatform implements Platform {
   private final JvmGcMetrics collections = new JvmGcMetrics();
 
   /**
-   * Makes a platform.
-   *
-   * @param application the application's executor for stages and handlers; empty to use the event
-   *     loop and threads of the node
+   * Creates a platform. Without an {@code application} executor, stages complete on the event loop
+   * and handlers run on the node's threads.
    */
   ProcessPlatform(NodeConfig config, Optional<Executor> application) {
     this.config = config;
@@ -153,7 +151,7 @@ final class ProcessPlatform implements Platform {
   public CompletionStage<Health> health(CompletionStage<Health> ofTheLayers) {
     CompletableFuture<Health> stuck = new CompletableFuture<>();
     stuck.completeOnTimeout(
-        HealthCheck.dead("the node has not answered for " + STUCK.toMillis() + " ms"),
+        HealthCheck.dead("the node has not responded for " + STUCK.toMillis() + " ms"),
         STUCK.toNanos(),
         TimeUnit.NANOSECONDS);
     return ofTheLayers

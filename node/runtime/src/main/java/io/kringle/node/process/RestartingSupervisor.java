@@ -29,15 +29,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The supervisor of a real node. When a step throws, it closes the instance and starts a new one,
- * up to {@code kringle.restarts} times within {@code kringle.restart-window}. The new instance
- * shares nothing with the old one but the files. The supervisor has a thread of its own, on which
- * it may block.
+ * Restarts a real node when a step throws, up to {@code kringle.restarts} times within {@code
+ * kringle.restart-window}. The new instance shares only the files with the old one. The supervisor
+ * has its own thread, on which it may block.
  */
 final class RestartingSupervisor implements Supervisor {
   private static final Logger LOG = LoggerFactory.getLogger(RestartingSupervisor.class);
 
-  /** The ring gives up joining by itself, and says why. The supervisor gives up this much later. */
+  /**
+   * The supervisor's timeout exceeds the ring's by this much, because the ring reports a reason.
+   */
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private final NodeConfig config;
@@ -57,12 +58,7 @@ final class RestartingSupervisor implements Supervisor {
   private volatile @Nullable NodeInstance current;
   private boolean stopping;
 
-  /**
-   * Makes a supervisor without an instance.
-   *
-   * @param begun gets the mailbox of each instance before anything else is sent there
-   * @param restarted runs when a later instance has joined the ring
-   */
+  /** Creates a supervisor; see {@link io.kringle.node.Platform#supervisor} for the callbacks. */
   RestartingSupervisor(
       NodeConfig config,
       NodeInstance.Factory factory,
@@ -162,7 +158,7 @@ final class RestartingSupervisor implements Supervisor {
     }
   }
 
-  /** A task that fails, as on a full disk, leaves the node without an instance: the node ends. */
+  /** If a task fails, as on a full disk, the node has no instance and ends. */
   private synchronized void onOwnThread(Runnable task) {
     if (!thread.isShutdown()) {
       var unused =
@@ -170,13 +166,13 @@ final class RestartingSupervisor implements Supervisor {
               .whenComplete(
                   (done, failure) -> {
                     if (failure instanceof CompletionException failed) {
-                      giveUp(explain(failed, "closing or starting the node took too long"));
+                      giveUp(explain(failed, "timed out while closing or starting the node"));
                     }
                   });
     }
   }
 
-  /** Starts again in the ring of the node's seeds, as it has given up its own. */
+  /** Restarts in the seeds' ring, because the node has abandoned its own. */
   private void changeRing(NodeInstance old) {
     if (stopping || old != current) {
       return;
@@ -186,10 +182,7 @@ final class RestartingSupervisor implements Supervisor {
     enterAnotherRing(old);
   }
 
-  /**
-   * Tries again if that fails: each node names the others as its seeds, and the ring that this one
-   * was about to enter may have been given up for a third one meanwhile.
-   */
+  /** Retries on failure, because the target ring may itself have been abandoned for a third. */
   private void enterAnotherRing(NodeInstance old) {
     old.forgetRing();
     try {
@@ -197,7 +190,7 @@ final class RestartingSupervisor implements Supervisor {
       restarted.run();
     } catch (KringleException failed) {
       if (mayStartAgain()) {
-        LOG.warn("the node looks for another ring again: {}", failed.getMessage());
+        LOG.warn("retrying to join another ring: {}", failed.getMessage());
         enterAnotherRing(old);
       } else {
         giveUp(failed);
@@ -205,7 +198,7 @@ final class RestartingSupervisor implements Supervisor {
     }
   }
 
-  /** Starts again without records, which the other members of the groups have. */
+  /** Restarts without records; the other members of the groups have them. */
   private void becomeNewMember(NodeInstance old, String reason) {
     if (stopping || old != current) {
       return;
@@ -226,15 +219,17 @@ final class RestartingSupervisor implements Supervisor {
     if (!mayStartAgain()) {
       giveUp(
           new KringleException(
-              KringleException.Kind.CANNOT_START, "the node broke down too often", thrown));
+              KringleException.Kind.CANNOT_START,
+              "the node failed too often (kringle.restarts)",
+              thrown));
       return;
     }
     var unusedIsNewMember = giveUpDamaged(old, thrown);
-    LOG.warn("the node starts again, {} of {}", restarts.size(), config.restarts());
+    LOG.warn("restarting the node, {} of {}", restarts.size(), config.restarts());
     restart();
   }
 
-  /** Counts a restart after a failure; false if there were too many lately. */
+  /** Counts a restart after a failure, or returns false if there were too many recently. */
   private boolean mayStartAgain() {
     long now = System.nanoTime();
     restarts.removeIf(at -> now - at > config.restartWindow().toNanos());
@@ -250,7 +245,7 @@ final class RestartingSupervisor implements Supervisor {
     return damage(thrown).filter(closed::giveUpDamaged).isPresent();
   }
 
-  /** Describes the damage, if damaged records are the reason of a failure. */
+  /** Describes the damage, if damaged records caused the failure. */
   private static Optional<String> damage(Throwable thrown) {
     return Stream.iterate(thrown, Objects::nonNull, Throwable::getCause)
         .filter(DamagedStorageException.class::isInstance)
@@ -286,9 +281,9 @@ final class RestartingSupervisor implements Supervisor {
         await(
             left,
             config.stopTimeout(),
-            "stopping in order took longer than " + DurationText.of(config.stopTimeout()));
+            "the graceful stop took longer than " + DurationText.of(config.stopTimeout()));
       } catch (KringleException late) {
-        LOG.warn("{}: the node ends at once", late.getMessage());
+        LOG.warn("{}: stopping the node immediately", late.getMessage());
       }
       calls.close();
       present.close();

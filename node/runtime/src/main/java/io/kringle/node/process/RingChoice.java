@@ -12,21 +12,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether this node gives its ring up for that of a seed. Nodes that start at the same
- * moment, and name each other as seeds, may each start a ring. So they still end up in one.
+ * Decides whether this node abandons its ring for that of a seed. Nodes that start simultaneously
+ * with each other as seeds may each start a ring; this class merges those rings.
  *
- * <p>A ring is <em>provisional</em> while it was started because no seed answered, and keeps no
- * records. Of two provisional rings, the one with the higher id is given up. A provisional ring is
- * also given up for any other. Two rings that both keep records stay two; the health and the log
- * say so.
+ * <p>A ring is <em>provisional</em> if it was started because no seed responded, and holds no
+ * records. Of two provisional rings, the one with the higher id is abandoned. A provisional ring is
+ * also abandoned for any other ring. Two rings with records stay separate, and health and log
+ * report that.
  *
- * <p>A node knows that its ring keeps no records if it sees the whole ring, and the ring has no
- * more nodes than a record has replicas: each record would be here too.
+ * <p>A node knows that its ring holds no records if it sees the whole ring and the ring has no more
+ * nodes than a record has replicas, because it would then hold every record itself.
  */
 final class RingChoice implements RingListener {
   private static final Logger LOG = LoggerFactory.getLogger(RingChoice.class);
 
-  /** How long each node of a ring that is given up has to leave it. */
+  /** The time that each node has for leaving an abandoned ring. */
   private static final Duration TURN = Duration.ofSeconds(3);
 
   private final NodeStack node;
@@ -37,10 +37,7 @@ final class RingChoice implements RingListener {
   private Optional<OtherRing> warnedOf = Optional.empty();
 
   /**
-   * Makes a listener for seeds in other rings.
-   *
-   * @param gaveWay runs in the step in which the node has left its ring. The node runs no further
-   *     step
+   * Creates the listener; {@code gaveWay} runs in the node's last step, once it has left its ring.
    */
   RingChoice(NodeStack node, NodeConfig config, Runnable gaveWay) {
     this.node = node;
@@ -64,7 +61,7 @@ final class RingChoice implements RingListener {
     } else if (!givingWay
         && ring.map(other -> other.prevailsOver(own)).orElse(true)
         && isItsTurn()) {
-      LOG.info("the seed {} is up, in another ring: joining that one", seed);
+      LOG.info("the seed {} is in another ring: joining that ring", seed);
       givingWay = true;
       node.giveWay(gaveWay, () -> givingWay = false);
     }
@@ -86,13 +83,13 @@ final class RingChoice implements RingListener {
     return now - since >= before * TURN.toNanos();
   }
 
-  /** Logs each other ring once, but not one that is about to be given up. */
+  /** Logs each other ring once, unless that ring is about to be abandoned. */
   private void warn(Endpoint seed, Optional<OtherRing> ring, String reason) {
     if (ring.filter(OtherRing::provisional).isEmpty() && !warnedOf.equals(ring)) {
       warnedOf = ring;
       LOG.warn(
-          "the seed {} is in another ring, and neither gives way: {}; empty the data"
-              + " directory of the nodes of one ring, and start them again",
+          "the seed {} is in another ring, and the two rings cannot merge: {}; empty the data"
+              + " directories of one ring's nodes, and restart them",
           seed,
           reason);
     }

@@ -3,7 +3,7 @@ package io.kringle.node.process;
 import io.kringle.node.spi.MetricsSnapshot;
 import io.kringle.ring.tcp.TcpStats;
 
-/** Metrics of the TCP transport. */
+/** Collects the metrics of the TCP transport. */
 final class TransportMetrics {
   private TransportMetrics() {}
 

@@ -12,13 +12,13 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Threads that take tasks from one queue. Most tasks take microseconds, less than it takes to wake
- * a thread: so a task is left to a worker that is about to look into the queue. Some tasks block:
- * so a task gets a worker of its own at once if the others have been busy for {@value #BRISK_NANOS}
- * ns, and within about {@link #TIMEOUT} in any case.
+ * Runs tasks from one queue on an elastic set of threads. Most tasks take less time than waking a
+ * thread, so a task is left to a worker that is about to poll the queue. Some tasks block, so a
+ * task gets a new worker immediately if the others have been busy for {@value #BRISK_NANOS} ns, and
+ * within about {@link #TIMEOUT} in any case.
  *
- * <p>Invariants: there are at most {@code most} workers. While tasks wait, there are workers, and
- * they are looked after.
+ * <p>Invariants: there are at most {@code max} workers. While tasks wait, there is a worker and the
+ * alarm is set.
  */
 final class WorkerPool {
   private static final long BRISK_NANOS = 100_000;
@@ -34,13 +34,13 @@ final class WorkerPool {
   private final AtomicInteger count = new AtomicInteger();
   private final Set<Thread> running = ConcurrentHashMap.newKeySet();
 
-  /** Whether a worker was sent for that has not looked into the queue yet. */
+  /** Whether a newly started worker has not polled the queue yet. */
   private final AtomicBoolean coming = new AtomicBoolean();
 
   /** Whether the alarm is set. */
   private final AtomicBoolean watched = new AtomicBoolean();
 
-  /** When a worker took a task last, and when one found the queue empty. */
+  /** When a worker last took a task, and when one last found the queue empty. */
   private volatile long taken;
 
   private volatile long emptied;
@@ -48,18 +48,17 @@ final class WorkerPool {
   /** Whether tasks that have not begun are dropped. */
   private volatile boolean over;
 
-  /** Runs something a little later. */
+  /** Schedules a delayed task. */
   interface Alarm {
     void set(Duration delay, Runnable task);
   }
 
   /**
-   * Makes a queue without workers.
+   * Creates a pool.
    *
-   * @param max how many tasks run at a time; positive
-   * @param threads gives each worker a thread
-   * @param nanos the time
-   * @param whenAllLeft runs when no worker is left, and no task waits
+   * @param max the maximum concurrency; positive
+   * @param threads provides a thread for each worker
+   * @param whenAllLeft runs when no worker is left and no task waits
    */
   WorkerPool(int max, Executor threads, Alarm alarm, LongSupplier nanos, Runnable whenAllLeft) {
     this.max = max;
@@ -88,7 +87,7 @@ final class WorkerPool {
     }
   }
 
-  /** Tasks may have waited for long: they get more workers, unless one is on its way. */
+  /** Adds workers for tasks that have waited too long, unless a worker is already starting. */
   private void look() {
     watched.set(false);
     int tasks = waitingCount.get();
@@ -98,7 +97,7 @@ final class WorkerPool {
     long now = nanos.getAsLong();
     if (!coming.get()) {
       if (now - taken >= BRISK_NANOS) {
-        // All workers are held up: twice as many, and so on, as long as that lasts.
+        // All workers are blocked: keep doubling their number while that lasts.
         for (int more = Math.min(tasks, Math.max(1, count.get())); more > 0; more--) {
           employ();
         }
@@ -109,7 +108,7 @@ final class WorkerPool {
     watch();
   }
 
-  /** Starts one more worker, unless there are as many as allowed. */
+  /** Starts one more worker, up to the maximum. */
   private void employ() {
     int now = count.get();
     while (now < max && !count.compareAndSet(now, now + 1)) {
@@ -166,18 +165,18 @@ final class WorkerPool {
     return next;
   }
 
-  /** Interrupts the tasks that run, and begins no more. */
+  /** Interrupts the running tasks, and starts no more. */
   void interrupt() {
     over = true;
     running.forEach(Thread::interrupt);
   }
 
-  /** Returns how many workers there are. May be called from any thread. */
+  /** Returns the number of workers. Thread-safe. */
   int count() {
     return count.get();
   }
 
-  /** Returns how many tasks wait for a worker. May be called from any thread. */
+  /** Returns the number of queued tasks. Thread-safe. */
   int waiting() {
     return waitingCount.get();
   }

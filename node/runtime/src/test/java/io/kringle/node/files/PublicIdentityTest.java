@@ -46,7 +46,7 @@ class PublicIdentityTest {
   }
 
   private static String line(long tried) {
-    return "the node works for its id: %d nonces tried, and one in 1048576 will do (kringle.security.id-work = 20)"
+    return "computing the proof of work for the node's id: %d nonces tried, about 1048576 needed (kringle.security.id-work = 20)"
         .formatted(tried);
   }
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.stream.Stream;
 
-/** Translates failures within a node into exceptions of the Java API. */
+/** Translates internal failures into exceptions of the Java API. */
 public final class ApiFailures {
   /** Two descriptions fit into the 1 000 characters that a failure may have on the wire. */
   private static final int MAX_DESCRIPTION_LENGTH = 450;
@@ -62,7 +62,7 @@ public final class ApiFailures {
     return cause instanceof UnfinishedException || cause instanceof ClientFailureException;
   }
 
-  /** What a handler says of work without an outcome; empty if it has failed in another way. */
+  /** Returns the exception by which a handler reports work without an outcome, if it is one. */
   public static Optional<UnfinishedException> unfinished(Throwable thrown) {
     return cause(thrown) instanceof UnfinishedException unfinished
         ? Optional.of(unfinished)
@@ -88,15 +88,12 @@ public final class ApiFailures {
         : text.substring(0, MAX_DESCRIPTION_LENGTH) + "...";
   }
 
-  /**
-   * Makes the exception of a node that cannot start or go on. The message has one line, and names
-   * the reason.
-   */
+  /** Creates the exception of a node that cannot start or continue. The message is one line. */
   public static KringleException cannotStart(String message) {
     return new KringleException(KringleException.Kind.CANNOT_START, message);
   }
 
-  /** Makes the same exception with a cause. */
+  /** Creates the same exception with a cause. */
   public static KringleException cannotStart(String message, Throwable cause) {
     return new KringleException(KringleException.Kind.CANNOT_START, message, cause);
   }

@@ -19,17 +19,16 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Brings calls from any thread into the node's event loop, and their answers back. Calls wait in a
- * queue, and a whole batch enters the node in one step. While the node starts again, they wait for
- * the next instance.
+ * Passes calls from any thread to the node's event loop, and their results back. Calls are queued,
+ * and a whole batch enters the node in one step. During a restart they wait for the next instance.
  *
- * <p>Each call completes exactly once: with the node's answer, or with a failure if the node breaks
- * or is closed first. The number of calls is bounded; one more fails at once.
+ * <p>Each call completes exactly once: with the node's result, or with a failure if the node fails
+ * or is closed first. Calls beyond the limit fail immediately.
  */
 public final class CallQueue {
   private static final int BATCH = 256;
 
-  /** How many calls there may be beyond the limit, for those that ask for the node's health. */
+  /** Extra capacity beyond the limit, for health and metrics calls. */
   private static final int RESERVE = 64;
 
   private final int limit;
@@ -42,18 +41,15 @@ public final class CallQueue {
   private final Queue<Entrant> arriving = new ConcurrentLinkedQueue<>();
 
   /**
-   * The instance to which a step was sent that takes the waiting calls in; null if there is none.
-   * If that instance ends first, the step never runs. So the next instance gets a step of its own.
+   * The instance for which a draining step is scheduled, or null. The step never runs if that
+   * instance ends first, so the next instance needs its own.
    */
   private final AtomicReference<@Nullable Mailbox> expected = new AtomicReference<>();
 
-  /**
-   * Calls that the node has and has not answered. Used on the event loop only; each call knows its
-   * index.
-   */
+  /** Calls in progress in the node. Event loop only; each call knows its index. */
   private final List<Call<?>> entered = new ArrayList<>();
 
-  /** Calls of the application's setup. They wait here until the node has joined its ring. */
+  /** Calls made by the application's setup, held until the node has joined its ring. */
   private final Queue<Entrant> deferred = new ConcurrentLinkedQueue<>();
 
   /** The thread that runs the setup; null before and after. */
@@ -63,14 +59,12 @@ public final class CallQueue {
   private volatile boolean closed;
 
   /**
-   * Makes a queue for a node that has not started.
+   * Creates a queue for a node that has not started.
    *
-   * @param limit how many calls may be without an answer
-   * @param loop runs tasks that must not run at the same time as a step of the node
+   * @param limit the maximum number of calls in flight
+   * @param loop runs tasks between the steps of the node
    * @param callbacks completes the stages
    * @param checkMayBlock throws on a thread that must not wait for a stage
-   * @param nanos the time
-   * @param times takes the duration of each operation
    */
   public CallQueue(
       int limit,
@@ -87,13 +81,12 @@ public final class CallQueue {
     this.times = times;
   }
 
-  /** Sends calls to an instance of the node from now on. */
+  /** Sends all further calls to the given instance of the node. */
   public void connect(Mailbox mailbox) {
     node = mailbox;
     mailbox.tell(new Entering());
   }
 
-  /** The step in which calls enter the node. */
   private final class Entering implements Step {
     @Override
     public void run(ProtocolStack stack) {
@@ -115,8 +108,7 @@ public final class CallQueue {
   public void checkMayBlock() {
     if (Thread.currentThread() == deferring) {
       throw new IllegalStateException(
-          "cannot wait in beforeJoin, because the node joins its ring only after that has"
-              + " returned");
+          "cannot wait in beforeJoin: the node joins its ring only after beforeJoin returns");
     }
     checkMayBlock.run();
   }
@@ -131,7 +123,7 @@ public final class CallQueue {
     }
   }
 
-  /** Lets the calls of the setup enter the node, in their order. */
+  /** Submits the calls of the setup, in order. */
   public void releaseDeferred() {
     for (Entrant next = deferred.poll(); next != null; next = deferred.poll()) {
       submit(next);
@@ -151,22 +143,18 @@ public final class CallQueue {
     return this.<T>newFuture().follow(source);
   }
 
-  /** Asks the node, which answers by a callback. */
+  /** Runs an operation in a step of the node. The operation reports its result to a callback. */
   public <T> CompletionStage<T> ask(BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     return ask(request, limit, ApiFailures::of);
   }
 
-  /**
-   * Asks the node, and measures how long the answer takes.
-   *
-   * @param operation the name of the operation in the metrics
-   */
+  /** Runs an operation, and records its duration in the metrics under the given name. */
   public <T> CompletionStage<T> ask(
       String operation, BiConsumer<ProtocolStack, Consumer<Result<T>>> request) {
     return ask(operation, ApiFailures::of, request);
   }
 
-  /** Asks and measures likewise; {@code exception} makes what the stage fails with. */
+  /** Runs and times an operation; {@code exception} translates its failure. */
   public <T> CompletionStage<T> ask(
       String operation,
       Function<Failure, KringleException> exception,
@@ -190,7 +178,9 @@ public final class CallQueue {
       Function<Failure, KringleException> exception) {
     Call<T> call = new Call<>(request, exception);
     if (waiting.incrementAndGet() > max) {
-      call.fail(KringleException.Kind.OVERLOADED, max + " calls are waiting for an answer already");
+      call.fail(
+          KringleException.Kind.OVERLOADED,
+          max + " calls are already in flight (kringle.max-calls)");
       return call.future;
     }
     if (Thread.currentThread() == deferring) {
@@ -201,12 +191,12 @@ public final class CallQueue {
     return call.future;
   }
 
-  /** Reads from the node. */
+  /** Evaluates a function in a step of the node. */
   public <T> CompletionStage<T> read(Function<ProtocolStack, T> request) {
     return ask((stack, done) -> done.accept(Result.ok(request.apply(stack))));
   }
 
-  /** Reads from the node for its health or metrics, also when the limit is reached. */
+  /** Like {@link #read}, but admitted above the limit. For health and metrics. */
   public <T> CompletionStage<T> probe(Function<ProtocolStack, T> request) {
     return ask(
         (stack, done) -> done.accept(Result.ok(request.apply(stack))),
@@ -214,10 +204,7 @@ public final class CallQueue {
         ApiFailures::of);
   }
 
-  /**
-   * Takes in a batch of the waiting calls. More go into another step, so that other steps get a
-   * turn.
-   */
+  /** Runs one batch of queued calls. The rest go into a later step, so other steps get a turn. */
   private void enter(ProtocolStack stack) {
     expected.set(null);
     for (int i = 0; i < BATCH; i++) {
@@ -234,7 +221,7 @@ public final class CallQueue {
     expect();
   }
 
-  /** Runs a task in a step of the node, unless the node has another stack by then. */
+  /** Runs a task in a step of the node, unless the given stack has been replaced by then. */
   public void enter(ProtocolStack asked, Runnable task) {
     arriving.add(new Task(asked, task));
     expect();
@@ -247,29 +234,29 @@ public final class CallQueue {
     }
   }
 
-  /** Returns the number of calls without an answer. */
+  /** Returns the number of calls in flight. */
   public int waiting() {
     return waiting.get();
   }
 
   /**
-   * Fails the calls that the node has not answered, as its stack is gone. Further calls wait for
-   * the next one.
+   * Fails the calls in progress because the stack is gone. Further calls wait for the next stack.
    */
   public void disconnect() {
     node = null;
     loop.execute(
         () ->
             failEntered(
-                KringleException.Kind.OUTCOME_UNKNOWN, "the node broke down and starts again"));
+                KringleException.Kind.OUTCOME_UNKNOWN, "the node failed and is restarting"));
   }
 
-  /** Fails all calls that wait, and all that follow. */
+  /** Fails all pending and future calls. */
   public void close() {
     closed = true;
     releaseDeferred();
     failArriving();
-    loop.execute(() -> failEntered(KringleException.Kind.CLOSED, "the node was closed meanwhile"));
+    loop.execute(
+        () -> failEntered(KringleException.Kind.CLOSED, "the node was closed during the call"));
   }
 
   private void failArriving() {
@@ -286,14 +273,13 @@ public final class CallQueue {
     }
   }
 
-  /** Something that waits to enter the node. */
   private interface Entrant {
     void enter(ProtocolStack stack);
 
     void refuse();
   }
 
-  /** The answer of a handler, for the stack that has asked it. */
+  /** A handler's result, valid only for the stack that invoked the handler. */
   private record Task(ProtocolStack asked, Runnable task) implements Entrant {
     @Override
     public void enter(ProtocolStack stack) {
@@ -304,11 +290,10 @@ public final class CallQueue {
 
     @Override
     public void refuse() {
-      // No stack waits for this answer any more.
+      // No stack waits for this result any more.
     }
   }
 
-  /** A call: first in the queue, then in the node, then complete. */
   private final class Call<T> implements Entrant {
     private static final int OVER = -1;
 
@@ -316,7 +301,7 @@ public final class CallQueue {
     private final Function<Failure, KringleException> exception;
     private final CompletableFuture<T> future = newFuture();
 
-    /** The place in {@code entered}. */
+    /** The index in {@code entered}. */
     private int index = OVER;
 
     Call(
@@ -338,7 +323,7 @@ public final class CallQueue {
       fail(KringleException.Kind.CLOSED, "the node is closed");
     }
 
-    /** Removes this call from {@code entered}; the last one takes its place. */
+    /** Removes this call from {@code entered} by moving the last call to its index. */
     void leave() {
       Call<?> last = entered.remove(entered.size() - 1);
       if (last != this) {
@@ -348,7 +333,7 @@ public final class CallQueue {
       index = OVER;
     }
 
-    /** An answer that comes after the call has failed is ignored. */
+    /** Ignores a result that arrives after the call has failed. */
     private void answer(Result<T> result) {
       if (index != OVER) {
         leave();

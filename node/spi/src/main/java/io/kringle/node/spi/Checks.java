@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * Checks arguments of the Java API on the caller's thread. Within the node, a wrong argument would
- * look like a broken invariant.
+ * Validates arguments of the Java API on the caller's thread. Inside the node, an invalid argument
+ * would look like a violated invariant.
  */
 public final class Checks {
   private Checks() {}
@@ -26,7 +26,7 @@ public final class Checks {
   public static Duration timeout(Duration timeout) {
     if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException(
-          "a timeout must be positive, was " + DurationText.of(timeout));
+          "timeout must be positive, was " + DurationText.of(timeout));
     }
     return timeout;
   }

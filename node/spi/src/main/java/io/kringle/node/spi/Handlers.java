@@ -4,41 +4,26 @@ import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
 /**
- * Runs the application's handlers: services, subscribers, members of groups, watchers, listeners of
- * broadcasts, and changes of an update. May be used from any thread. Exceptions are logged.
+ * Runs the application's handlers: services, subscribers, group members, watchers, broadcast
+ * listeners and update functions. Thread-safe. Exceptions are logged.
  *
- * <p>This queue has no limit of its own. The callers limit what waits: subscriptions by their
- * options, services by their settings, updates by {@link CallQueue}.
+ * <p>The queue is unbounded, so callers must limit what they submit. The parameter {@code handler}
+ * names the handler in log lines.
  */
 public interface Handlers {
 
-  /**
-   * Runs a call, possibly at the same time as others.
-   *
-   * @param handler describes the handler in log lines
-   */
+  /** Runs a call, possibly concurrently with others. */
   void run(String handler, Runnable call);
 
-  /**
-   * Returns an executor that runs the calls of one handler one after the other, in order.
-   *
-   * @param handler describes the handler in log lines
-   */
+  /** Returns an executor that runs the calls of one handler sequentially. */
   Executor inOrder(String handler);
 
   /**
-   * Returns an executor that runs the calls of one handler at the same time, but never on all
-   * threads.
-   *
-   * @param handler describes the handler in log lines
+   * Returns an executor that runs the calls of one handler concurrently, but never on all threads.
    */
   Executor concurrency(String handler);
 
-  /**
-   * Logs an exception that a handler has thrown or has failed its stage with, at a limited rate.
-   *
-   * @param handler describes the handler
-   */
+  /** Logs a handler's exception, at a limited rate. */
   void failed(String handler, Throwable thrown);
 
   /**

@@ -10,19 +10,19 @@ public final class MetricsSnapshot {
   private final Map<String, Double> counters = new LinkedHashMap<>();
   private final Map<String, Double> gauges = new LinkedHashMap<>();
 
-  /** Adds a value that only grows. */
+  /** Adds a counter. */
   public MetricsSnapshot counter(String name, long value) {
     counters.put("kringle." + name, (double) value);
     return this;
   }
 
-  /** Adds a time that only grows, in seconds. */
+  /** Adds a counter of time, in seconds. */
   public MetricsSnapshot counter(String name, Duration time) {
     counters.put("kringle." + name, time.toNanos() / 1e9);
     return this;
   }
 
-  /** Adds a value that can grow and shrink. */
+  /** Adds a gauge. */
   public MetricsSnapshot gauge(String name, double value) {
     gauges.put("kringle." + name, value);
     return this;

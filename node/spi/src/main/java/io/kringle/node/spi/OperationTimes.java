@@ -9,8 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Measures how long operations take, by name and outcome. The number of series is bounded by the
- * operations in the code and the kinds of failures. Thread-safe.
+ * Records the latency of operations, by name and outcome. The number of series is bounded by the
+ * operations in the code and the kinds of failure. Thread-safe.
  */
 public final class OperationTimes {
   private static final String OK = "ok";
@@ -22,11 +22,6 @@ public final class OperationTimes {
     this.registry = registry;
   }
 
-  /**
-   * Records an operation.
-   *
-   * @param name one of the few names in the code
-   */
   void over(String name, Result<?> result, long nanos) {
     String outcome =
         result instanceof Result.Failed<?> failed

@@ -23,17 +23,17 @@ import java.util.function.Consumer;
 public interface ProtocolStack extends Inbound {
 
   /**
-   * Starts a ring with this node alone.
+   * Starts a new ring that consists of this node.
    *
-   * @param seeds the nodes through which it tried to join a ring. If one of them turns up in a
-   *     ring, this node gives up its own
+   * @param seeds the seeds that did not respond; if one appears in another ring, this node abandons
+   *     its own
    */
   void create(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done);
 
   /**
    * Joins a ring for the first time, through one of the seeds.
    *
-   * @param done takes the id of the ring. After a failure, this or another way may be tried
+   * @param done receives the ring id; after a failure the caller may retry
    */
   void join(List<Endpoint> seeds, Consumer<Result<Id>> done);
 
@@ -43,37 +43,36 @@ public interface ProtocolStack extends Inbound {
   void found(Id newRingId, List<Endpoint> seeds, int expected, Consumer<Result<Id>> done);
 
   /**
-   * Returns to the ring of which this node was a member. If no other node answers, this node serves
-   * its arcs alone.
+   * Rejoins this node's previous ring. If no other node responds, this node serves its arcs alone.
    */
   void resume(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done);
 
   /**
-   * Leaves the ring for a while: other nodes take over what this node leads, and keep its place in
-   * the replica groups.
+   * Leaves the ring temporarily: this node hands over its leaderships, but stays a member of its
+   * replica groups.
    */
   void stop(Runnable done);
 
   /**
-   * Leaves the ring for good, when other nodes have all records of this node.
+   * Leaves the ring permanently, once other nodes have all records of this node.
    *
-   * @param forced whether to leave although arcs then have too few copies
-   * @param within after this time the node stays
-   * @param done takes the number of replicas that no other node could take over; or the reason why
-   *     this node stays
+   * @param forced whether to leave even if arcs then have too few replicas
+   * @param within the timeout, after which the node stays
+   * @param done receives the number of replicas that no other node could take over, or the reason
+   *     why this node stays
    */
   void leave(boolean forced, Duration within, Consumer<Result<Integer>> done);
 
   /** Cancels {@link #leave}. */
   void stay();
 
-  /** Returns what speaks against leaving for good, one line each. */
+  /** Returns the reasons why this node cannot leave permanently, one line each. */
   List<String> obstaclesToLeaving();
 
   /** Returns the id of the ring; empty until this node has joined. */
   Optional<Id> ringId();
 
-  /** Draws an id for something that has none. */
+  /** Returns a random id. */
   Id drawId();
 
   /** Returns the ring, as this node sees it. */
@@ -85,7 +84,7 @@ public interface ProtocolStack extends Inbound {
   /** Returns the replicated records. */
   Records records();
 
-  /** Recovers an arc that has lost its majority for good: see {@link Recovery}. */
+  /** Recovers an arc that has permanently lost its majority: see {@link Recovery}. */
   void recover(long arc, RecoveryConsent consent, Consumer<Result<Recovery>> done);
 
   /** Returns the layer of a feature, or throws if the feature is not installed. */

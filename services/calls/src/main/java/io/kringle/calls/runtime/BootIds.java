@@ -6,24 +6,25 @@ import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
 
 /**
- * The lives of nodes that a caller knows. Routing may bring copies of a request to two owners of
- * its key, or to one before and after its restart. So a request to a service with needs names the
- * one life that may admit it, and a refusal by that life proves that no node handles the request.
- * Any other life answers with its own name.
+ * Caches each peer's boot id, so that only one run of that peer can admit a request. Routing may
+ * deliver copies of a request to two owners of its key, or to one owner before and after a restart.
+ * A request to a service with resource needs therefore names the boot id that may admit it, and a
+ * rejection under that id proves that no node handles the request. Any other run replies with its
+ * own boot id.
  */
 final class BootIds {
-  /** Whichever node gets the request: its caller is of a release that names none. */
+  /** Matches every node. */
   static final long ANY = 0;
 
-  /** No node: the caller has yet to learn the name. */
+  /** Matches no node: the caller has yet to learn the boot id. */
   static final long UNKNOWN = 2;
 
-  /** A node that is forgotten costs one more round trip. */
+  /** An evicted entry costs one more round trip. */
   private static final int MAX_SIZE = 1_000;
 
   private final BoundedMap<Id, Long> lives = new BoundedMap<>(MAX_SIZE);
 
-  /** A name for the present life of this node: an odd number, and so neither of the above. */
+  /** Returns a new boot id. It is odd, so it differs from both constants. */
   static long draw(ProtocolStack stack) {
     return stack.drawId().high() | 1;
   }

@@ -12,12 +12,12 @@ sealed interface CallMessage extends Message {
   /**
    * A request to a service.
    *
-   * @param key that the caller has named; empty: none
-   * @param id of the request; empty: it has none
-   * @param withinMillis how long the caller waits; 0: that is not told
-   * @param once whether it is to be handled only if its answer is remembered
-   * @param priority how urgent it is; 0: first
-   * @param addressee the one life of a node that may admit it, see {@link BootIds}
+   * @param key the routing key; empty for a request by id
+   * @param id the request id; empty if there is none
+   * @param withinMillis the caller's timeout; 0 if unspecified
+   * @param once whether the service must deduplicate the request
+   * @param priority from 0 (highest) to 3
+   * @param addressee the boot id of the node that may admit the request, see {@link BootIds}
    */
   record ServiceRequest(
       String service,
@@ -33,22 +33,21 @@ sealed interface CallMessage extends Message {
       this(service, payload, "", "", 0, false, 1, BootIds.ANY);
     }
 
-    /** The same for one node, with the time that its caller has left if it tells that at all. */
+    /** Returns a copy for one boot id, with the remaining timeout if the request has one. */
     ServiceRequest to(long node, Duration left) {
       long within = withinMillis == 0 ? 0 : left.toMillis();
       return new ServiceRequest(service, payload, key, id, within, once, priority, node);
     }
   }
 
-  /** The answer of a service. */
+  /** The response of a service. */
   record ServiceReply(Bytes payload) implements CallMessage {}
 
   /**
-   * A node has no room for a request, and has not handled it.
+   * Reports that an overloaded node has rejected a request without handling it.
    *
-   * @param by which node
-   * @param retryMillis when it may have room
-   * @param others that may handle it instead
+   * @param retryMillis the time after which a retry may succeed
+   * @param others the nodes that may handle the request instead
    */
   record ServiceRefused(Peer by, String reason, long retryMillis, List<Peer> others)
       implements CallMessage {
@@ -57,14 +56,13 @@ sealed interface CallMessage extends Message {
     }
   }
 
-  /** A request has reached another life than its addressee, which has not handled it. */
+  /** Reports that a request reached a node with another boot id, which did not handle it. */
   record Misdirected(Peer reached, long life) implements CallMessage {}
 
   /**
-   * A node is stopping, and has not handled a request.
+   * Reports that a stopping node did not handle a request.
    *
-   * @param life of that node, see {@link BootIds}
-   * @param nextOwners the nodes that own the request's key after it, in that order
+   * @param nextOwners the next owners of the request's key, in order
    */
   record ServiceStopping(Peer by, long life, List<Peer> nextOwners) implements CallMessage {
     public ServiceStopping {

@@ -3,16 +3,16 @@ package io.kringle.calls.runtime;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Counts the answers that a node has to send before it stops. Thread-safe. */
+/** Counts the requests that must finish before a node stops. Thread-safe. */
 final class InFlightRequests {
   private final CompletableFuture<Void> settled = new CompletableFuture<>();
 
-  /** Guarded by this, as what follows. */
+  /** Guarded by this, like the fields below. */
   private int owed;
 
   private boolean isStopping;
 
-  /** Counts one more; false, without doing so, if the node is about to stop. */
+  /** Counts a request, or returns false if the node is stopping. */
   synchronized boolean owe() {
     if (!isStopping) {
       owed++;
@@ -24,17 +24,16 @@ final class InFlightRequests {
     return isStopping;
   }
 
-  /** One was sent. */
   void sent() {
     change(() -> owed--);
   }
 
-  /** None can be sent any more, as the node has started again. */
+  /** Forgets all requests, because the node has restarted. */
   void forget() {
     change(() -> owed = 0);
   }
 
-  /** Counts no further ones; completes when none is owed. */
+  /** Rejects further requests. Completes when none is in flight. */
   CompletionStage<Void> stop() {
     change(() -> isStopping = true);
     return settled.copy();

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 
-/** The {@link KringleService} of a node in this process: it turns objects into bytes and back. */
+/** Implements {@link KringleService}: serializes and deserializes requests and responses. */
 final class LiveService<Q, A> implements KringleService<Q, A> {
   private final LiveServices services;
   private final String name;
@@ -65,7 +65,7 @@ final class LiveService<Q, A> implements KringleService<Q, A> {
     return new LiveService<>(services, name, requests, answers, terms.anywhere());
   }
 
-  /** A request that does not fit the type of this node. */
+  /** Signals that a request does not match the handler's type. */
   static final class UnfitRequestException extends RuntimeException {
     UnfitRequestException(MalformedEntityException misfit) {
       super(misfit.getMessage(), misfit);

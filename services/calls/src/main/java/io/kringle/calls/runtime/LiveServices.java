@@ -21,14 +21,14 @@ import java.util.Objects;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 
-/** The {@link KringleServices} of a node in this process. */
+/** Implements {@link KringleServices}: registers handlers and sends requests. */
 final class LiveServices implements KringleServices {
   private final CallQueue calls;
   private final ServiceDispatcher dispatcher;
   private final Handlers handlers;
   private final ServiceCalls outgoing;
 
-  /** The calls of this node's application that a stop waits for. */
+  /** The outgoing calls that a graceful stop waits for. */
   private final InFlightRequests inFlight;
 
   LiveServices(
@@ -55,9 +55,8 @@ final class LiveServices implements KringleServices {
   }
 
   /**
-   * Sends further requests on to other nodes, because this one is about to stop.
-   *
-   * @return completes when all earlier requests, to this node and from it, are answered
+   * Redirects further requests to other nodes. Completes when all earlier incoming and outgoing
+   * requests have finished.
    */
   CompletionStage<Void> stop() {
     return dispatcher.stop().runAfterBoth(inFlight.stop(), () -> {});
@@ -78,7 +77,7 @@ final class LiveServices implements KringleServices {
       String service, ServiceOptions terms, ServiceDispatcher.Answering answering) {
     if (!dispatcher.add(service, answering, terms, handlers)) {
       throw new IllegalArgumentException(
-          "there is a service '" + service + "' at this node already");
+          "service '" + service + "' is already registered on this node");
     }
     return () -> dispatcher.remove(service, answering);
   }
@@ -102,9 +101,9 @@ final class LiveServices implements KringleServices {
   }
 
   /**
-   * Sends a request with what its handler is to know of it.
+   * Sends a request to the owner of a key.
    *
-   * @param answer reads the answer; throws {@link MalformedEntityException} if it does not fit
+   * @param answer deserializes the response, or throws {@link MalformedEntityException}
    */
   <A> CompletionStage<A> call(
       String key, String service, byte[] request, CallOptions how, Function<byte[], A> answer) {
@@ -161,13 +160,13 @@ final class LiveServices implements KringleServices {
 
   private static <A> Result<A> read(Message reply, Function<byte[], A> answer) {
     if (!(reply instanceof CallMessage.ServiceReply given)) {
-      return Result.failed(Failure.Kind.INVALID, "a service answered with " + reply);
+      return Result.failed(Failure.Kind.INVALID, "unexpected response from a service: " + reply);
     }
     try {
       return Result.ok(answer.apply(given.payload().array()));
     } catch (MalformedEntityException misfit) {
       return Result.failed(
-          Failure.Kind.INVALID, "the answer of the service: " + misfit.getMessage());
+          Failure.Kind.INVALID, "invalid response from the service: " + misfit.getMessage());
     }
   }
 }

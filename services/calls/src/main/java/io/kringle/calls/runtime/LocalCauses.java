@@ -20,7 +20,7 @@ final class LocalCauses {
   private static final BoundedMap<FailedCall, SoftReference<Throwable>> CAUSES =
       new BoundedMap<>(CAPACITY);
 
-  /** A failed call, by the facts that both its caller and its handler know. */
+  /** Identifies a failed call by the facts that both its caller and its handler know. */
   record FailedCall(Id caller, String service, String requestId, int payloadHash, String message) {
     FailedCall(Id caller, CallMessage.ServiceRequest request, String message) {
       this(caller, request.service(), request.id(), request.payload().hashCode(), message);

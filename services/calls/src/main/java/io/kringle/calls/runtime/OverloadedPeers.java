@@ -13,34 +13,35 @@ import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /**
- * What a caller remembers of nodes without room. A node that has refused is <em>closed</em> for the
- * time that it has named, and is not asked. For much longer it is <em>avoided</em>, and is asked
- * after others: a single caller seldom has a second request while a node is closed.
+ * Remembers which peers have recently rejected requests. Such a peer is <em>closed</em> for the
+ * time that it named, and receives no requests. It is then <em>avoided</em> for much longer, and is
+ * tried after other peers, because a single caller rarely has a second request while a peer is
+ * closed.
  *
- * <p>A refusal says nothing about more urgent requests. Used in steps of the node.
+ * <p>A rejection does not apply to requests of higher priority. Used in steps of the node.
  */
 final class OverloadedPeers {
   private static final int MAX_SIZE = 1_000;
 
-  /** A node is avoided so many times as long as it is closed; so a slow node is avoided longest. */
+  /** The ratio of the avoided time to the closed time, so a slow node is avoided longest. */
   private static final int AVOIDED = 100;
 
   private static final long MAX_AVOIDED_NANOS = Duration.ofSeconds(10).toNanos();
 
-  /** What a refusal says beyond this is not believed. */
+  /** Caps the time that a peer may name. */
   private static final long MAX_CLOSED_MILLIS = Duration.ofMinutes(1).toMillis();
 
   private final LongSupplier nanos;
   private final BoundedMap<Asked, Refused> refusals = new BoundedMap<>(MAX_SIZE);
 
-  /** When a node failed to stand in for an owner. */
+  /** The time at which a node last failed as a substitute for an owner. */
   private final BoundedMap<StandIn, Long> failures = new BoundedMap<>(MAX_SIZE);
 
   private record Asked(Id node, String service, int priority) {}
 
   private record StandIn(Peer node, String service) {}
 
-  /** A refusal, and until when it counts, in nanoseconds of the node's clock. */
+  /** A rejection and its expiry, in nanoseconds of the node's clock. */
   record Refused(ServiceRefused refusal, long closedUntil, long avoidedUntil) {}
 
   OverloadedPeers(LongSupplier nanos) {
@@ -58,7 +59,7 @@ final class OverloadedPeers {
     return refused;
   }
 
-  /** Of the refusals that still count for a request, the one that closes the node longest. */
+  /** Returns the applicable rejection that keeps the node closed longest. */
   Optional<Refused> of(Id node, ServiceRequest request) {
     if (refusals.isEmpty()) {
       return Optional.empty();
@@ -71,7 +72,9 @@ final class OverloadedPeers {
         .max(Comparator.comparingLong(refused -> refused.closedUntil() - now));
   }
 
-  /** Of the nodes that are not closed the first that is not avoided, or else the least avoided. */
+  /**
+   * Returns the first node that is neither closed nor avoided, or else the least avoided open node.
+   */
   Optional<Peer> best(List<Peer> nodes, ServiceRequest request) {
     long now = nanos.getAsLong();
     return nodes.stream()
@@ -84,7 +87,7 @@ final class OverloadedPeers {
   }
 
   /**
-   * Notes that a node lacks the service or does not answer: it stands in for no owner for a while.
+   * Excludes a node as a substitute for a while, because it lacks the service or does not respond.
    */
   void failedToStandIn(Peer node, String service) {
     failures.putNewest(new StandIn(node, service), nanos.getAsLong());

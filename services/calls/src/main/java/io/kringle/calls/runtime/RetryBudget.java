@@ -5,18 +5,18 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 
 /**
- * Keeps overload from feeding itself: first tries earn the further ones. Used in steps of the node.
+ * Limits retries so that they do not amplify an overload. Used in steps of the node.
  *
- * <p>Invariant: the further tries of a service are at most a tenth of its first tries, and ten to
- * begin with.
+ * <p>Invariant: the retries of a service are at most a tenth of its first attempts, plus an initial
+ * ten.
  */
 final class RetryBudget {
-  /** What a further try costs; a first one earns 1. */
+  /** The cost of a retry; a first attempt earns 1. */
   private static final int PRICE = 10;
 
   private static final int AT_FIRST = 10 * PRICE;
 
-  /** A long quiet time must not pay for a storm. */
+  /** A long quiet period must not pay for a retry storm. */
   private static final int MAX_SAVED = 100 * PRICE;
 
   private static final int MAX_SERVICES = 1_000;
@@ -30,13 +30,13 @@ final class RetryBudget {
     further = registry.counter("kringle.service.retries");
   }
 
-  /** Notes a first try. */
+  /** Records a first attempt. */
   void earn(String service) {
     saved.putNewest(service, Math.min(MAX_SAVED, saved.find(service).orElse(AT_FIRST) + 1));
     first.increment();
   }
 
-  /** Pays for a further try; false if too little is saved. */
+  /** Pays for a retry, or returns false if the budget is exhausted. */
   boolean spend(String service) {
     int left = saved.find(service).orElse(0) - PRICE;
     if (left < 0) {

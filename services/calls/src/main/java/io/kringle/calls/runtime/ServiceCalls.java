@@ -21,20 +21,20 @@ import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 
 /**
- * Sends the requests of this node to services: to the owner of the key, unless {@link
- * OverloadedPeers} speak against it. Then a node near the key stands in, if the service allows
- * that, or the request is refused here. A node that is stopping names the next owners of the key,
- * and the first of them that is not stopping too takes its place. Used in steps of the node.
+ * Sends this node's requests to services. A request goes to the owner of its key, unless {@link
+ * OverloadedPeers} lists the owner. Then a node near the key substitutes, if the service allows
+ * that, or the request is rejected locally. A stopping node names the next owners of the key, and
+ * the first of them that is not stopping takes over. Used in steps of the node.
  *
- * <p>Invariants: apart from nodes that are stopping, a request goes to the owner and to three
- * others at the most, to each once; to the next only when the last has said that it did nothing,
- * and {@link RetryBudget} pays. A call to a service with needs fails as {@code OVERLOADED} only if
- * each of its {@link BootIds} has refused it.
+ * <p>Invariants: apart from stopping nodes, a request goes to the owner and at most three others,
+ * once each. It goes to the next node only after the previous one has reported that it did nothing,
+ * and only if {@link RetryBudget} allows. A call to a service with needs fails as {@code
+ * OVERLOADED} only if every addressed boot id has rejected it.
  */
 final class ServiceCalls {
   private static final int MAX_OTHERS = 3;
 
-  /** Twice as many as a call takes that meets each of its nodes for the first time. */
+  /** Twice the redirects of a call that contacts each of its nodes for the first time. */
   private static final int MAX_MISDIRECTED = 2 * (1 + MAX_OTHERS);
 
   /** Bounds the detours of one call while many nodes stop at once. */
@@ -52,9 +52,9 @@ final class ServiceCalls {
   }
 
   /**
-   * Sends a request to the service of the node that owns an id.
+   * Sends a request to the service on the owner of an id.
    *
-   * @param retryAfter is told when to come back, before {@code done} is told that there is no room
+   * @param retryAfter receives the retry delay before {@code done} receives an overload failure
    */
   void call(
       ProtocolStack stack,
@@ -66,7 +66,7 @@ final class ServiceCalls {
     new Call(stack, id, request, timeout, retryAfter, done).begin();
   }
 
-  /** One request, until a node has handled it. */
+  /** The state of one request, until a node has handled it. */
   private final class Call {
     private final ProtocolStack stack;
     private final Id key;
@@ -76,13 +76,13 @@ final class ServiceCalls {
     private final Consumer<Duration> retryAfter;
     private final Consumer<Result<Message>> done;
 
-    /** Nodes that may still be asked, the nearest to the key first. */
+    /** The remaining candidates, nearest to the key first. */
     private final List<Peer> untried = new ArrayList<>();
 
-    /** Addressees for which another node has answered: they may have handled the request. */
+    /** Boot ids for which another node has replied: they may have handled the request. */
     private final List<Long> unheard = new ArrayList<>();
 
-    /** Of the try that is under way. */
+    /** The boot id addressed by the current attempt. */
     private long addressee;
 
     private int misdirected;
@@ -95,7 +95,7 @@ final class ServiceCalls {
     /** Whether a next owner was lost after it may have received the request. */
     private boolean isPossiblyHandled;
 
-    /** The last refusal by the owner, remembered or new. Only the first fills {@code untried}. */
+    /** The owner's latest rejection, cached or new. Only the first populates {@code untried}. */
     private Optional<OverloadedPeers.Refused> ofOwner = Optional.empty();
 
     Call(
@@ -136,7 +136,7 @@ final class ServiceCalls {
       Peer owner = refused.refusal().by();
       List<Peer> named = refused.refusal().others();
       LeafSet leaves = stack.ring().leafSet();
-      // A remembered refusal was for another key, and may name nodes that have gone since.
+      // A cached rejection was for another key, and may name nodes that have since left.
       List<Peer> near =
           !named.isEmpty() && leaves.covers(key) ? leaves.closest(key, MAX_OTHERS + 1) : named;
       untried.add(owner);
@@ -204,7 +204,7 @@ final class ServiceCalls {
       if (next.isPresent()) {
         detour(left -> askNextOwner(next.get(), left));
       } else {
-        endUnserved("node " + stopping.by() + " is stopping, and no other node takes its place");
+        endUnserved("node " + stopping.by() + " is stopping, and no other node can take over");
       }
     }
 
@@ -230,7 +230,7 @@ final class ServiceCalls {
       askDirectly(node, left, result -> nextOwnerAnswered(node, result));
     }
 
-    /** The loss of the next owner is that of an owner: the request goes to the key again. */
+    /** If the next owner is lost, the request is routed to the key again. */
     private void nextOwnerAnswered(Peer node, Result<Message> result) {
       if (result instanceof Result.Ok<Message> ok && ok.value() instanceof Misdirected other) {
         redirect(other, left -> askNextOwner(node, left));
@@ -325,7 +325,7 @@ final class ServiceCalls {
     private void giveUp() {
       OverloadedPeers.Refused refused = ofOwner.orElseThrow();
       long closed = Math.max(0, refused.closedUntil() - nanos.getAsLong());
-      // Rounded up, so that the owner is closed no more by then.
+      // Rounded up, so that the owner is open again by then.
       long millis = Duration.ofNanos(closed).toMillis() + 1;
       if (unheard.isEmpty()) {
         retryAfter.accept(Duration.ofMillis(millis));
@@ -333,7 +333,7 @@ final class ServiceCalls {
       end(
           Result.failed(
               Failure.Kind.OVERLOADED,
-              "node %s has no room for a request to '%s': %s. Try again in %d ms"
+              "node %s is overloaded and rejected a request to '%s': %s. Try again in %d ms"
                   .formatted(
                       refused.refusal().by(),
                       request.service(),
@@ -356,14 +356,14 @@ final class ServiceCalls {
     }
 
     private void endTimedOut() {
-      end(Result.failed(Failure.Kind.TIMEOUT, "no answer within " + timeout.toMillis() + " ms"));
+      end(Result.failed(Failure.Kind.TIMEOUT, "no response within " + timeout.toMillis() + " ms"));
     }
 
     private void endInDoubt(String reason) {
       done.accept(
           Result.failed(
               Failure.Kind.OUTCOME_UNKNOWN,
-              "a node that has not answered may have handled the request, and " + reason));
+              "a node that did not respond may have handled the request, and " + reason));
     }
   }
 }

@@ -34,13 +34,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes requests from other nodes to the application's services, and sends the answers back.
+ * Dispatches incoming requests to the application's services, and sends the responses.
  *
- * <p>Invariant: the number of requests without an answer, and their size together, are within the
- * configured limits. Further requests are refused.
+ * <p>Invariant: the number and total size of unanswered requests are within the configured limits.
+ * Further requests are rejected.
  */
 final class ServiceDispatcher {
-  /** So many other nodes may be asked instead of this one. */
+  /** The maximum number of substitutes that a rejection names. */
   private static final int OTHERS = 3;
 
   private static final Duration MAX_CALL = CallOptions.MAX_TIMEOUT;
@@ -51,38 +51,30 @@ final class ServiceDispatcher {
   private final AdmissionController admission;
   private final LongSupplier nanos;
 
-  /** Requests without an answer. */
   private final AtomicInteger requests = new AtomicInteger();
 
   private final AtomicLong bytes = new AtomicLong();
 
   /**
-   * Requests that wait until the present instance of the node may handle them. If it ends before,
-   * they never begin, and count no more.
+   * Requests that wait for admission by the current instance. They are released if it ends first.
    */
   private final Set<Answer> asking = new HashSet<>();
 
   private final InFlightRequests owed = new InFlightRequests();
 
-  /** Of the present instance of the node; drawn when it is first needed. */
+  /** The boot id of the current instance, drawn on first use. */
   private long life = BootIds.UNKNOWN;
 
-  /** Answers the requests of one service. */
+  /** The handler of one service, on serialized requests. */
   @FunctionalInterface
   interface Answering {
-    /**
-     * Answers a request.
-     *
-     * @param call tells what is known of the request; asked for when the handler begins, if at all
-     */
+    /** Handles a request; {@code call} creates its context on demand. */
     CompletionStage<byte[]> answer(byte[] request, Supplier<CallContext> call);
   }
 
-  /** A service, and the threads on which it runs. */
   private record Service(
       Answering answering, ServiceOptions terms, Executor where, Consumer<Throwable> logFailure) {}
 
-  /** A request that the node has accepted. */
   private record Job(
       ProtocolStack stack,
       Id key,
@@ -92,11 +84,6 @@ final class ServiceDispatcher {
       Supplier<CallContext> call,
       Answer answer) {}
 
-  /**
-   * Knows of no service yet.
-   *
-   * @param nanos a clock
-   */
   ServiceDispatcher(
       CallQueue calls, CallsConfig limits, AdmissionController admission, LongSupplier nanos) {
     this.calls = calls;
@@ -105,7 +92,7 @@ final class ServiceDispatcher {
     this.nanos = nanos;
   }
 
-  /** Adds a service; false if there is one of that name. */
+  /** Adds a service, or returns false if its name is taken. */
   boolean add(String service, Answering answering, ServiceOptions terms, Handlers where) {
     String name = "service '" + service + "'";
     Service added =
@@ -114,23 +101,20 @@ final class ServiceDispatcher {
     return services.putIfAbsent(service, added) == null;
   }
 
-  /** Removes a service. */
   void remove(String service, Answering answering) {
     services.computeIfPresent(
         service, (name, entry) -> entry.answering() == answering ? null : entry);
   }
 
   /**
-   * Refers further requests to the next owners of their keys, because the node is about to stop. So
-   * callers do not wait while it finishes its work and hands over its arcs.
-   *
-   * @return completes when all earlier requests are answered
+   * Redirects further requests to the next owners of their keys, so that callers do not wait while
+   * this node stops. Completes when all earlier requests are answered.
    */
   CompletionStage<Void> stop() {
     return owed.stop();
   }
 
-  /** Takes the requests that arrive at a stack. */
+  /** Handles the requests that arrive at a stack. */
   void attach(ProtocolStack stack) {
     asking.forEach(Answer::release);
     asking.clear();
@@ -160,7 +144,9 @@ final class ServiceDispatcher {
       responder.fail(
           Failure.of(
               Failure.Kind.INVALID,
-              "service '" + request.service() + "' does not remember what it has answered"));
+              "service '"
+                  + request.service()
+                  + "' is not deduplicated, so it accepts no idempotency key"));
     } else if (!service.terms().needs().isEmpty() && !isAddressee(stack, request)) {
       responder.reply(new CallMessage.Misdirected(stack.ring().self(), life));
     } else if (owed.owe()) {
@@ -212,11 +198,11 @@ final class ServiceDispatcher {
               Failure.Kind.OVERLOADED,
               "node "
                   + stack.ring().self()
-                  + " has not answered "
+                  + " is overloaded: "
                   + requests.get()
-                  + " requests yet, of "
+                  + " requests of "
                   + bytes.get()
-                  + " bytes"));
+                  + " bytes are in flight"));
       owed.sent();
     }
   }
@@ -243,7 +229,7 @@ final class ServiceDispatcher {
         Duration.ofNanos(Math.max(0, until - nanos.getAsLong())));
   }
 
-  /** Only a request that is to be handled needs room: not one that gets the answer of another. */
+  /** Requests admission only if the handler must run, not if a stored response is replayed. */
   private void admitOnce(Job job) {
     CallMessage.ServiceRequest request = job.request();
     ServiceOptions terms = job.service().terms();
@@ -259,7 +245,7 @@ final class ServiceDispatcher {
             job.answer()::give);
   }
 
-  /** Handles a request as soon as there is room; it has that until its handler has ended. */
+  /** Runs a request once it is admitted. It holds its resources until its handler ends. */
   private void admit(Job job, Consumer<Result<Bytes>> given) {
     if (job.service().terms().needs().isEmpty()) {
       handle(job, given);
@@ -290,7 +276,7 @@ final class ServiceDispatcher {
     given.accept(Result.failed(Failure.Kind.OVERLOADED, refusal.reason()));
   }
 
-  /** Has the handler run, and what came of it given in a step of the node. */
+  /** Runs the handler, and passes its result to {@code given} in a step of the node. */
   private void handle(Job job, Consumer<Result<Bytes>> given) {
     asking.remove(job.answer());
     begin(
@@ -301,7 +287,7 @@ final class ServiceDispatcher {
         });
   }
 
-  /** Has the handler run; {@code done} is told once, on any thread. */
+  /** Runs the handler, and calls {@code done} once, on any thread. */
   private static void begin(Job job, Consumer<Result<Bytes>> done) {
     Service service = job.service();
     byte[] request = job.request().payload().array();
@@ -328,20 +314,19 @@ final class ServiceDispatcher {
     }
   }
 
-  /** Returns the number of requests without an answer. */
   int waiting() {
     return requests.get();
   }
 
-  /** The answer to one request, which is still to come. It counts until it is released. */
+  /** The pending response to one request. It counts against the limits until it is released. */
   private final class Answer {
     private final Responder responder;
     private final int size;
 
-    /** Sent in the place of {@code OVERLOADED} if there was no room. Used in steps of the node. */
+    /** Replaces {@code OVERLOADED} if admission rejected the request. Used in steps of the node. */
     private CallMessage.@Nullable ServiceRefused refusal;
 
-    /** Guarded by this, as what follows. */
+    /** Guarded by this, like the field below. */
     private boolean isReleased;
 
     private Runnable released = () -> {};
@@ -351,7 +336,7 @@ final class ServiceDispatcher {
       this.size = size;
     }
 
-    /** Has something done when the request counts no more; now if it does not. */
+    /** Runs an action on release, or now if the request is already released. */
     void whenReleased(Runnable then) {
       synchronized (this) {
         if (!isReleased) {
@@ -362,7 +347,7 @@ final class ServiceDispatcher {
       then.run();
     }
 
-    /** The request counts no more. Called on any thread. */
+    /** Called on any thread. */
     void release() {
       Runnable then;
       synchronized (this) {
@@ -377,7 +362,7 @@ final class ServiceDispatcher {
       then.run();
     }
 
-    /** Sends the answer. Called once, in a step of the node. */
+    /** Sends the response. Called once, in a step of the node. */
     void give(Result<Bytes> result) {
       asking.remove(this);
       release();
@@ -397,14 +382,14 @@ final class ServiceDispatcher {
   private static Result<Bytes> result(
       Job job, byte @Nullable [] reply, @Nullable Throwable failure) {
     if (failure instanceof LiveService.UnfitRequestException) {
-      return Result.failed(Failure.Kind.INVALID, "the request: " + failure.getMessage());
+      return Result.failed(Failure.Kind.INVALID, "invalid request: " + failure.getMessage());
     }
     if (failure != null) {
       job.service().logFailure().accept(failure);
       return failed(job, failure);
     }
     return reply == null
-        ? Result.failed(Failure.Kind.REFUSED, "the service failed: it answered nothing")
+        ? Result.failed(Failure.Kind.REFUSED, "the service failed: it returned no response")
         : Result.ok(Bytes.of(reply));
   }
 

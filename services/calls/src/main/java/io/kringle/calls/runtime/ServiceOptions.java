@@ -8,12 +8,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * On what terms a service handles requests.
+ * The options of a service's handler.
  *
- * @param keep how long answers are remembered; zero: not at all
+ * @param keep how long responses are stored for deduplication; zero disables it
  * @param isIdempotent whether a request may be handled again if its node is lost
- * @param needs what a request takes while it is handled; needs of one resource are added up
- * @param isAnywhere whether another node may handle what this one has no room for
+ * @param needs the resources that a request holds while it is handled
+ * @param isAnywhere whether another node may handle a request that this node rejects
  */
 record ServiceOptions(
     Duration keep, boolean isIdempotent, List<ResourceRequest> needs, boolean isAnywhere) {
@@ -27,7 +27,8 @@ record ServiceOptions(
     if (newKeep.compareTo(KringleService.MIN_DEDUPLICATION_WINDOW) < 0
         || newKeep.compareTo(KringleService.MAX_DEDUPLICATION_WINDOW) > 0) {
       throw new IllegalArgumentException(
-          "answers are remembered for a second to 30 days, not " + DurationText.of(newKeep));
+          "the deduplication window must be between 1 second and 30 days, was "
+              + DurationText.of(newKeep));
     }
     return new ServiceOptions(newKeep, isIdempotent, needs, isAnywhere);
   }

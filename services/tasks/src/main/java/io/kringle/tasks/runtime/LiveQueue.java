@@ -29,7 +29,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import java.util.stream.IntStream;
 
-/** The {@link KringleQueue} of a node in this process: it turns tasks into bytes and back. */
+/** Implements {@link KringleQueue}: serializes tasks, and passes each call to the tasks layer. */
 final class LiveQueue<T> implements KringleQueue<T> {
   private final LiveTasks tasks;
   private final CallQueue calls;
@@ -78,7 +78,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
   public List<CompletionStage<EnqueuedTask>> enqueueAll(List<TaskRequest<T>> requests) {
     if (requests.size() > MAX_BATCH_SIZE) {
       throw new IllegalArgumentException(
-          "a batch has at most " + MAX_BATCH_SIZE + " tasks, was " + requests.size());
+          "a batch may have at most " + MAX_BATCH_SIZE + " tasks, was " + requests.size());
     }
     List<TaskRequest<Bytes>> encoded =
         requests.stream()
@@ -113,7 +113,7 @@ final class LiveQueue<T> implements KringleQueue<T> {
       BiFunction<T, TaskContext, CompletionStage<Optional<?>>> handler, int concurrency) {
     Objects.requireNonNull(handler, "the handler is null");
     if (concurrency < 1) {
-      throw new IllegalArgumentException("atOnce is at least 1, was " + concurrency);
+      throw new IllegalArgumentException("concurrency must be at least 1, was " + concurrency);
     }
     return tasks.begin(
         name,
@@ -144,10 +144,11 @@ final class LiveQueue<T> implements KringleQueue<T> {
 
   @Override
   public CompletionStage<List<TaskStatus>> list(TaskFilter kind, String after, int max) {
-    Objects.requireNonNull(kind, "the kind is null");
+    Objects.requireNonNull(kind, "the filter is null");
     Objects.requireNonNull(after, "the id is null");
     if (max < 1 || max > MAX_PAGE_SIZE) {
-      throw new IllegalArgumentException("most is 1 to " + MAX_PAGE_SIZE + ", was " + max);
+      throw new IllegalArgumentException(
+          "the page size must be between 1 and " + MAX_PAGE_SIZE + ", was " + max);
     }
     return calls
         .<List<TaskQueues.Status>>ask(

@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
-/** The {@link KringleSchedules} of a queue. */
+/** Implements {@link KringleSchedules} for one queue. */
 final class LiveSchedules<T> implements KringleSchedules<T> {
   private final CallQueue calls;
   private final String queue;

@@ -27,7 +27,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 
-/** The {@link KringleTasks} of a node in this process. */
+/** Implements {@link KringleTasks}, and tracks this node's workers across restarts. */
 final class LiveTasks implements KringleTasks, FeatureRuntime {
   /** The timeout for collecting the names of the queues from all nodes. */
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(5);
@@ -39,7 +39,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
   private final Kringle node;
   private final QueueMeters meters;
 
-  /** Work that was closed stays until its last task has ended. */
+  /** A closed worker stays here until its last task has ended. */
   private final Set<LiveWork> work = ConcurrentHashMap.newKeySet();
 
   private volatile boolean isStopping;
@@ -99,7 +99,7 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
     return calls.ask((stack, done) -> TasksLayer.tasks(stack).status(queue, done));
   }
 
-  /** Begins to work on a queue. */
+  /** Starts a worker on a queue. */
   Registration begin(
       String queue, int concurrency, List<ResourceRequest> needs, LiveWork.Handler handler) {
     int fitting = Math.min(concurrency, admission.fitting(needs));
@@ -127,7 +127,6 @@ final class LiveTasks implements KringleTasks, FeatureRuntime {
         work.stream().map(LiveWork::end).toArray(CompletableFuture<?>[]::new));
   }
 
-  /** Returns how many tasks are being run. */
   int running() {
     return work.stream().mapToInt(LiveWork::running).sum();
   }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The work of this node on one queue: it runs each task on a thread of the handlers. */
+/** Runs the tasks that this node receives from one queue, each on a handler thread. */
 final class LiveWork implements Registration {
   private static final Logger LOG = LoggerFactory.getLogger(LiveWork.class);
   private static final PayloadType<Object> RESULTS = PayloadType.of(Object.class);
@@ -39,16 +39,16 @@ final class LiveWork implements Registration {
   /** Revoked attempts whose stages did not complete when cancelled. They keep their slots. */
   private final Set<Attempt> terminating = ConcurrentHashMap.newKeySet();
 
-  /** Completes when the next attempt has ended, for a task that waits for such a slot. */
+  /** Completes when the next attempt ends, for a task that waits for such a slot. */
   private volatile CompletableFuture<Void> slotFreed = new CompletableFuture<>();
 
   private final CompletableFuture<Void> ended = new CompletableFuture<>();
   private volatile boolean isClosed;
 
-  /** At the present instance of the node; null before there is one. */
+  /** The worker in the current instance of the node; null before the first. */
   private volatile TaskQueues.@Nullable Work current;
 
-  /** Runs one task; what it throws, or its stage fails with, is why the attempt has failed. */
+  /** Runs one task. An exception or a failed stage fails the attempt. */
   @FunctionalInterface
   interface Handler {
     CompletionStage<Optional<?>> run(TaskQueues.Run run);
@@ -73,7 +73,7 @@ final class LiveWork implements Registration {
     this.over = over;
   }
 
-  /** Begins to take tasks, also after the node has started again. */
+  /** Starts polling for tasks, also after a restart of the node. */
   void open() {
     if (!isClosed) {
       var unused = calls.read(this::open);
@@ -108,7 +108,7 @@ final class LiveWork implements Registration {
     endIfIdle();
   }
 
-  /** Closes it; completes when no task is being run. */
+  /** Closes the worker. Completes when no task is running. */
   CompletableFuture<Void> end() {
     close();
     return ended.copy();
@@ -121,11 +121,11 @@ final class LiveWork implements Registration {
     }
   }
 
-  /** Takes the tasks that one instance of the node is handed. */
+  /** Receives the tasks that are dispatched to one instance of the node. */
   private final class Performer implements TaskQueues.Performer {
     private final ProtocolStack stack;
 
-    /** Gives back the room of the attempt that begins next. */
+    /** Releases the resources reserved for the next attempt. */
     private Optional<Runnable> reserved = Optional.empty();
 
     Performer(ProtocolStack stack) {
@@ -175,11 +175,11 @@ final class LiveWork implements Registration {
     }
   }
 
-  /** One attempt, which may be interrupted while it is made, and not after. */
+  /** One attempt of a task. It can be interrupted only while it runs. */
   private final class Attempt {
     private final TaskQueues.Run run;
 
-    /** Guarded by this, as all that follows. */
+    /** Guarded by this, like the fields below. */
     private @Nullable Thread thread;
 
     private boolean isRevoked;
@@ -189,7 +189,7 @@ final class LiveWork implements Registration {
       this.run = run;
     }
 
-    /** Makes the attempt on this thread; completes with what came of it. */
+    /** Runs the attempt on this thread, and completes with its outcome. */
     // Justification for the broad catch: whatever the handler throws is why the attempt failed.
     @SuppressWarnings("IllegalCatch")
     CompletionStage<TaskQueues.Outcome> make() {
@@ -238,7 +238,7 @@ final class LiveWork implements Registration {
       }
     }
 
-    /** The next call on this thread is another's. */
+    /** Prevents an interrupt from reaching the next call on this thread. */
     private synchronized void end() {
       thread = null;
       Thread.interrupted();
@@ -253,13 +253,14 @@ final class LiveWork implements Registration {
     }
   }
 
-  /** The attempt has succeeded, however large its result is: to run it again would not help. */
+  /** An oversized result is dropped, but the attempt succeeds: a retry would not help. */
   private TaskQueues.Outcome done(Optional<?> result) {
     Optional<Bytes> bytes = result.map(LiveWork::bytes);
     Optional<Bytes> kept = bytes.filter(all -> all.size() <= TaskQueues.MAX_RESULT_BYTES);
     if (bytes.isPresent() && kept.isEmpty()) {
       LOG.warn(
-          "a task of queue '{}' is done without its result of {} bytes: more than {} are not kept",
+          "a task of queue '{}' succeeded, but its result of {} bytes was dropped: the maximum is"
+              + " {}",
           queue,
           bytes.get().size(),
           TaskQueues.MAX_RESULT_BYTES);
@@ -267,7 +268,7 @@ final class LiveWork implements Registration {
     return new TaskQueues.Outcome.Done(kept);
   }
 
-  /** A result as it is kept: {@code byte[]} as it is, all else as JSON. */
+  /** Serializes a result as JSON, except that {@code byte[]} is passed through. */
   private static Bytes bytes(Object result) {
     return Bytes.of(result instanceof byte[] bytes ? bytes : RESULTS.write(result));
   }

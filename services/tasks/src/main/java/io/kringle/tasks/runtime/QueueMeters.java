@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.function.BinaryOperator;
 import java.util.function.ToDoubleFunction;
 
-/** The gauges of the queues of which a node leads a part. They come and go with those. */
+/** Maintains the gauges of the queues of which this node leads a partition. */
 final class QueueMeters {
-  /** So many queues have a label of their own; all further ones share {@link #FURTHER}. */
+  /** The maximum number of queues with their own label; the rest share {@link #FURTHER}. */
   static final int MAX_LABELS = 200;
 
   private static final String FURTHER = "*";

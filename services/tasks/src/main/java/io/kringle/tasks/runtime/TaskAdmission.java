@@ -9,16 +9,17 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Gets room from {@link AdmissionController} for the tasks of one queue, one task at a time. The
- * place in the line belongs to the queue and not to a task: the task soon goes back, for a node
- * that has room, and the queue still gets its turn among the others here. A place holds up those
- * behind it, so a queue keeps it only while tasks keep coming. Used on the node's loop.
+ * Reserves resources from {@link AdmissionController} for the tasks of one queue, one task at a
+ * time. The reservation belongs to the queue, not to a task: a waiting task soon returns to its
+ * queue so that another node can run it, and the queue still gets its turn here. A pending
+ * reservation blocks later requests, so the queue keeps it only while tasks keep arriving. Used on
+ * the event loop.
  */
 final class TaskAdmission {
-  /** So often a queue in the line looks whether it still has a task. */
+  /** The interval at which a waiting queue checks whether it still has a task. */
   private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
 
-  /** So long a place or room is kept for a task that has to be asked for anew. */
+  /** How long a reservation is kept for a task that has to be fetched again. */
   private static final Duration KEPT = Duration.ofMillis(250);
 
   private static final int DEFAULT_PRIORITY = 1;
@@ -29,10 +30,10 @@ final class TaskAdmission {
   private final String name;
   private final List<ResourceRequest> needs;
 
-  /** The place in the line, or room that no task has yet. */
+  /** The pending reservation, or granted resources that no task uses yet. */
   private Optional<CompletableFuture<Runnable>> place = Optional.empty();
 
-  /** Completes, on any thread, when the queue is to ask again after its latest question. */
+  /** Completes, on any thread, when the queue should retry. */
   private volatile CompletableFuture<Void> wake = new CompletableFuture<>();
 
   TaskAdmission(
@@ -47,10 +48,10 @@ final class TaskAdmission {
   }
 
   /**
-   * Takes room for one task.
+   * Acquires the resources for one task.
    *
-   * @param later runs on any thread when it is time to ask again, if there is no room now
-   * @return what gives the room back, to be run once; empty if there is none now
+   * @param later runs on any thread when it is time to retry
+   * @return an action that releases the resources and must run once; empty if they are unavailable
    */
   Optional<Runnable> take(Runnable later) {
     if (needs.isEmpty()) {
@@ -75,7 +76,7 @@ final class TaskAdmission {
     return fresh;
   }
 
-  /** Gives up the place or the room, unless another task has asked since. */
+  /** Gives up the reservation, unless another task has requested it since. */
   private void lapse(CompletableFuture<Void> woken, CompletableFuture<Runnable> held) {
     if (wake == woken) {
       place = Optional.empty();

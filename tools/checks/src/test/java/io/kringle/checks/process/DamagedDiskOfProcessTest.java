@@ -139,7 +139,7 @@ class DamagedDiskOfProcessTest {
       Web again = new Web(processes.start("a", "--config", accepting.toString()));
       assertThat(again.get("/v1/kv/key-0").statusCode()).isEqualTo(200);
       assertThat(again.get("/v1/kv/key-" + (KEYS - 1)).statusCode()).isEqualTo(404);
-      assertThat(processes.log("a")).contains("ERROR", "going on without");
+      assertThat(processes.log("a")).contains("ERROR", "continuing without");
       assertThat(processes.data("a").resolve("records.aside-1")).isNotEmptyDirectory();
     }
   }

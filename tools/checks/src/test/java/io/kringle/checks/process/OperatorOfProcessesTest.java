@@ -52,8 +52,8 @@ final class OperatorOfProcessesTest {
           .extracting(JsonNode::asText)
           .anyMatch(
               line ->
-                  line.contains("has had no settled leader for")
-                      && line.contains(ring.node(survivors.get(1)).listen() + " is not reached"));
+                  line.contains("has had no established leader for")
+                      && line.contains(ring.node(survivors.get(1)).listen() + " is unreachable"));
       last.json("/v1/ring/nodes")
           .path("arcs")
           .forEach(arc -> assertThat(arc.path("health").asText()).isEqualTo("unavailable"));

@@ -109,7 +109,7 @@ final class ProcessRing implements AutoCloseable {
   /** Whether a node met an error of its own, and had to begin anew by itself. */
   boolean hasBrokenDown() {
     return nodes.keySet().stream()
-        .anyMatch(name -> processes.log(name).contains("the node starts again"));
+        .anyMatch(name -> processes.log(name).contains("restarting the node"));
   }
 
   /** The name of the node that leads a key, as another node sees it. */

@@ -115,7 +115,7 @@ class AdmissionControllerTest {
       refused += refusal.isPresent() ? 1 : 0;
       refusal.ifPresent(
           reason -> {
-            assertThat(reason.reason()).contains("cpu 2.0 of 2.0 is used", "requests wait");
+            assertThat(reason.reason()).contains("cpu 2.0 of 2.0 is used", "requests are waiting");
             assertThat(reason.retryAfter()).isBetween(Duration.ofMillis(5), Duration.ofMillis(20));
           });
     }
@@ -141,7 +141,7 @@ class AdmissionControllerTest {
   @Test
   void whatTheNodeDoesNotHaveIsRefused() {
     assertThat(enter(0, 0, ResourceRequest.of("licence", 1)).orElseThrow().reason())
-        .contains("needs more 'licence' than kringle.capacity");
+        .contains("needs more 'licence' than this node has");
     assertThat(enter(0, 0, ResourceRequest.cpu(3))).isPresent();
   }
 

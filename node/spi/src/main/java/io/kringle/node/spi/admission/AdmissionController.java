@@ -18,23 +18,24 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Begins requests once the node has what they need. Those that would wait for long are refused at
- * once: an answer that comes too late is of no use, and makes others late (DAGOR: Zhou et al. 2018,
- * "Overload control for scaling WeChat microservices").
+ * Admits requests when the resources that they need are available. A request that would wait too
+ * long is rejected immediately, because a late response is useless and delays others (DAGOR: Zhou
+ * et al. 2018, "Overload control for scaling WeChat microservices").
  *
- * <p>The requests of all services stand in one line, by urgency and then by arrival. Invariants:
+ * <p>The requests of all services share one queue, ordered by priority and then by arrival.
+ * Invariants:
  *
  * <ul>
- *   <li>Of no resource more is used than was declared.
- *   <li>A request takes only what is left when all before it have their share. So small requests
- *       cannot starve a large one.
- *   <li>Each request is begun or refused, once, by the end of its patience.
+ *   <li>No resource is used beyond its declared capacity.
+ *   <li>A request takes only what is left after all earlier requests have their share, so small
+ *       requests cannot starve a large one.
+ *   <li>Each request is started or rejected exactly once, by its deadline.
  * </ul>
  *
- * <p>Called on any thread. Requests are told outside of the lock.
+ * <p>Thread-safe. Callbacks run outside the lock.
  */
 public final class AdmissionController {
-  /** With so many services, the idle ones are forgotten. */
+  /** Idle services are evicted at this number of services. */
   private static final int MAX_SERVICES = 1_000;
 
   private final ResourcePool room;
@@ -55,13 +56,13 @@ public final class AdmissionController {
   }
 
   /**
-   * A request.
+   * A request for admission.
    *
-   * @param needs name each resource once
-   * @param priority 0 (first) to 3
-   * @param withinMillis how long its caller waits; 0: that is not known
-   * @param begin is given what ends the request, to be run once
-   * @param refuse runs instead
+   * @param needs the resources, each named once
+   * @param priority from 0 (highest) to 3
+   * @param withinMillis the caller's timeout; 0 if unknown
+   * @param begin called on admission, with an action that releases the resources and must run once
+   * @param refuse called on rejection
    */
   public record Entrant(
       String service,
@@ -71,10 +72,10 @@ public final class AdmissionController {
       Consumer<Runnable> begin,
       Consumer<Refusal> refuse) {}
 
-  /** Why a request is not handled here, and when it may be worth another try. */
+  /** The reason for a rejection, and the time after which a retry may succeed. */
   public record Refusal(String reason, Duration retryAfter) {}
 
-  /** A request in the line. Times are in nanoseconds. */
+  /** A queued request. Times are in nanoseconds. */
   private static final class Waiter {
     final Entrant entrant;
     final ServiceLoad load;
@@ -94,7 +95,7 @@ public final class AdmissionController {
     }
   }
 
-  /** Begins a request or refuses it, now or soon. */
+  /** Admits or rejects a request, now or soon. */
   public void enter(Entrant entrant) {
     change(
         news -> {
@@ -118,10 +119,10 @@ public final class AdmissionController {
   }
 
   /**
-   * Takes a place in the line, for however long it takes. For a caller that has one at a time.
+   * Waits for resources without a timeout. A caller may have only one such wait at a time.
    *
-   * @return completes with what gives the room back, to be run once; cancelling it gives the place
-   *     up
+   * @return completes with an action that releases the resources and must run once; cancelling it
+   *     leaves the queue
    */
   public CompletableFuture<Runnable> await(String name, List<ResourceRequest> needs, int priority) {
     CompletableFuture<Runnable> place = new CompletableFuture<>();
@@ -157,9 +158,9 @@ public final class AdmissionController {
   }
 
   /**
-   * How many that need so much fit into the idle node.
+   * Returns how many requests with these needs fit an idle node.
    *
-   * @throws IllegalArgumentException if not one does
+   * @throws IllegalArgumentException if none fits
    */
   public int fitting(List<ResourceRequest> needs) {
     Optional<String> never = room.alwaysLacking(needs);
@@ -170,10 +171,10 @@ public final class AdmissionController {
   }
 
   private static String tooLarge(String what, String resource) {
-    return "one " + what + " needs more '" + resource + "' than kringle.capacity of this node has";
+    return "one " + what + " needs more '" + resource + "' than this node has (kringle.capacity)";
   }
 
-  /** Makes a change, lets the line move up, and then tells the requests what came of both. */
+  /** Applies a change, advances the queue, and then runs the resulting callbacks. */
   private void change(Consumer<List<Runnable>> change) {
     List<Runnable> news = new ArrayList<>();
     synchronized (this) {
@@ -200,8 +201,8 @@ public final class AdmissionController {
   }
 
   /**
-   * How long a request may wait: as the slowest service in its way demands, but half of its
-   * caller's time is kept for the handler, or for another node.
+   * Returns the maximum wait of a request: as long as the slowest competing service requires, but
+   * at most half of the caller's timeout. The rest is left for the handler or for another node.
    */
   private long timeout(Entrant entrant) {
     long bound =
@@ -247,11 +248,12 @@ public final class AdmissionController {
         });
   }
 
-  /** Returns what tells the request. */
+  /** Returns the callback to run outside the lock. */
   private Runnable refuse(Waiter waiter) {
     int others = line.size() - 1;
     return refuse(
-        waiter, room.describe(waiter.entrant.needs()) + ", and " + others + " requests wait");
+        waiter,
+        room.describe(waiter.entrant.needs()) + ", and " + others + " requests are waiting");
   }
 
   private Runnable refuse(Waiter waiter, String reason) {
@@ -261,7 +263,7 @@ public final class AdmissionController {
     return () -> waiter.entrant.refuse().accept(new Refusal(reason, retryAfter));
   }
 
-  /** The request uses what it needs from now on. Returns what tells it. */
+  /** Reserves the request's resources, and returns the callback to run outside the lock. */
   private Runnable begin(Waiter waiter) {
     leave(waiter);
     room.take(waiter.entrant.needs());
@@ -278,7 +280,6 @@ public final class AdmissionController {
         });
   }
 
-  /** How much of a resource is used. */
   synchronized double used(String resource) {
     return room.used(resource);
   }

@@ -10,7 +10,9 @@ import java.util.function.DoubleSupplier;
 
 /** The meters of {@link AdmissionController}. Not thread-safe. */
 final class AdmissionMeters {
-  /** So many pairs of service and resource have a counter of their own; all further share one. */
+  /**
+   * The maximum number of service and resource pairs with their own counter; the rest share one.
+   */
   static final int MAX_LABELS = 200;
 
   private final MeterRegistry registry;
@@ -22,7 +24,7 @@ final class AdmissionMeters {
     further = counter(labels("*", "*"));
   }
 
-  /** Shows a resource; {@code used} is asked on any thread. */
+  /** Registers the gauges of a resource. Any thread may call {@code used}. */
   void show(String resource, double declared, DoubleSupplier used) {
     Gauge.builder("kringle.capacity.declared", () -> declared)
         .tag("resource", resource)

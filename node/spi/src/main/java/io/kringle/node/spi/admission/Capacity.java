@@ -5,23 +5,17 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/** What a node has of each resource that services may need. */
+/** The amount of each resource that a node offers to services and tasks. */
 public record Capacity(Map<String, Double> declared) {
   private static final double PERCENT = 100;
 
-  /** Reads the settings, for this process. */
+  /** Resolves the settings for this process. */
   public static Capacity of(Capacity.Settings settings) {
     Runtime process = Runtime.getRuntime();
     return of(settings, process.availableProcessors(), process.maxMemory());
   }
 
-  /**
-   * Reads the settings.
-   *
-   * @param processors that the machine has
-   * @param heap its largest size in bytes
-   * @throws IllegalArgumentException naming the setting that is wrong
-   */
+  /** Resolves the settings for a processor count and a maximum heap size in bytes. */
   static Capacity of(Capacity.Settings settings, int processors, long heap) {
     Map<String, Double> declared = new LinkedHashMap<>();
     declared.put(

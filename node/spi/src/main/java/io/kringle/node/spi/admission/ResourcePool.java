@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** How much of each resource of a node is taken. Not thread-safe. */
+/** Tracks the usage of each resource of a node. Not thread-safe. */
 public final class ResourcePool {
-  /** Sums of parts of processors are not exact. */
+  /** Sums of fractional processors are inexact. */
   private static final double ROUNDING = 1e-6;
 
   private final Capacity capacity;
@@ -21,7 +21,7 @@ public final class ResourcePool {
     this.capacity = capacity;
   }
 
-  /** The same needs with each resource named once. */
+  /** Returns the same needs with the amounts of each resource added up. */
   public static List<ResourceRequest> sums(List<ResourceRequest> needs) {
     Map<String, Double> sums = new LinkedHashMap<>();
     needs.forEach(need -> sums.merge(need.resource(), need.amount(), Double::sum));
@@ -36,7 +36,9 @@ public final class ResourcePool {
     return copy;
   }
 
-  /** The first resource of which too little is left. The needs name each resource once. */
+  /**
+   * Returns the first resource of which too little is left. The needs must name each resource once.
+   */
   Optional<String> lacking(List<ResourceRequest> needs) {
     return needs.stream()
         .filter(need -> used(need.resource()) + need.amount() > declared(need) + ROUNDING)
@@ -44,12 +46,12 @@ public final class ResourcePool {
         .findFirst();
   }
 
-  /** The first resource of which the node has too little even when idle. */
+  /** Returns the first resource of which even an idle node has too little. */
   Optional<String> alwaysLacking(List<ResourceRequest> needs) {
     return new ResourcePool(capacity).lacking(needs);
   }
 
-  /** How many times so much the node has; any number of nothing. */
+  /** Returns how many times the needs fit the capacity; unlimited for no needs. */
   int fitting(List<ResourceRequest> needs) {
     return needs.stream()
         .mapToInt(need -> (int) ((declared(need) + ROUNDING) / need.amount()))
@@ -73,7 +75,7 @@ public final class ResourcePool {
     return capacity.declared().getOrDefault(need.resource(), 0.0);
   }
 
-  /** The use of the resources that are needed, in words. */
+  /** Describes the usage of the needed resources. */
   String describe(List<ResourceRequest> needs) {
     return needs.stream()
         .map(

@@ -5,14 +5,14 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How many requests of one service run and wait at a node, and what wait follows from that. Times
- * are in nanoseconds. Not thread-safe.
+ * Counts the running and waiting requests of one service, and estimates the waiting time. Times are
+ * in nanoseconds. Not thread-safe.
  */
 final class ServiceLoad {
-  /** So many requests of one service wait at the most. */
+  /** The maximum number of waiting requests of one service. */
   private static final int MAX_WAITING = 64;
 
-  /** A line holds work for about as long as this, or as its service takes for one request. */
+  /** The queue holds about this much work, or one request if that takes longer. */
   private static final double DEFAULT_WAIT = Duration.ofMillis(20).toNanos();
 
   private static final double MIN_RETRY = Duration.ofMillis(1).toNanos();
@@ -20,7 +20,7 @@ final class ServiceLoad {
   private static final long FIRST_TIMEOUT = Duration.ofSeconds(1).toNanos();
   private static final int WEIGHT = 8;
 
-  /** How long one request takes; a guess until the first has ended. */
+  /** The mean duration of a request; a guess until the first has finished. */
   private double mean = FIRST_GUESS;
 
   private boolean isMeasured;
@@ -34,7 +34,7 @@ final class ServiceLoad {
     waiting++;
   }
 
-  /** What runs and waits are the tasks of a queue. */
+  /** Marks this load as that of a task queue. */
   void becomeQueue() {
     isQueue = true;
   }
@@ -57,7 +57,7 @@ final class ServiceLoad {
     return running + waiting == 0;
   }
 
-  /** Whether requests of this service have, or wait for, a resource among those needed. */
+  /** Returns whether requests of this service hold or await one of the needed resources. */
   boolean competesFor(List<ResourceRequest> others) {
     return !isIdle()
         && needs.stream()
@@ -68,7 +68,7 @@ final class ServiceLoad {
                         .anyMatch(need.resource()::equals));
   }
 
-  /** Tasks may run for hours, and a request waits only for quick ones. */
+  /** Tasks may run for hours, so a request waits only for short ones. */
   boolean isWorthWaitingFor() {
     return !isQueue || timeout() <= FIRST_TIMEOUT;
   }
@@ -77,12 +77,12 @@ final class ServiceLoad {
     return waiting > MAX_WAITING || lastWait() > Math.max(DEFAULT_WAIT, mean);
   }
 
-  /** How long a request may wait for those of this service: twice what a full line should take. */
+  /** Returns the maximum wait behind this service: twice the expected time of a full queue. */
   long timeout() {
     return isMeasured || running == 0 ? (long) (2 * Math.max(DEFAULT_WAIT, mean)) : FIRST_TIMEOUT;
   }
 
-  /** Half of the time that the line needs to become empty: so new requests come before it is. */
+  /** Returns half the time that the queue needs to drain, so retries arrive before it is empty. */
   Duration retryAfter() {
     return Duration.ofNanos((long) Math.max(MIN_RETRY, lastWait() / 2));
   }

@@ -4,9 +4,12 @@ import io.kringle.ring.Bytes;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 
-/** How a type of requests, answers or messages travels: as JSON, and {@code byte[]} as it is. */
+/**
+ * Serializes requests, responses, messages and tasks of one type: as JSON, except that {@code
+ * byte[]} is passed through.
+ */
 public final class PayloadType<T> {
-  /** One for all types: a request may be passed on as a task, or as a message. */
+  /** Shared by all types, because a request may be forwarded as a task or a message. */
   private static final JsonOriginals ORIGINALS = new JsonOriginals();
 
   private final BiFunction<T, Object, byte[]> writer;
@@ -28,23 +31,23 @@ public final class PayloadType<T> {
   }
 
   /**
-   * Turns a value into bytes.
+   * Serializes a value.
    *
-   * @throws IllegalArgumentException if Jackson cannot write it
+   * @throws IllegalArgumentException if Jackson cannot serialize it
    */
   public byte[] write(T value) {
     return write(value, value);
   }
 
-  /** The same for an answer, which keeps the unknown fields of a request of its own class. */
+  /** Serializes a response, with the unknown fields of the request if both have the same class. */
   public byte[] write(T answer, Object request) {
     return writer.apply(answer, request);
   }
 
   /**
-   * Turns bytes into a value.
+   * Deserializes a value.
    *
-   * @throws MalformedEntityException if they do not fit the type
+   * @throws MalformedEntityException if the bytes do not match the type
    */
   public T read(byte[] bytes) {
     return reader.apply(bytes);
