@@ -9,6 +9,7 @@ import akka.pattern.StatusReply;
 import java.time.Duration;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
@@ -32,18 +33,25 @@ public final class KringleActors {
                   serve(call);
                   return Behaviors.same();
                 }),
-            "kringle-tasks-" + UUID.randomUUID(),
+            "kringle-services-" + UUID.randomUUID(),
             Props.empty());
   }
 
   private void serve(ServiceCall call) {
-    services
-        .ask(call.key(), call.service(), call.request(), call.timeout())
+    CompletableFuture.completedStage(call.timeout())
+        .thenApply(CallOptions::timeout)
+        .thenCompose(
+            options -> services.service(call.service()).call(call.key(), call.request(), options))
         .whenComplete(
             (reply, failure) ->
                 call.replyTo()
                     .tell(
-                        failure == null ? StatusReply.success(reply) : StatusReply.error(failure)));
+                        failure == null
+                            ? StatusReply.success(reply)
+                            : StatusReply.error(
+                                failure instanceof CompletionException
+                                    ? failure.getCause()
+                                    : failure)));
   }
 
   /**
@@ -108,9 +116,9 @@ public final class KringleActors {
   public Registration register(String service, ActorRef<ServedRequest> handler, Duration timeout) {
     return services
         .onLoop()
-        .register(
-            service,
-            request ->
+        .service(service)
+        .handleAsync(
+            (request, context) ->
                 AskPattern.askWithStatus(
                     handler,
                     (ActorRef<StatusReply<byte[]>> replyTo) -> new ServedRequest(request, replyTo),

@@ -1,9 +1,7 @@
 package io.kringle;
 
 import java.time.Duration;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.UnaryOperator;
 
 /**
  * Request-response services. A request names a service and a key, and is handled on the node that
@@ -46,36 +44,18 @@ public interface KringleServices {
    */
   <Q, A> KringleService<Q, A> service(String name, Class<Q> request, Class<A> answer);
 
-  /**
-   * Adds a service to this node; do so in {@link KringleBuilder#beforeJoin}, or its first requests
-   * fail. While too many of its requests are without an answer, the node refuses more with {@code
-   * OVERLOADED}; see {@code kringle.handlers.requests} and {@code request-bytes}.
-   *
-   * @return removes the service when closed
-   * @throws IllegalArgumentException if this node has a service of that name
-   */
-  Registration register(String service, ServiceHandler handler);
-
-  /** Adds a service that computes its answer at once, as {@link #register} does. */
-  default Registration registerFunction(String service, UnaryOperator<byte[]> function) {
-    return register(service, request -> CompletableFuture.completedFuture(function.apply(request)));
+  /** Returns the service with the given name, whose requests and responses are raw bytes. */
+  default KringleService<byte[], byte[]> service(String name) {
+    return service(name, byte[].class, byte[].class);
   }
 
   /**
-   * Sends a request to the node that owns a key.
-   *
-   * @param timeout how long to wait for the answer; positive
-   * @return the answer of the service
-   */
-  CompletionStage<byte[]> ask(String key, String service, byte[] request, Duration timeout);
-
-  /**
-   * Sends a request to the node that owns an id. The owner of a node's id is that node, as long as
-   * it is up.
+   * Sends a request to the node that owns an id. A running node owns its own id, so this addresses
+   * a specific node.
    *
    * @param id 40 hexadecimal digits
-   * @param timeout how long to wait for the answer; positive
-   * @return the answer of the service
+   * @param timeout the maximum time to wait for the response; positive
+   * @return the response of the service
    * @throws IllegalArgumentException if the id is malformed
    */
   CompletionStage<byte[]> askId(String id, String service, byte[] request, Duration timeout);

@@ -2,6 +2,7 @@ package io.kringle.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.kringle.CallOptions;
 import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.http.HttpRequest.BodyPublishers;
@@ -69,9 +70,12 @@ final class MetricsTest extends GatewayTest {
     get("/v1/kv/none");
     get("/v1/kv");
     byte[] request = "x".getBytes(StandardCharsets.UTF_8);
-    try (var offered = node.services().registerFunction("echo", same -> same)) {
+    try (var offered = node.services().service("echo").handle((same, context) -> same)) {
       assertThat(offered).isNotNull();
-      Await.join(node.services().ask("k", "echo", request, Duration.ofSeconds(60)));
+      Await.join(
+          node.services()
+              .service("echo")
+              .call("k", request, CallOptions.timeout(Duration.ofSeconds(60))));
     }
     return get("/metrics").body();
   }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.kringle.Kringle;
 import io.kringle.Registration;
-import io.kringle.ServiceHandler;
 import io.kringle.testkit.Await;
 import java.io.IOException;
 import java.net.URI;
@@ -23,6 +22,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -98,12 +98,13 @@ final class ServicesHttpTest {
 
     CompletableFuture<byte[]> later = new CompletableFuture<>();
     BlockingQueue<byte[]> begun = new LinkedBlockingQueue<>();
-    ServiceHandler handler =
+    Function<byte[], CompletionStage<byte[]>> handler =
         request -> {
           begun.add(request);
           return later;
         };
-    handled.add(node.services().register("slow", handler));
+    handled.add(
+        node.services().service("slow").handleAsync((request, context) -> handler.apply(request)));
     var first = post("/v1/services/slow/k", "");
     var second = post("/v1/services/slow/k", "");
     Await.next(begun);
@@ -169,7 +170,7 @@ final class ServicesHttpTest {
 
   @Test
   void aServiceOfTheNodeIsNotTakenOver() throws IOException, InterruptedException {
-    Registration own = node.services().registerFunction("own", request -> request);
+    Registration own = node.services().service("own").handle((request, context) -> request);
     HttpResponse<String> refused =
         CLIENT.send(at("/v1/services/own").build(), BodyHandlers.ofString());
     assertThat(refused.statusCode()).isEqualTo(409);
@@ -190,7 +191,10 @@ final class ServicesHttpTest {
             .service("charge", byte[].class, byte[].class)
             .deduplicated(Duration.ofHours(1))
             .handle(body -> ("charge " + count.incrementAndGet()).getBytes(UTF_8)));
-    handled.add(node.services().register("forgetful", CompletableFuture::completedFuture));
+    handled.add(
+        node.services()
+            .service("forgetful")
+            .handleAsync((request, context) -> CompletableFuture.completedFuture(request)));
     for (int i = 0; i < 3; i++) {
       assertThat(once("/v1/services/charge/ann", "order 1").body()).isEqualTo("charge 1");
     }

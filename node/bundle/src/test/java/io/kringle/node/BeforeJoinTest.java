@@ -32,7 +32,7 @@ final class BeforeJoinTest {
                     node -> {
                       assertThat(Await.join(first.nodes(Await.LIMIT)).nodes()).hasSize(1);
                       String id = node.id();
-                      node.services().registerFunction("echo", request -> request);
+                      node.services().service("echo").handle((request, context) -> request);
                       node.tasks().queue("q", String.class).work(task -> tasks.add(task + id));
                     })
                 .beforeJoin(node -> stages.add(node.topics().subscribe("news", messages::add)))

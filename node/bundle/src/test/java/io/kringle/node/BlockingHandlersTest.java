@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.kringle.AnycastOptions;
+import io.kringle.CallOptions;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleBuilder;
@@ -103,20 +104,20 @@ final class BlockingHandlersTest {
     Kringle node =
         start(Kringle.builder().set("handlers.threads", "4").set("handlers.virtual-threads", "4"));
     node.services()
-        .registerFunction(
-            "slow",
-            request -> {
+        .service("slow")
+        .handle(
+            (request, context) -> {
               block();
               return request;
             });
-    node.services().registerFunction("quick", request -> request);
+    node.services().service("quick").handle((request, context) -> request);
     List<CompletionStage<byte[]>> slow = new ArrayList<>();
     for (int i = 0; i < 20; i++) {
-      slow.add(node.services().ask("key", "slow", new byte[0], LONG));
+      slow.add(node.services().service("slow").call("key", new byte[0], CallOptions.timeout(LONG)));
     }
     await(begun);
 
-    join(node.services().ask("key", "quick", new byte[0], LONG));
+    join(node.services().service("quick").call("key", new byte[0], CallOptions.timeout(LONG)));
     join(node.store().updateText("key", text -> Optional.of("value")));
     BlockingQueue<String> heard = new LinkedBlockingQueue<>();
     join(node.topics().subscribe("topic", message -> heard.add(message.text())));
@@ -134,14 +135,14 @@ final class BlockingHandlersTest {
     AtomicInteger handled = new AtomicInteger();
     for (Kringle node : ring) {
       node.services()
-          .registerFunction(
-              "slow",
-              request -> {
+          .service("slow")
+          .handle(
+              (request, context) -> {
                 handled.incrementAndGet();
                 block();
                 return request;
               });
-      node.services().registerFunction("quick", request -> request);
+      node.services().service("quick").handle((request, context) -> request);
     }
     CompletionStage<byte[]> slow =
         ring.get(0).services().askId(ring.get(1).id(), "slow", "x".getBytes(UTF_8), LONG);
@@ -313,13 +314,17 @@ final class BlockingHandlersTest {
   void aHandlerMayWaitForTheNodeItRunsAt() {
     Kringle node = start(Kringle.builder());
     node.services()
-        .registerFunction(
-            "store",
-            request -> {
+        .service("store")
+        .handle(
+            (request, context) -> {
               join(node.store().put("key", request));
               return request;
             });
-    assertThat(join(node.services().ask("k", "store", "x".getBytes(UTF_8), LONG)))
+    assertThat(
+            join(
+                node.services()
+                    .service("store")
+                    .call("k", "x".getBytes(UTF_8), CallOptions.timeout(LONG))))
         .isEqualTo("x".getBytes(UTF_8));
   }
 
@@ -327,35 +332,38 @@ final class BlockingHandlersTest {
   void requestsBeyondTheBoundAreRefusedByName() {
     Kringle node = start(Kringle.builder().set("handlers.requests", 2));
     node.services()
-        .registerFunction(
-            "slow",
-            request -> {
+        .service("slow")
+        .handle(
+            (request, context) -> {
               block();
               return request;
             });
     List<CompletionStage<byte[]>> asked = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
-      asked.add(node.services().ask("k", "slow", new byte[0], LONG));
+      asked.add(node.services().service("slow").call("k", new byte[0], CallOptions.timeout(LONG)));
     }
     await(begun);
-    assertThat(failureOf(node.services().ask("k", "slow", new byte[0], LONG)))
+    assertThat(
+            failureOf(
+                node.services().service("slow").call("k", new byte[0], CallOptions.timeout(LONG))))
         .isEqualTo(KringleException.Kind.OVERLOADED);
     end.countDown();
     asked.forEach(BlockingHandlersTest::join);
-    join(node.services().ask("k", "slow", new byte[0], LONG));
+    join(node.services().service("slow").call("k", new byte[0], CallOptions.timeout(LONG)));
   }
 
   @Test
   void aServiceThatBlocksIsInterruptedWhenTheNodeStops() {
     Kringle node = start(Kringle.builder());
     node.services()
-        .registerFunction(
-            "slow",
-            request -> {
+        .service("slow")
+        .handle(
+            (request, context) -> {
               block();
               return request;
             });
-    CompletionStage<byte[]> asked = node.services().ask("k", "slow", new byte[0], LONG);
+    CompletionStage<byte[]> asked =
+        node.services().service("slow").call("k", new byte[0], CallOptions.timeout(LONG));
     await(begun);
     node.close();
     assertThat(failureOf(asked)).isEqualTo(KringleException.Kind.REFUSED);
@@ -367,13 +375,14 @@ final class BlockingHandlersTest {
     Kringle node = start(Kringle.builder());
     node.services()
         .onLoop()
-        .registerFunction(
-            "slow",
-            request -> {
+        .service("slow")
+        .handle(
+            (request, context) -> {
               block();
               return request;
             });
-    CompletionStage<byte[]> asked = node.services().ask("k", "slow", new byte[0], LONG);
+    CompletionStage<byte[]> asked =
+        node.services().service("slow").call("k", new byte[0], CallOptions.timeout(LONG));
     await(begun);
     Await.await()
         .untilAsserted(

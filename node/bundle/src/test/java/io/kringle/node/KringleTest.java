@@ -3,6 +3,7 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.CallOptions;
 import io.kringle.Durability;
 import io.kringle.GroupOptions;
 import io.kringle.Kringle;
@@ -234,12 +235,12 @@ class KringleTest {
   void aServiceIsAskedById() {
     List<Kringle> ring = ringOfThree();
     Kringle asked = ring.get(2);
-    asked.services().registerFunction("who", request -> utf8(asked.id()));
+    asked.services().service("who").handle((request, context) -> utf8(asked.id()));
     asked
         .services()
-        .register(
-            "broken",
-            request -> {
+        .service("broken")
+        .handleAsync(
+            (request, context) -> {
               throw new IllegalStateException("out of order");
             });
 
@@ -417,10 +418,12 @@ class KringleTest {
   void callsBeyondTheBoundAreOverloaded() {
     Kringle node = start(Kringle.builder().set("max-calls", 1));
     CompletableFuture<byte[]> never = new CompletableFuture<>();
-    node.services().register("slow", request -> never);
+    node.services().service("slow").handleAsync((request, context) -> never);
 
     CompletionStage<byte[]> slow =
-        node.services().ask("k", "slow", new byte[0], Duration.ofSeconds(10));
+        node.services()
+            .service("slow")
+            .call("k", new byte[0], CallOptions.timeout(Duration.ofSeconds(10)));
 
     assertThat(failureOf(node.store().get("key"))).isEqualTo(KringleException.Kind.OVERLOADED);
     never.complete(new byte[0]);
@@ -430,9 +433,11 @@ class KringleTest {
   @Test
   void closingFailsWhatWaits() {
     Kringle node = start(Kringle.builder().set("stop-timeout", "1s"));
-    node.services().register("never", request -> new CompletableFuture<>());
+    node.services().service("never").handleAsync((request, context) -> new CompletableFuture<>());
     CompletionStage<byte[]> asked =
-        node.services().ask("k", "never", new byte[0], Duration.ofSeconds(60));
+        node.services()
+            .service("never")
+            .call("k", new byte[0], CallOptions.timeout(Duration.ofSeconds(60)));
 
     node.close();
 

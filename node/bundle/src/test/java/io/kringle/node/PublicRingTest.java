@@ -68,7 +68,7 @@ class PublicRingTest {
   @Test
   void aServiceIsAskedAtEachNode() {
     for (Kringle node : NODES) {
-      node.services().registerFunction("who", request -> node.id().getBytes(UTF_8));
+      node.services().service("who").handle((request, context) -> node.id().getBytes(UTF_8));
     }
     for (Kringle node : NODES) {
       byte[] answer =

@@ -30,17 +30,19 @@ class RoomAfterRestartTest {
                 handled.add(answer);
                 return answer;
               });
-      node.services().registerFunction("ping", request -> request);
+      node.services().service("ping").handle((request, context) -> request);
 
       var unused = service.call("a", "first", CALL);
       CompletableFuture<String> first = Await.next(handled);
       var unusedToo = service.call("a", "waits", CALL);
-      Await.join(node.services().ask("a", "ping", new byte[1], Await.LIMIT));
+      Await.join(
+          node.services().service("ping").call("a", new byte[1], CallOptions.timeout(Await.LIMIT)));
       Supervisor supervisor = ((LiveNode) node).supervisor;
       Mailbox ended = supervisor.mailbox();
       Breakdown.of(node);
       Await.await().until(() -> supervisor.mailbox() != ended);
-      Await.join(node.services().ask("a", "ping", new byte[1], Await.LIMIT));
+      Await.join(
+          node.services().service("ping").call("a", new byte[1], CallOptions.timeout(Await.LIMIT)));
       first.complete("late");
 
       CompletableFuture<String> last = service.call("a", "last", CALL).toCompletableFuture();

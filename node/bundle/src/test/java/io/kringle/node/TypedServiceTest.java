@@ -130,7 +130,13 @@ final class TypedServiceTest {
     atBoth(node -> at(node, byte[].class, byte[].class).handle(bytes -> bytes));
     byte[] bytes = {0, -1, '"'};
     assertThat(join(at(caller, byte[].class, byte[].class).call("k", bytes, HOW))).isEqualTo(bytes);
-    assertThat(join(caller.services().ask("k", "resize", bytes, HOW.timeout()))).isEqualTo(bytes);
+    assertThat(
+            join(
+                caller
+                    .services()
+                    .service("resize")
+                    .call("k", bytes, CallOptions.timeout(HOW.timeout()))))
+        .isEqualTo(bytes);
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.kringle.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.RecoveryConsent;
 import io.kringle.Registration;
@@ -32,13 +33,16 @@ final class WaitingOnTheLoopTest {
     Registration service =
         NODE.services()
             .onLoop()
-            .registerFunction(
-                "action",
-                request -> {
+            .service("action")
+            .handle(
+                (request, context) -> {
                   thrown.complete(catchThrowable(action));
                   return request;
                 });
-    Await.join(NODE.services().ask("key", "action", new byte[0], Duration.ofMinutes(1)));
+    Await.join(
+        NODE.services()
+            .service("action")
+            .call("key", new byte[0], CallOptions.timeout(Duration.ofMinutes(1))));
     service.close();
     return Await.join(thrown);
   }

@@ -113,12 +113,14 @@ final class HandlerFailuresTest {
   @Test
   void aCallerOnAnyNodeOfTheJvmGetsTheExceptionOfAService() {
     node.services()
-        .registerFunction(
-            "throws",
-            request -> {
+        .service("throws")
+        .handle(
+            (request, context) -> {
               throw bug;
             });
-    node.services().register("fails", request -> CompletableFuture.failedFuture(bug));
+    node.services()
+        .service("fails")
+        .handleAsync((request, context) -> CompletableFuture.failedFuture(bug));
     for (String service : List.of("throws", "fails")) {
       for (Kringle caller : List.of(node, ring.node(1))) {
         assertThat(failureOfCall(caller, service))
@@ -163,9 +165,9 @@ final class HandlerFailuresTest {
   void theLogIsLimitedForEachHandlerAndInAll() {
     for (int i = 0; i < 30; i++) {
       node.services()
-          .registerFunction(
-              "s" + i,
-              request -> {
+          .service("s" + i)
+          .handle(
+              (request, context) -> {
                 throw bug;
               });
     }

@@ -42,7 +42,11 @@ final class RollingRestartTest {
       UnaryOperator<KringleService<Integer, Integer>> terms) {
     return SimulatedRing.builder()
         .nodes(NODES)
-        .beforeJoin(node -> node.services().register("slow", body -> later(node, SLOW, body)))
+        .beforeJoin(
+            node ->
+                node.services()
+                    .service("slow")
+                    .handleAsync((body, context) -> later(node, SLOW, body)))
         .beforeJoin(
             node ->
                 terms
@@ -143,7 +147,7 @@ final class RollingRestartTest {
   void theLastNodeRefusesAtOnceWhileItStops() {
     try (SimulatedRing<Kringle> ring = ring(service -> service).nodes(1).start()) {
       Kringle node = ring.node(0);
-      node.services().ask("key", "slow", new byte[1], MINUTE);
+      node.services().service("slow").call("key", new byte[1], CallOptions.timeout(MINUTE));
       ring.run(TICK);
       ring.stop(0);
       assertThatThrownBy(() -> ring.get(echo(node).call("key", 1, CallOptions.timeout("2s")), TICK))

@@ -93,7 +93,8 @@ class SimulatedAdmissionTest {
       load(ring, 4_000);
       // Four nodes handle 200 a second each, the slow one 20.
       assertThat(answered).isGreaterThan(10 * 820 * 8 / 10);
-      assertThat(failures.stream().filter(failure -> !failure.contains("is overloaded and rejected")))
+      assertThat(
+              failures.stream().filter(failure -> !failure.contains("is overloaded and rejected")))
           .isEmpty();
     }
   }

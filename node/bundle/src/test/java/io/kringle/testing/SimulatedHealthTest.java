@@ -42,7 +42,8 @@ final class SimulatedHealthTest {
       assertThat(alone.isReady()).isFalse();
       assertThat(alone.problems())
           .isNotEmpty()
-          .allMatch(line -> line.matches("arc .* has had no established leader for (29|30)\\d s: .*"))
+          .allMatch(
+              line -> line.matches("arc .* has had no established leader for (29|30)\\d s: .*"))
           .allMatch(line -> line.contains("is this node") && line.contains("is unreachable"));
       assertThat(arcs(ring, survivor)).containsExactly("unavailable");
 

@@ -105,7 +105,7 @@ final class SimulatedRingTest {
       for (int node = 0; node < ring.size(); node++) {
         Kringle each = ring.node(node);
         ring.get(each.topics().subscribe("news", message -> heard.add(message.text())), SOON);
-        each.services().registerFunction("who", request -> utf8(each.id()));
+        each.services().service("who").handle((request, context) -> utf8(each.id()));
       }
       ring.get(ring.node(2).topics().publish("news", "!"), SOON);
       ring.run(SOON);

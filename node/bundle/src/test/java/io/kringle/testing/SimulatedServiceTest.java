@@ -3,6 +3,7 @@ package io.kringle.testing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.kringle.CallOptions;
 import io.kringle.Kringle;
 import io.kringle.KringleServices;
 import java.nio.charset.StandardCharsets;
@@ -113,7 +114,12 @@ final class SimulatedServiceTest {
       ring.cutInHalf();
       ring.run(MINUTE);
       for (int node = 0; node < ring.size(); node++) {
-        byte[] number = ring.get(ring.service(node).ask("a", "next", new byte[0], SECOND), MINUTE);
+        byte[] number =
+            ring.get(
+                ring.service(node)
+                    .service("next")
+                    .call("a", new byte[0], CallOptions.timeout(SECOND)),
+                MINUTE);
         drawn.add(Integer.parseInt(new String(number, StandardCharsets.UTF_8)));
       }
     }
@@ -123,9 +129,10 @@ final class SimulatedServiceTest {
   private static KringleServices forgetful(Kringle node) {
     AtomicInteger last = new AtomicInteger();
     node.services()
-        .registerFunction(
-            "next",
-            request -> Integer.toString(last.incrementAndGet()).getBytes(StandardCharsets.UTF_8));
+        .service("next")
+        .handle(
+            (request, context) ->
+                Integer.toString(last.incrementAndGet()).getBytes(StandardCharsets.UTF_8));
     return node.services();
   }
 

@@ -31,8 +31,8 @@ final class Arrivals {
   /** At a node, under this name. */
   static Arrivals at(Kringle node, String name) {
     Arrivals arrivals = new Arrivals();
-    node.services().registerFunction(HEARD + name, asked -> arrivals.heard());
-    node.services().registerFunction(TAKE + name, asked -> arrivals.take());
+    node.services().service(HEARD + name).handle((asked, context) -> arrivals.heard());
+    node.services().service(TAKE + name).handle((asked, context) -> arrivals.take());
     return arrivals;
   }
 

@@ -60,8 +60,8 @@ public final class AskBenchmark {
     EventLoopGroup group = TcpTransport.eventLoops(1);
     int port = NettyEcho.serve(group);
     try (Kringle node = Kringle.builder().seeds(seed).startAndWait()) {
-      node.services().onLoop().registerFunction(ON_LOOP, request -> request);
-      node.services().registerFunction(ON_A_THREAD, request -> request);
+      node.services().onLoop().service(ON_LOOP).handle((request, context) -> request);
+      node.services().service(ON_A_THREAD).handle((request, context) -> request);
       OtherProcess.serveAs(port + " " + node.id());
     }
     group.shutdownGracefully(0, 1, TimeUnit.SECONDS).syncUninterruptibly();

@@ -70,7 +70,8 @@ public final class EncryptionBenchmark {
     /** As {@link BenchRing.Node#main}. */
     public static void main(String[] given) throws IOException {
       BenchRing.Node.serve(
-          given, node -> node.services().onLoop().registerFunction(ECHO, request -> request));
+          given,
+          node -> node.services().onLoop().service(ECHO).handle((request, context) -> request));
     }
   }
 

@@ -170,7 +170,8 @@ class NodeSecurityTest {
       inPublic(6).settleId(again);
       assertThat(again.identity().id()).isEqualTo(worked);
       assertThatThrownBy(() -> inPublic(30).settleId(again))
-          .hasMessageContaining("already has the id " + worked + ", which lacks the required proof of work")
+          .hasMessageContaining(
+              "already has the id " + worked + ", which lacks the required proof of work")
           .hasMessageContaining("use a new data directory");
       assertThat(again.identity().id()).isEqualTo(worked);
 
@@ -258,7 +259,8 @@ class NodeSecurityTest {
     Files.writeString(issuers, ring.certificatePem());
 
     assertThatThrownBy(() -> security("security.certificate", certificate.toString()))
-        .hasMessageContaining("kringle.security.certificate must be set together with key and issuers");
+        .hasMessageContaining(
+            "kringle.security.certificate must be set together with key and issuers");
     assertThat(
             security(
                     "security.certificate", certificate.toString(),

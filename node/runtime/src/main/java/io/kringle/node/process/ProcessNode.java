@@ -6,7 +6,6 @@ import io.kringle.node.NodeStack;
 import io.kringle.node.Schemas;
 import io.kringle.node.config.NodeConfig;
 import io.kringle.node.config.StackConfig;
-import io.kringle.node.files.DamagedRecords;
 import io.kringle.node.files.DataDirectory;
 import io.kringle.node.files.Identity;
 import io.kringle.node.files.NodeSecurity;
@@ -32,14 +31,10 @@ import io.kringle.ring.tcp.TcpIdentity;
 import io.kringle.ring.tcp.TcpTransport;
 import io.kringle.ring.tcp.TransportConfig;
 import io.kringle.ring.wire.KryoCodec;
-import io.kringle.storage.DamagedStorageException;
 import io.kringle.storage.RocksStorage;
-import io.kringle.storage.StorageOptions;
 import io.netty.util.concurrent.ScheduledFuture;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.List;
@@ -79,7 +74,8 @@ final class ProcessNode implements NodeInstance {
   private final RememberedPeers remembered;
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final CompletableFuture<ActorRef<Step>> node = new CompletableFuture<>();
-  private final StorageOpener opener; private final ArcStorage storage;
+  private final StorageOpener opener;
+  private final ArcStorage storage;
   private final TcpTransport transport;
   private final CompletableFuture<Void> ringGivenUp = new CompletableFuture<>();
   private final CompletableFuture<String> outdated = new CompletableFuture<>();
@@ -120,7 +116,8 @@ final class ProcessNode implements NodeInstance {
     remembered = peersFile.map(PeersFile::load).orElseGet(RememberedPeers::new);
     savedPeers = remembered.version();
     endpointBefore = data.flatMap(DataDirectory::endpointBefore);
-    opener = new StorageOpener(config, codec, remembered); storage = opener.open(data, this::inStep);
+    opener = new StorageOpener(config, codec, remembered);
+    storage = opener.open(data, this::inStep);
     transport =
         bind(
             listen,

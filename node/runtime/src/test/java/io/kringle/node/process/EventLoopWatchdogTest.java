@@ -68,7 +68,8 @@ final class EventLoopWatchdogTest {
     watch.begin(step("a message Append"), now);
     pass(Duration.ofMillis(600));
     assertThat(watch.warning())
-        .contains("within the last minute, the event loop was blocked for 600 ms by a message Append");
+        .contains(
+            "within the last minute, the event loop was blocked for 600 ms by a message Append");
     watch.end();
     assertThat(held()).isEqualTo(1);
   }

@@ -4,7 +4,6 @@ import io.kringle.CallOptions;
 import io.kringle.KringleService;
 import io.kringle.KringleServices;
 import io.kringle.Registration;
-import io.kringle.ServiceHandler;
 import io.kringle.node.spi.CallQueue;
 import io.kringle.node.spi.Checks;
 import io.kringle.node.spi.FailureDetails;
@@ -67,12 +66,6 @@ final class LiveServices implements KringleServices {
     return new LiveService<>(this, name, request, answer);
   }
 
-  @Override
-  public Registration register(String service, ServiceHandler handler) {
-    Objects.requireNonNull(handler, "the handler is null");
-    return register(service, ServiceOptions.USUAL, (request, call) -> handler.handle(request));
-  }
-
   Registration register(
       String service, ServiceOptions terms, ServiceDispatcher.Answering answering) {
     if (!dispatcher.add(service, answering, terms, handlers)) {
@@ -83,21 +76,12 @@ final class LiveServices implements KringleServices {
   }
 
   @Override
-  public CompletionStage<byte[]> ask(String key, String service, byte[] request, Duration timeout) {
-    return ask(Id.ofKey(Checks.key(key)), service, request, timeout);
-  }
-
-  @Override
   public CompletionStage<byte[]> askId(
       String id, String service, byte[] request, Duration timeout) {
-    return ask(Id.ofHex(id), service, request, timeout);
-  }
-
-  private CompletionStage<byte[]> ask(Id id, String service, byte[] request, Duration timeout) {
     CallMessage.ServiceRequest message =
         new CallMessage.ServiceRequest(
             Objects.requireNonNull(service), Bytes.of(Checks.bytes(request)));
-    return ask(id, stack -> message, timeout, bytes -> bytes);
+    return ask(Id.ofHex(id), stack -> message, timeout, bytes -> bytes);
   }
 
   /**
