@@ -117,13 +117,7 @@ public final class NearCache implements KeyValues {
     if (held.isPresent()) {
       world.after(Duration.ZERO, () -> done.accept(Result.ok(held.get())));
     } else {
-      Consumer<Optional<Entry>> end = begin(key);
-      store.get(
-          key,
-          read -> {
-            end.accept(read.fold(Optional::of, failure -> Optional.empty()));
-            done.accept(read);
-          });
+      store.get(key, tracked(key, Optional::of, done));
     }
   }
 
@@ -178,42 +172,29 @@ public final class NearCache implements KeyValues {
 
   @Override
   public void put(Write write, Consumer<Result<WriteOutcome>> done) {
-    Consumer<Optional<Entry>> end = begin(write.key());
-    store.put(
-        write,
-        outcome -> {
-          end.accept(outcome.fold(decided -> written(write, decided), failed -> Optional.empty()));
-          done.accept(outcome);
-        });
+    store.put(write, tracked(write.key(), outcome -> written(write, outcome), done));
   }
 
   @Override
   public void delete(String key, WriteCondition condition, Consumer<Result<WriteOutcome>> done) {
-    Consumer<Optional<Entry>> end = begin(key);
-    store.delete(
-        key,
-        condition,
-        outcome -> {
-          end.accept(
-              outcome.fold(
-                  decided -> written(new Write(key, condition, Optional.empty()), decided),
-                  failed -> Optional.empty()));
-          done.accept(outcome);
-        });
+    Write write = new Write(key, condition, Optional.empty());
+    store.delete(key, condition, tracked(key, outcome -> written(write, outcome), done));
   }
 
   @Override
   public void update(
       String key, AsyncResolver resolver, UpdateOptions how, Consumer<Result<Updated>> done) {
+    store.update(key, resolver, how, tracked(key, updated -> Optional.of(updated.entry()), done));
+  }
+
+  /** Registers an operation, and returns a callback that caches its entry before it completes. */
+  private <T> Consumer<Result<T>> tracked(
+      String key, Function<T, Optional<Entry>> entry, Consumer<Result<T>> done) {
     Consumer<Optional<Entry>> end = begin(key);
-    store.update(
-        key,
-        resolver,
-        how,
-        updated -> {
-          end.accept(updated.fold(each -> Optional.of(each.entry()), failure -> Optional.empty()));
-          done.accept(updated);
-        });
+    return result -> {
+      end.accept(result.fold(entry, failure -> Optional.empty()));
+      done.accept(result);
+    };
   }
 
   private static Optional<Entry> written(Write write, WriteOutcome outcome) {

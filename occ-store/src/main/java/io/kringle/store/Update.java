@@ -52,11 +52,7 @@ final class Update {
   }
 
   private void onRead(Result<Versioned> read) {
-    if (read instanceof Result.Ok<Versioned> ok) {
-      resolve(Store.entry(key, ok.value()));
-    } else if (read instanceof Result.Failed<Versioned> failed) {
-      fail(failed.failure());
-    }
+    read.proceed(done, found -> resolve(Store.entry(key, found)));
   }
 
   private void resolve(Entry current) {

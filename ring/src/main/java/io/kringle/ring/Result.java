@@ -1,5 +1,6 @@
 package io.kringle.ring;
 
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -46,5 +47,14 @@ public sealed interface Result<T> {
 
   default boolean isOk() {
     return this instanceof Ok<T>;
+  }
+
+  /** Continues an asynchronous operation with the value, or completes it with the failure. */
+  default <R> void proceed(Consumer<Result<R>> done, Consumer<? super T> next) {
+    if (this instanceof Ok<T> ok) {
+      next.accept(ok.value());
+    } else {
+      done.accept(failed(((Failed<T>) this).failure()));
+    }
   }
 }

@@ -105,15 +105,14 @@ public final class MessageChunks {
         ledger(topic),
         Manifest.chunk(message, there.size()),
         timeout,
-        appended -> {
-          if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
-            List<Long> more = new ArrayList<>(there);
-            more.add(ok.value().sequence());
-            appendFrom(topic, message, more, done);
-          } else {
-            done.accept(appended.map(unused -> there));
-          }
-        });
+        appended ->
+            appended.proceed(
+                done,
+                chunk -> {
+                  List<Long> more = new ArrayList<>(there);
+                  more.add(chunk.sequence());
+                  appendFrom(topic, message, more, done);
+                }));
   }
 
   /** Without a manifest the message does not exist, whatever became of the chunk. */

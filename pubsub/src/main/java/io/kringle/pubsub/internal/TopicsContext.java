@@ -1,12 +1,18 @@
 package io.kringle.pubsub.internal;
 
+import io.kringle.Retention;
 import io.kringle.pubsub.TopicsConfig;
 import io.kringle.replication.Ledgers;
+import io.kringle.ring.Bytes;
 import io.kringle.ring.Id;
 import io.kringle.ring.Peer;
+import io.kringle.ring.Result;
 import io.kringle.ring.RingView;
+import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.routing.Routing;
+import java.time.Duration;
+import java.util.function.Consumer;
 
 /** The dependencies shared by all topic components of a node. */
 public record TopicsContext(
@@ -25,5 +31,30 @@ public record TopicsContext(
 
   public boolean isSelf(Id id) {
     return ring.self().id().equals(id);
+  }
+
+  public Timer after(Duration delay, Runnable task) {
+    return world.after(delay, task);
+  }
+
+  /** Runs a callback in a later step. */
+  public void later(Runnable callback) {
+    world.after(Duration.ZERO, callback);
+  }
+
+  public Duration ledgerTimeout() {
+    return config.timeouts().publish();
+  }
+
+  public void read(Id ledger, long after, Consumer<Result<Ledgers.Page>> done) {
+    ledgers.read(ledger, after, ledgerTimeout(), done);
+  }
+
+  public void append(Id ledger, Bytes item, Consumer<Result<Ledgers.Appended>> done) {
+    ledgers.append(ledger, item, ledgerTimeout(), done);
+  }
+
+  public void retain(Id ledger, Retention retention, Consumer<Result<Retention>> done) {
+    ledgers.retain(ledger, retention, ledgerTimeout(), done);
   }
 }

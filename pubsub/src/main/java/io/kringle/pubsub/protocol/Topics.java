@@ -137,13 +137,7 @@ public final class Topics implements TopicOperations {
   @Override
   public void setRetention(String topic, Retention retention, Consumer<Result<Retention>> done) {
     if (Names.isName(topic)) {
-      context
-          .ledgers()
-          .retain(
-              Id.ofKey(topic),
-              retention,
-              context.config().timeouts().publish(),
-              kept -> retainChunks(topic, kept, done));
+      context.retain(Id.ofKey(topic), retention, kept -> retainChunks(topic, kept, done));
     } else {
       refuse(topic, done);
     }
@@ -155,22 +149,19 @@ public final class Topics implements TopicOperations {
     if (kept instanceof Result.Ok<Retention> ok) {
       Retention chunks =
           new Retention(MessageChunks.MAX_RETAINED_CHUNKS, ok.value().bytes(), ok.value().age());
-      context
-          .ledgers()
-          .retain(
-              MessageChunks.ledger(topic),
-              chunks,
-              context.config().timeouts().publish(),
-              result -> later(() -> done.accept(result.map(also -> ok.value()))));
+      context.retain(
+          MessageChunks.ledger(topic),
+          chunks,
+          result -> context.later(() -> done.accept(result.map(also -> ok.value()))));
     } else {
-      later(() -> done.accept(kept));
+      context.later(() -> done.accept(kept));
     }
   }
 
   @Override
   public void deleteSubscription(String topic, String name, Consumer<Result<Boolean>> done) {
     if (Names.isName(topic)) {
-      durables.forget(topic, name, forgotten -> later(() -> done.accept(forgotten)));
+      durables.forget(topic, name, forgotten -> context.later(() -> done.accept(forgotten)));
     } else {
       refuse(topic, done);
     }
@@ -183,7 +174,7 @@ public final class Topics implements TopicOperations {
       refuse(topic, done);
     } else if (once.filter(key -> key.isEmpty() || key.length() > MAX_KEY_LENGTH).isPresent()) {
       String violation = "the key of a message must have 1 to " + MAX_KEY_LENGTH + " characters";
-      later(() -> done.accept(Result.failed(Failure.Kind.INVALID, violation)));
+      context.later(() -> done.accept(Result.failed(Failure.Kind.INVALID, violation)));
     } else if (payload.size() > MAX_MESSAGE_BYTES) {
       tooLarge(payload, MAX_MESSAGE_BYTES, done);
     } else {
@@ -192,7 +183,7 @@ public final class Topics implements TopicOperations {
       if (payload.size() > TopicsConfig.MAX_PAYLOAD_BYTES || Manifest.hasMagic(payload)) {
         context.chunks().append(topic, once, payload, onAppended);
       } else {
-        Duration timeout = context.config().timeouts().publish();
+        Duration timeout = context.ledgerTimeout();
         context.ledgers().append(Id.ofKey(topic), once, payload, timeout, onAppended);
       }
     }
@@ -229,7 +220,7 @@ public final class Topics implements TopicOperations {
           Result.failed(
               Failure.Kind.INVALID,
               "acceptors must be between 1 and " + MAX_ACCEPTORS + ", was " + acceptors);
-      later(() -> done.accept(failed));
+      context.later(() -> done.accept(failed));
     } else {
       offer(topic, payload, acceptors, options, done, AnycastOutcome::manycastResult);
     }
@@ -248,7 +239,7 @@ public final class Topics implements TopicOperations {
       tooLarge(payload, TopicsConfig.MAX_PAYLOAD_BYTES, done);
     } else if (pending >= context.config().limits().pending()) {
       String text = pending + " anycasts are already in flight; retry later";
-      later(() -> done.accept(Result.failed(Failure.Kind.OVERLOADED, text)));
+      context.later(() -> done.accept(Result.failed(Failure.Kind.OVERLOADED, text)));
     } else {
       pending++;
       Anycast.Request request = new Anycast.Request(topic, nextId(), payload, acceptors);
@@ -291,7 +282,7 @@ public final class Topics implements TopicOperations {
                     Failure.of(
                         Failure.Kind.OVERLOADED,
                         "this node already has the maximum of " + topics.size() + " topics"));
-    later(() -> done.accept(Result.failed(failure)));
+    context.later(() -> done.accept(Result.failed(failure)));
   }
 
   private <T> void tooLarge(Bytes payload, int max, Consumer<Result<T>> done) {
@@ -299,11 +290,7 @@ public final class Topics implements TopicOperations {
         Result.failed(
             Failure.Kind.TOO_LARGE,
             "the message has " + payload.size() + " bytes; the maximum is " + max);
-    later(() -> done.accept(result));
-  }
-
-  private void later(Runnable callback) {
-    context.world().after(Duration.ZERO, callback);
+    context.later(() -> done.accept(result));
   }
 
   /** Sends a request to a peer, or handles it locally in a later step. */
@@ -311,9 +298,9 @@ public final class Topics implements TopicOperations {
     if (!context.isSelf(peer.id())) {
       context.routing().ask(peer, request, options, done);
     } else if (request instanceof Offer offer) {
-      later(() -> requests.offer(offer, done));
+      context.later(() -> requests.offer(offer, done));
     } else {
-      later(() -> done.accept(Result.ok(requests.probeLocal((ProbeRequest) request))));
+      context.later(() -> done.accept(Result.ok(requests.probeLocal((ProbeRequest) request))));
     }
   }
 

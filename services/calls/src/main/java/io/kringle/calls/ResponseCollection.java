@@ -1,8 +1,16 @@
 package io.kringle.calls;
 
+import io.kringle.calls.IdempotencyMessage.Begin;
+import io.kringle.calls.IdempotencyMessage.Complete;
+import io.kringle.calls.IdempotencyMessage.Completed;
+import io.kringle.calls.IdempotencyMessage.HandlerLost;
+import io.kringle.calls.IdempotencyMessage.InProgress;
+import io.kringle.calls.IdempotencyMessage.Rejected;
+import io.kringle.calls.IdempotencyMessage.RequestRecord;
 import io.kringle.replication.ItemCollections;
 import io.kringle.replication.collection.CollectionContext;
 import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.collection.CollectionView.WriteBatch;
 import io.kringle.replication.collection.LedCollections;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
@@ -43,7 +51,7 @@ public final class ResponseCollection implements LedCollections.Led {
   private final CollectionView items;
 
   /** All requests, in eviction order. */
-  private final Map<String, IdempotencyMessage.RequestRecord> requests = new LinkedHashMap<>();
+  private final Map<String, RequestRecord> requests = new LinkedHashMap<>();
 
   /** The time of the last heartbeat for each request in progress. */
   private final Map<String, Long> lastSeen = new HashMap<>();
@@ -56,11 +64,10 @@ public final class ResponseCollection implements LedCollections.Led {
     this.collection = collection;
     this.term = term;
     this.items = new CollectionView(node, collection);
-    items.from(IdempotencyMessage.RequestRecord.class, REQUEST, REQUEST, Integer.MAX_VALUE).stream()
+    items.from(RequestRecord.class, REQUEST, REQUEST, Integer.MAX_VALUE).stream()
         .sorted(
             Comparator.comparingLong(
-                (CollectionView.Found<IdempotencyMessage.RequestRecord> found) ->
-                    found.item().until()))
+                (CollectionView.Found<RequestRecord> found) -> found.item().until()))
         .forEach(found -> requests.put(found.key().substring(1), found.item()));
     requests.forEach(
         (request, known) -> {
@@ -95,15 +102,15 @@ public final class ResponseCollection implements LedCollections.Led {
 
   /** Responds to a request, now or later. */
   public void onRequest(IdempotencyMessage message, Consumer<Message> answer) {
-    if (message instanceof IdempotencyMessage.Begin begin) {
+    if (message instanceof Begin begin) {
       begin(begin, answer);
-    } else if (message instanceof IdempotencyMessage.Complete end) {
+    } else if (message instanceof Complete end) {
       end(end, answer);
     }
   }
 
-  private void begin(IdempotencyMessage.Begin begin, Consumer<Message> answer) {
-    IdempotencyMessage.RequestRecord known = requests.get(begin.request());
+  private void begin(Begin begin, Consumer<Message> answer) {
+    RequestRecord known = requests.get(begin.request());
     if (known == null
         || isOld(begin.request(), known)
         || (known.isWithdrawn() && known.token() != begin.token())) {
@@ -117,7 +124,7 @@ public final class ResponseCollection implements LedCollections.Led {
       if (begin.isIdempotent()) {
         take(begin, answer);
       } else {
-        items.whenDecided(() -> answer.accept(new IdempotencyMessage.HandlerLost()));
+        items.whenDecided(() -> answer.accept(new HandlerLost()));
       }
     } else {
       hold(begin.request(), answer);
@@ -129,7 +136,7 @@ public final class ResponseCollection implements LedCollections.Led {
     return now - lastSeen.getOrDefault(request, now) > LEASE.toNanos();
   }
 
-  private boolean isOld(String request, IdempotencyMessage.RequestRecord known) {
+  private boolean isOld(String request, RequestRecord known) {
     return known.until() < now() && (known.isOver() || isLost(request));
   }
 
@@ -138,29 +145,28 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   /** Assigns the request to the sender. */
-  private void take(IdempotencyMessage.Begin begin, Consumer<Message> answer) {
-    CollectionView.WriteBatch draft = items.draft();
+  private void take(Begin begin, Consumer<Message> answer) {
+    WriteBatch draft = items.draft();
     int more = requests.containsKey(begin.request()) ? 0 : 1;
     Set<String> forgotten = forget(draft, MAX_REQUESTS - more);
     if (requests.size() - forgotten.size() + more > MAX_REQUESTS) {
       answer.accept(
-          new IdempotencyMessage.Rejected(
+          new Rejected(
               Failure.Kind.OVERLOADED,
               MAX_REQUESTS + " requests with this key are already being handled"));
       return;
     }
     UnknownFields unknown =
         Optional.ofNullable(requests.get(begin.request()))
-            .map(IdempotencyMessage.RequestRecord::unknown)
+            .map(RequestRecord::unknown)
             .orElse(UnknownFields.NONE);
-    IdempotencyMessage.RequestRecord taken =
-        new IdempotencyMessage.RequestRecord(
-            begin.token(), false, now() + begin.keepMillis(), false, unknown);
+    RequestRecord taken =
+        new RequestRecord(begin.token(), false, now() + begin.keepMillis(), false, unknown);
     draft.put(REQUEST + begin.request(), taken);
     draft.markAddsData();
     Optional<Failure> refusal = items.change(draft);
     if (refusal.isPresent()) {
-      answer.accept(new IdempotencyMessage.Rejected(refusal.get().kind(), refusal.get().message()));
+      answer.accept(new Rejected(refusal.get().kind(), refusal.get().message()));
     } else {
       forget(forgotten);
       requests.put(begin.request(), taken);
@@ -172,7 +178,7 @@ public final class ResponseCollection implements LedCollections.Led {
   /**
    * Evicts expired requests; then, down to {@code max}, withdrawn ones and the oldest responses.
    */
-  private Set<String> forget(CollectionView.WriteBatch draft, int max) {
+  private Set<String> forget(WriteBatch draft, int max) {
     Set<String> forgotten = new LinkedHashSet<>();
     pick(forgotten, 0, this::isOld);
     pick(forgotten, max, (request, known) -> known.isWithdrawn());
@@ -184,11 +190,8 @@ public final class ResponseCollection implements LedCollections.Led {
     return forgotten;
   }
 
-  private void pick(
-      Set<String> picked,
-      int staying,
-      BiPredicate<String, IdempotencyMessage.RequestRecord> mayGo) {
-    for (Map.Entry<String, IdempotencyMessage.RequestRecord> each : requests.entrySet()) {
+  private void pick(Set<String> picked, int staying, BiPredicate<String, RequestRecord> mayGo) {
+    for (Map.Entry<String, RequestRecord> each : requests.entrySet()) {
       if (requests.size() - picked.size() <= staying) {
         return;
       }
@@ -199,7 +202,7 @@ public final class ResponseCollection implements LedCollections.Led {
   }
 
   public void removeExpired() {
-    CollectionView.WriteBatch draft = items.draft();
+    WriteBatch draft = items.draft();
     Set<String> forgotten = forget(draft, MAX_REQUESTS);
     if (!forgotten.isEmpty() && items.change(draft).isEmpty()) {
       forget(forgotten);
@@ -215,8 +218,8 @@ public final class ResponseCollection implements LedCollections.Led {
     Message known =
         items
             .find(IdempotencyMessage.ResponseRecord.class, ANSWER + request)
-            .<Message>map(found -> new IdempotencyMessage.Completed(found.response()))
-            .orElseGet(IdempotencyMessage.HandlerLost::new);
+            .<Message>map(found -> new Completed(found.response()))
+            .orElseGet(HandlerLost::new);
     items.whenDecided(() -> answer.accept(known));
   }
 
@@ -231,17 +234,17 @@ public final class ResponseCollection implements LedCollections.Led {
                 if (still.isEmpty()) {
                   waiting.remove(request);
                 }
-                answer.accept(new IdempotencyMessage.InProgress());
+                answer.accept(new InProgress());
               }
             });
   }
 
-  private void end(IdempotencyMessage.Complete end, Consumer<Message> answer) {
-    IdempotencyMessage.RequestRecord known = requests.get(end.request());
+  private void end(Complete end, Consumer<Message> answer) {
+    RequestRecord known = requests.get(end.request());
     if (end.isWithdrawn() && (known == null || known.isOver() || known.token() != end.token())) {
-      items.whenDecided(() -> answer.accept(new IdempotencyMessage.Completed(end.response())));
+      items.whenDecided(() -> answer.accept(new Completed(end.response())));
     } else if (known == null) {
-      answer.accept(new IdempotencyMessage.HandlerLost());
+      answer.accept(new HandlerLost());
     } else if (known.isOver()) {
       replyStored(end.request(), answer);
     } else if (known.token() != end.token()) {
@@ -251,30 +254,26 @@ public final class ResponseCollection implements LedCollections.Led {
     }
   }
 
-  private void keep(
-      IdempotencyMessage.Complete end,
-      IdempotencyMessage.RequestRecord known,
-      Consumer<Message> answer) {
+  private void keep(Complete end, RequestRecord known, Consumer<Message> answer) {
     // Without a time, the expiry set at the start of the request stands.
     long until = end.keepMillis() == 0 ? known.until() : now() + end.keepMillis();
-    IdempotencyMessage.RequestRecord over =
-        new IdempotencyMessage.RequestRecord(
-            known.token(), true, until, end.isWithdrawn(), known.unknown());
-    CollectionView.WriteBatch draft = items.draft();
+    RequestRecord over =
+        new RequestRecord(known.token(), true, until, end.isWithdrawn(), known.unknown());
+    WriteBatch draft = items.draft();
     draft.put(REQUEST + end.request(), over);
     if (!end.isWithdrawn()) {
       draft.put(ANSWER + end.request(), new IdempotencyMessage.ResponseRecord(end.response()));
     }
     Optional<Failure> refusal = items.change(draft);
     if (refusal.isPresent()) {
-      answer.accept(new IdempotencyMessage.Rejected(refusal.get().kind(), refusal.get().message()));
+      answer.accept(new Rejected(refusal.get().kind(), refusal.get().message()));
       return;
     }
     requests.remove(end.request());
     requests.put(end.request(), over);
     lastSeen.remove(end.request());
-    Message noted = new IdempotencyMessage.Completed(end.response());
-    Message toOthers = end.isWithdrawn() ? new IdempotencyMessage.InProgress() : noted;
+    Message noted = new Completed(end.response());
+    Message toOthers = end.isWithdrawn() ? new InProgress() : noted;
     List<Consumer<Message>> others =
         Optional.ofNullable(waiting.remove(end.request())).orElse(List.of());
     items.whenDecided(
@@ -287,9 +286,7 @@ public final class ResponseCollection implements LedCollections.Led {
   /** Releases the waiting nodes, which then retry at the current leader. */
   @Override
   public void end() {
-    waiting
-        .values()
-        .forEach(all -> all.forEach(each -> each.accept(new IdempotencyMessage.InProgress())));
+    waiting.values().forEach(all -> all.forEach(each -> each.accept(new InProgress())));
     waiting.clear();
   }
 }

@@ -133,16 +133,14 @@ public final class Anycast {
 
   /** Restarts the walk after a delay: all known subscribers were tried, but more may join soon. */
   private void retryLater() {
-    context
-        .world()
-        .after(
-            shorter(backOff.next(), left()),
-            () -> {
-              rootDue = true;
-              walk.again();
-              outcome.again();
-              next();
-            });
+    context.after(
+        shorter(backOff.next(), left()),
+        () -> {
+          rootDue = true;
+          walk.again();
+          outcome.again();
+          next();
+        });
   }
 
   /** Probes the next nodes or makes the next offer. Returns false if there is nothing to do. */

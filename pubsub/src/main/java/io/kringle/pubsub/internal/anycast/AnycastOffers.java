@@ -226,7 +226,7 @@ final class AnycastOffers {
       Offer offer = round.offer;
       Duration within = Duration.ofMillis(Math.max(1, offer.timeoutMillis()));
       candidate.inFlight(1);
-      timeout = context.world().after(within, this::silent);
+      timeout = context.after(within, this::silent);
       try {
         candidate.subscriber().offered(new Event(offer.topic(), 0, offer.payload()), this::make);
       } catch (RuntimeException thrown) {

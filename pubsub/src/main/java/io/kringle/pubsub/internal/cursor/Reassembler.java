@@ -79,7 +79,6 @@ final class Reassembler {
     } else {
       source
           .context()
-          .world()
           .after(
               RETRY_DELAY,
               () -> {

@@ -11,7 +11,6 @@ import io.kringle.pubsub.messages.NumberedMessage;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Result;
 import io.kringle.ring.Timer;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -61,7 +60,7 @@ public final class Subscribers {
   public void add(
       Subscriber subscriber, SubscribeOptions options, Consumer<Result<Subscription>> done) {
     if (all.size() >= context.config().limits().subscribers()) {
-      later(
+      context.later(
           () ->
               done.accept(
                   Result.failed(
@@ -79,10 +78,6 @@ public final class Subscribers {
     for (Local local : List.copyOf(all)) {
       local.connected(last);
     }
-  }
-
-  private void later(Runnable callback) {
-    context.world().after(Duration.ZERO, callback);
   }
 
   private void remove(Local local) {
@@ -169,7 +164,7 @@ public final class Subscribers {
     private void waitToBeConfirmed() {
       Waiting now = waiting;
       if (now != null) {
-        now.timeout = context.world().after(context.config().timeouts().subscribe(), this::giveUp);
+        now.timeout = context.after(context.config().timeouts().subscribe(), this::giveUp);
       }
     }
 
@@ -211,7 +206,7 @@ public final class Subscribers {
     private void positioned(Waiting now) {
       now.stop();
       waiting = null;
-      later(() -> confirm(now.done));
+      context.later(() -> confirm(now.done));
     }
 
     private void confirm(Consumer<Result<Subscription>> done) {
@@ -221,7 +216,7 @@ public final class Subscribers {
 
     private void cutOff(Failure reason) {
       end(() -> {});
-      later(() -> notifyEnded(reason));
+      context.later(() -> notifyEnded(reason));
     }
 
     private void notifyEnded(Failure reason) {
@@ -235,7 +230,7 @@ public final class Subscribers {
 
     private void end(Runnable ended) {
       if (durable == null || cancelled) {
-        later(ended);
+        context.later(ended);
       } else {
         durable.close(ended);
       }

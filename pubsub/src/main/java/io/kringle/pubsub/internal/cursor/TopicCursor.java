@@ -122,7 +122,7 @@ final class TopicCursor {
       page.keep();
       positioned.run();
     } else {
-      source.context().world().after(RETRY_DELAY, () -> seekAfter(given, positioned));
+      source.context().after(RETRY_DELAY, () -> seekAfter(given, positioned));
     }
   }
 
@@ -274,7 +274,7 @@ final class TopicCursor {
       advance();
       page.keep();
     } else {
-      source.context().world().after(RETRY_DELAY, this::readAgain);
+      source.context().after(RETRY_DELAY, this::readAgain);
     }
   }
 

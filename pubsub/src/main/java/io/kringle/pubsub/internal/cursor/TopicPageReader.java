@@ -34,18 +34,16 @@ public final class TopicPageReader {
   public static void read(
       TopicsContext context, String topic, long after, Consumer<Result<List<Event>>> done) {
     TopicPageReader page = new TopicPageReader(context, topic, done);
-    context
-        .ledgers()
-        .read(Id.ofKey(topic), after, context.config().timeouts().publish(), page::found);
+    context.read(Id.ofKey(topic), after, page::found);
   }
 
   private void found(Result<Ledgers.Page> read) {
-    if (read instanceof Result.Ok<Ledgers.Page> ok) {
-      left.addAll(ok.value().items());
-      readNext();
-    } else {
-      done.accept(read.map(none -> List.of()));
-    }
+    read.proceed(
+        done,
+        page -> {
+          left.addAll(page.items());
+          readNext();
+        });
   }
 
   private void readNext() {

@@ -113,19 +113,16 @@ public final class DurableSubscription {
       append(taken);
       return;
     }
-    context
-        .ledgers()
-        .retain(
-            ledger,
-            RETENTION,
-            context.config().timeouts().publish(),
-            retained -> {
-              if (retained.isOk()) {
-                append(taken);
-              } else {
-                again(() -> take(taken));
-              }
-            });
+    context.retain(
+        ledger,
+        RETENTION,
+        retained -> {
+          if (retained.isOk()) {
+            append(taken);
+          } else {
+            again(() -> take(taken));
+          }
+        });
   }
 
   private void append(Runnable taken) {
@@ -150,19 +147,17 @@ public final class DurableSubscription {
     committed = at;
     durables.hold(this);
     found.holder().ifPresent(peer -> durables.notifyHolder(peer, new TakenOver(topic, name, term)));
-    timer = context.world().after(TICK, this::tick);
+    timer = context.after(TICK, this::tick);
   }
 
   private void again(Runnable attempt) {
-    context
-        .world()
-        .after(
-            RETRY_DELAY,
-            () -> {
-              if (!isClosed) {
-                attempt.run();
-              }
-            });
+    context.after(
+        RETRY_DELAY,
+        () -> {
+          if (!isClosed) {
+            attempt.run();
+          }
+        });
   }
 
   /** Called after each acknowledgement. */
@@ -173,7 +168,7 @@ public final class DurableSubscription {
   }
 
   private void tick() {
-    timer = context.world().after(TICK, this::tick);
+    timer = context.after(TICK, this::tick);
     if (offset.getAsLong() != committed) {
       commit();
     } else if (++idleTicks >= POLL_INTERVAL) {
@@ -242,42 +237,36 @@ public final class DurableSubscription {
     if (isToWrite) {
       write(last, sequence -> done.run(), done);
     } else {
-      context.world().after(Duration.ZERO, done);
+      context.later(done);
     }
   }
 
   private void read(Consumer<DurableState> then, Runnable otherwise) {
-    context
-        .ledgers()
-        .read(
-            ledger,
-            0,
-            context.config().timeouts().publish(),
-            page -> {
-              if (isClosed) {
-                return;
-              }
-              if (page instanceof Result.Ok<Ledgers.Page> ok) {
-                then.accept(DurableState.of(ok.value()));
-              } else {
-                again(otherwise);
-              }
-            });
+    context.read(
+        ledger,
+        0,
+        page -> {
+          if (isClosed) {
+            return;
+          }
+          if (page instanceof Result.Ok<Ledgers.Page> ok) {
+            then.accept(DurableState.of(ok.value()));
+          } else {
+            again(otherwise);
+          }
+        });
   }
 
   private void write(DurableEntry entry, LongConsumer then, Runnable otherwise) {
-    context
-        .ledgers()
-        .append(
-            ledger,
-            entry.encode(),
-            context.config().timeouts().publish(),
-            appended -> {
-              if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
-                then.accept(ok.value().sequence());
-              } else {
-                otherwise.run();
-              }
-            });
+    context.append(
+        ledger,
+        entry.encode(),
+        appended -> {
+          if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
+            then.accept(ok.value().sequence());
+          } else {
+            otherwise.run();
+          }
+        });
   }
 }

@@ -73,20 +73,10 @@ public final class DurableSubscriptions {
   /** Deletes a subscription and notifies its holder; {@code done} receives whether it existed. */
   public void forget(String topic, String name, Consumer<Result<Boolean>> done) {
     Id ledger = ledger(topic, name);
-    Duration timeout = context.config().timeouts().publish();
-    context
-        .ledgers()
-        .read(
-            ledger,
-            0,
-            timeout,
-            page -> {
-              if (page instanceof Result.Ok<Ledgers.Page> ok) {
-                forget(topic, name, DurableState.of(ok.value()), done);
-              } else {
-                done.accept(page.map(never -> false));
-              }
-            });
+    context.read(
+        ledger,
+        0,
+        read -> read.proceed(done, page -> forget(topic, name, DurableState.of(page), done)));
   }
 
   private void forget(
@@ -96,24 +86,20 @@ public final class DurableSubscriptions {
       return;
     }
     Id ledger = ledger(topic, name);
-    Duration timeout = context.config().timeouts().publish();
     DurableEntry entry =
         new DurableEntry(DurableEntry.ACQUIRE, DurableEntry.DELETED, context.self());
-    context
-        .ledgers()
-        .append(
-            ledger,
-            entry.encode(),
-            timeout,
-            appended -> {
-              if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
-                TakenOver notice = new TakenOver(topic, name, ok.value().sequence());
-                state.holder().ifPresent(peer -> notifyHolder(peer, notice));
-                // If this fails, only one small entry remains.
-                context.ledgers().retain(ledger, NOTHING, timeout, kept -> {});
-              }
-              done.accept(appended.map(sequence -> true));
-            });
+    context.append(
+        ledger,
+        entry.encode(),
+        appended -> {
+          if (appended instanceof Result.Ok<Ledgers.Appended> ok) {
+            TakenOver notice = new TakenOver(topic, name, ok.value().sequence());
+            state.holder().ifPresent(peer -> notifyHolder(peer, notice));
+            // If this fails, only one small entry remains.
+            context.retain(ledger, NOTHING, kept -> {});
+          }
+          done.accept(appended.map(sequence -> true));
+        });
   }
 
   static Failure lost(String topic, String name) {

@@ -36,13 +36,10 @@ final class DeadLetterTopic {
 
   /** Reads a message or manifest from the source topic; empty if it is no longer retained. */
   void read(long sequence, Consumer<Result<Optional<Bytes>>> done) {
-    context
-        .ledgers()
-        .read(
-            Id.ofKey(name.topic()),
-            sequence - 1,
-            context.config().timeouts().publish(),
-            page -> done.accept(page.map(some -> find(sequence, some))));
+    context.read(
+        Id.ofKey(name.topic()),
+        sequence - 1,
+        page -> done.accept(page.map(some -> find(sequence, some))));
   }
 
   private static Optional<Bytes> find(long sequence, Ledgers.Page page) {

@@ -130,7 +130,7 @@ final class GroupDispatcher implements RelaySubscriber {
       isOpen = true;
       replayEarlyReports();
       long wait = Math.max(0, dispatchFrom - context.world().now());
-      context.world().after(Duration.ofNanos(wait), this::dispatch);
+      context.after(Duration.ofNanos(wait), this::dispatch);
     }
   }
 
@@ -229,7 +229,7 @@ final class GroupDispatcher implements RelaySubscriber {
 
   private void delay(Pending message, Duration delay) {
     message.notBefore = context.world().now() + delay.toNanos();
-    context.world().after(delay, this::dispatch);
+    context.after(delay, this::dispatch);
   }
 
   /** Removes a lost member. Its messages count as failed, because one may have been the cause. */

@@ -98,7 +98,7 @@ final class GroupLedger {
 
   /** Sets the retention of a new ledger. */
   void create(Consumer<Result<Retention>> created) {
-    context.ledgers().retain(ledger, RETENTION, context.config().timeouts().publish(), created);
+    context.retain(ledger, RETENTION, created);
   }
 
   /** Sets the offset of a new group. */
@@ -208,7 +208,7 @@ final class GroupLedger {
             ledger,
             sequence + 1,
             offset.toBytes(),
-            context.config().timeouts().publish(),
+            context.ledgerTimeout(),
             result -> appended(offset, result, callbacks));
   }
 
@@ -223,7 +223,7 @@ final class GroupLedger {
       isDirty = true;
       isStale = isRefused(result);
     }
-    context.world().after(MIN_WRITE_INTERVAL, this::again);
+    context.after(MIN_WRITE_INTERVAL, this::again);
     Result<Long> outcome = isStale ? STALE : result.map(Ledgers.Appended::sequence);
     callbacks.forEach(each -> each.accept(outcome));
   }

@@ -109,7 +109,7 @@ final class GroupMember implements Membership {
   }
 
   void begin() {
-    timeout = context.world().after(context.config().timeouts().subscribe(), this::giveUp);
+    timeout = context.after(context.config().timeouts().subscribe(), this::giveUp);
     report();
   }
 
@@ -155,7 +155,7 @@ final class GroupMember implements Membership {
       reportedFailures.remove(sequence);
       inFlight.putNewest(
           sequence, new Delivery(Math.max(1, request.delivery()), context.world().now()));
-      context.world().after(Duration.ZERO, () -> handle(message));
+      context.later(() -> handle(message));
     }
     return true;
   }
@@ -234,7 +234,7 @@ final class GroupMember implements Membership {
   private void reportSoon() {
     if (!isNews) {
       isNews = true;
-      context.world().after(Duration.ZERO, this::report);
+      context.later(this::report);
     }
   }
 
@@ -298,7 +298,7 @@ final class GroupMember implements Membership {
       dispatcher = Optional.empty();
     }
     if (!hasEnded) {
-      next = context.world().after(pause, this::report);
+      next = context.after(pause, this::report);
     }
   }
 
@@ -332,13 +332,13 @@ final class GroupMember implements Membership {
           ended.run();
         };
     if (hasEnded) {
-      context.world().after(Duration.ZERO, this::notifyLeft);
+      context.later(this::notifyLeft);
     } else if (!isLeaving) {
       isLeaving = true;
       returned.addAll(inFlight.keySet());
       inFlight.clear();
       reportSoon();
-      context.world().after(context.config().timeouts().subscribe(), this::end);
+      context.after(context.config().timeouts().subscribe(), this::end);
     }
   }
 

@@ -17,7 +17,6 @@ import io.kringle.ring.Peer;
 import io.kringle.ring.Result;
 import io.kringle.routing.Delivery;
 import io.kringle.routing.Responder;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,7 +54,7 @@ public final class SharedGroups {
           Result.failed(
               Failure.Kind.OVERLOADED,
               members.size() + " group members are already on this node, the maximum");
-      context.world().after(Duration.ZERO, () -> done.accept(full));
+      context.later(() -> done.accept(full));
       return;
     }
     long number = numbers++;
@@ -114,7 +113,7 @@ public final class SharedGroups {
   private void tickLater() {
     if (!ticking) {
       ticking = true;
-      context.world().after(context.config().tree().beat(), this::tick);
+      context.after(context.config().tree().beat(), this::tick);
     }
   }
 

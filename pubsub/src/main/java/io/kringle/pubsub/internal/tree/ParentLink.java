@@ -64,7 +64,7 @@ final class ParentLink {
   private void send() {
     attempts++;
     depth = 0;
-    retry = context.world().after(context.config().tree().joinRetry(), this::send);
+    retry = context.after(context.config().tree().joinRetry(), this::send);
     context.routing().route(key, request());
   }
 
@@ -78,7 +78,7 @@ final class ParentLink {
     if (retry != null && deep > depth) {
       depth = deep;
       retry.cancel();
-      retry = context.world().after(context.config().tree().joinRetry(), this::send);
+      retry = context.after(context.config().tree().joinRetry(), this::send);
       context.world().send(by, new Adopt(request(), deep));
     }
   }

@@ -60,7 +60,7 @@ public final class TopicTable implements RingListener, Ledgers.Listener {
   private void tickLater() {
     if (!ticking) {
       ticking = true;
-      context.world().after(context.config().tree().beat(), this::tick);
+      context.after(context.config().tree().beat(), this::tick);
     }
   }
 

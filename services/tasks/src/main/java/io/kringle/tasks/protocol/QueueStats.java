@@ -5,7 +5,7 @@ import io.kringle.QueueStatus;
 import io.kringle.tasks.TasksStats;
 import io.kringle.tasks.internal.partition.PartitionLeader;
 import io.kringle.tasks.internal.worker.AttemptCounts;
-import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.messages.TaskMessage.TaskCounts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,19 +22,19 @@ final class QueueStats {
 
   private QueueStats() {}
 
-  static QueueStatus sum(String queue, List<TaskMessage.TaskCounts> partitions) {
-    long open = partitions.stream().mapToLong(TaskMessage.TaskCounts::open).sum();
-    long running = partitions.stream().mapToLong(TaskMessage.TaskCounts::running).sum();
-    long oldest = partitions.stream().mapToLong(TaskMessage.TaskCounts::oldest).max().orElse(0);
+  static QueueStatus sum(String queue, List<TaskCounts> partitions) {
+    long open = partitions.stream().mapToLong(TaskCounts::open).sum();
+    long running = partitions.stream().mapToLong(TaskCounts::running).sum();
+    long oldest = partitions.stream().mapToLong(TaskCounts::oldest).max().orElse(0);
     int nodes = (int) partitions.stream().flatMap(each -> each.nodes().stream()).distinct().count();
-    boolean isPaused = partitions.stream().anyMatch(TaskMessage.TaskCounts::isPaused);
+    boolean isPaused = partitions.stream().anyMatch(TaskCounts::isPaused);
     long waiting = Math.max(0, open - running);
     return new QueueStatus(
         queue,
-        partitions.stream().mapToInt(TaskMessage.TaskCounts::partitions).max().orElse(1),
+        partitions.stream().mapToInt(TaskCounts::partitions).max().orElse(1),
         waiting,
         running,
-        partitions.stream().mapToLong(TaskMessage.TaskCounts::dead).sum(),
+        partitions.stream().mapToLong(TaskCounts::dead).sum(),
         nodes,
         Duration.ofMillis(oldest),
         isPaused,
@@ -44,10 +44,10 @@ final class QueueStats {
 
   /** Aggregates the partitions that this node leads, by queue. */
   static TasksStats stats(Collection<PartitionLeader> partitions, AttemptCounts attempts) {
-    Map<String, List<TaskMessage.TaskCounts>> queues = new TreeMap<>();
+    Map<String, List<TaskCounts>> queues = new TreeMap<>();
     Set<String> warnings = new TreeSet<>();
     for (PartitionLeader leader : partitions) {
-      TaskMessage.TaskCounts counts = leader.counts();
+      TaskCounts counts = leader.counts();
       if (!leader.queue().isEmpty()) {
         queues.computeIfAbsent(leader.queue(), none -> new ArrayList<>()).add(counts);
       }
@@ -68,7 +68,7 @@ final class QueueStats {
   }
 
   /** Returns the first limits found. Partitions can differ while the limits are being changed. */
-  private static QueueLimits limits(List<TaskMessage.TaskCounts> partitions) {
+  private static QueueLimits limits(List<TaskCounts> partitions) {
     return partitions.stream()
         .flatMap(each -> each.limits().stream())
         .findFirst()
@@ -76,12 +76,11 @@ final class QueueStats {
         .orElse(QueueLimits.NONE);
   }
 
-  private static String reason(
-      List<TaskMessage.TaskCounts> partitions, long waiting, long oldest, int nodes) {
+  private static String reason(List<TaskCounts> partitions, long waiting, long oldest, int nodes) {
     if (waiting == 0) {
       return "";
     }
-    if (partitions.stream().anyMatch(TaskMessage.TaskCounts::isPaused)) {
+    if (partitions.stream().anyMatch(TaskCounts::isPaused)) {
       return "the queue is paused";
     }
     if (oldest == 0) {
@@ -90,7 +89,7 @@ final class QueueStats {
     if (nodes == 0) {
       return "the queue has no workers";
     }
-    return partitions.stream().anyMatch(TaskMessage.TaskCounts::isLimited)
+    return partitions.stream().anyMatch(TaskCounts::isLimited)
         ? "the queue's concurrency or rate limit is reached"
         : "all workers are busy, or their nodes lack capacity";
   }

@@ -5,7 +5,6 @@ import io.kringle.ring.Result;
 import io.kringle.tasks.TaskQueues;
 import io.kringle.tasks.internal.Partitions;
 import io.kringle.tasks.internal.origin.PartitionClient;
-import io.kringle.tasks.messages.TaskItem;
 import io.kringle.tasks.messages.TaskMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,40 +34,33 @@ final class TaskLister {
 
   /** Starts after the given task id, or at the beginning if the id is empty. */
   void start(String after) {
+    int first = after.isEmpty() ? 0 : Partitions.ofTaskId(after);
     requests.layout(
         queue,
-        result -> {
-          if (!(result instanceof Result.Ok<TaskItem.Layout> layout)) {
-            done.accept(result.map(none -> List.of()));
-          } else if (after.isEmpty()) {
-            ask(0, layout.value().partitions(), "");
-          } else {
-            ask(Partitions.ofTaskId(after), layout.value().partitions(), Partitions.localId(after));
-          }
-        });
+        result ->
+            result.proceed(
+                done, layout -> list(first, layout.partitions(), Partitions.localId(after))));
   }
 
-  private void ask(int partition, int partitions, String after) {
+  private void list(int partition, int partitions, String after) {
     if (partition >= partitions || listed.size() >= max) {
       done.accept(Result.ok(List.copyOf(listed)));
       return;
     }
+    Consumer<TaskMessage.TaskPage> next =
+        page -> {
+          page.tasks()
+              .forEach(
+                  task -> listed.add(status(Partitions.externalId(partition, task.id()), task)));
+          list(partition + 1, partitions, "");
+        };
+    TaskMessage request = new TaskMessage.ListTasks(kind, after, max - listed.size());
     requests.request(
         queue,
         partition,
-        new TaskMessage.ListTasks(kind, after, max - listed.size()),
+        request,
         TaskMessage.TaskPage.class,
-        result -> {
-          if (result instanceof Result.Ok<TaskMessage.TaskPage> ok) {
-            ok.value()
-                .tasks()
-                .forEach(
-                    task -> listed.add(status(Partitions.externalId(partition, task.id()), task)));
-            ask(partition + 1, partitions, "");
-          } else {
-            done.accept(result.map(none -> List.of()));
-          }
-        });
+        result -> result.proceed(done, next));
   }
 
   static TaskQueues.Status status(String id, TaskMessage.TaskInfo task) {

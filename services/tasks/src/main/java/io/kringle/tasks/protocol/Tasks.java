@@ -33,6 +33,7 @@ import io.kringle.tasks.internal.partition.PartitionLeader;
 import io.kringle.tasks.internal.worker.AttemptCounts;
 import io.kringle.tasks.internal.worker.QueueWorker;
 import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.messages.TaskMessage.Ack;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -246,14 +247,7 @@ public final class Tasks implements TaskQueues {
 
   @Override
   public void removeDead(String queue, String id, Consumer<Result<Boolean>> done) {
-    ask(
-        queue,
-        id,
-        TaskMessage.RemoveDead::new,
-        TaskMessage.Ack.class,
-        TaskMessage.Ack::isApplied,
-        false,
-        done);
+    ask(queue, id, TaskMessage.RemoveDead::new, Ack.class, Ack::isApplied, false, done);
   }
 
   @Override
@@ -269,8 +263,8 @@ public final class Tasks implements TaskQueues {
         queue,
         id,
         inner -> new TaskMessage.CancelOrRetry(inner, retries),
-        TaskMessage.Ack.class,
-        TaskMessage.Ack::isApplied,
+        Ack.class,
+        Ack::isApplied,
         false,
         done);
   }
@@ -317,7 +311,7 @@ public final class Tasks implements TaskQueues {
       requests.requestAll(
           queue,
           new TaskMessage.SetPaused(queue, pauses),
-          TaskMessage.Ack.class,
+          Ack.class,
           result -> done.accept(result.map(acks -> true)));
     }
   }
@@ -328,7 +322,7 @@ public final class Tasks implements TaskQueues {
       requests.requestAll(
           queue,
           new TaskMessage.SetLimits(queue, QueueLimitsConverter.toItem(limits)),
-          TaskMessage.Ack.class,
+          Ack.class,
           result -> done.accept(result.map(acks -> true)));
     }
   }

@@ -55,17 +55,13 @@ public final class BulkCall {
   }
 
   public void start() {
-    requests.layout(
-        queue,
-        result -> {
-          if (result instanceof Result.Ok<TaskItem.Layout> layout) {
-            partitions = action == BulkAction.DELETE ? 1 : layout.value().partitions();
-            progressedAt = node.world().now();
-            poll();
-          } else {
-            done.accept(result.map(layout -> 0L));
-          }
-        });
+    requests.layout(queue, result -> result.proceed(done, this::start));
+  }
+
+  private void start(TaskItem.Layout layout) {
+    partitions = action == BulkAction.DELETE ? 1 : layout.partitions();
+    progressedAt = node.world().now();
+    poll();
   }
 
   private void poll() {

@@ -60,26 +60,15 @@ public final class PartitionClient {
    */
   public <R extends TaskMessage> void requestAll(
       String queue, TaskMessage request, Class<R> type, Consumer<Result<List<R>>> done) {
-    request(
-        queue,
-        0,
-        request,
-        type,
-        first -> {
-          if (first instanceof Result.Ok<R> reply) {
+    Consumer<R> next =
+        first ->
             layout(
                 queue,
-                layout -> {
-                  if (layout instanceof Result.Ok<TaskItem.Layout> ok) {
-                    others(queue, ok.value().partitions(), request, type, reply, done);
-                  } else {
-                    done.accept(layout.map(none -> List.of()));
-                  }
-                });
-          } else {
-            done.accept(first.map(List::of));
-          }
-        });
+                read ->
+                    read.proceed(
+                        done,
+                        layout -> others(queue, layout.partitions(), request, type, first, done)));
+    request(queue, 0, request, type, result -> result.proceed(done, next));
   }
 
   private <R extends TaskMessage> void others(
@@ -87,7 +76,7 @@ public final class PartitionClient {
       int partitions,
       TaskMessage request,
       Class<R> type,
-      Result<R> first,
+      R first,
       Consumer<Result<List<R>>> done) {
     List<R> replies = new ArrayList<>();
     List<Failure> failures = new ArrayList<>();
@@ -98,7 +87,7 @@ public final class PartitionClient {
             done.accept(failures.isEmpty() ? Result.ok(replies) : Result.failed(failures.get(0)));
           }
         };
-    collect.accept(first);
+    collect.accept(Result.ok(first));
     for (int partition = 1; partition < partitions; partition++) {
       request(queue, partition, request, type, collect);
     }

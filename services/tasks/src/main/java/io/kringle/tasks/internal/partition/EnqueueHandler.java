@@ -1,11 +1,15 @@
 package io.kringle.tasks.internal.partition;
 
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.collection.CollectionView.WriteBatch;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Message;
 import io.kringle.ring.UnknownFields;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskItem.OpenTask;
+import io.kringle.tasks.messages.TaskItem.Pointer;
+import io.kringle.tasks.messages.TaskItem.Session;
 import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.messages.TaskMessage.Accepted;
+import io.kringle.tasks.messages.TaskMessage.Enqueue;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,21 +44,20 @@ final class EnqueueHandler {
     this.completer = completer;
     partition
         .items
-        .from(
-            TaskItem.Session.class, PartitionKeys.SESSION, PartitionKeys.SESSION, Integer.MAX_VALUE)
+        .from(Session.class, PartitionKeys.SESSION, PartitionKeys.SESSION, Integer.MAX_VALUE)
         .stream()
         .sorted(Comparator.comparingLong(found -> found.item().at()))
         .forEach(found -> sessions.put(found.key(), found.item().at()));
   }
 
-  void add(TaskMessage.Enqueue request, Consumer<Message> reply) {
+  void add(Enqueue request, Consumer<Message> reply) {
     PendingRequest current = inFlight.get(request.session());
     if (current != null && current.number() == request.number()) {
       current.replies().add(reply);
       return;
     }
     String key = PartitionKeys.SESSION + Long.toHexString(request.session());
-    Optional<TaskItem.Session> known = partition.items.find(TaskItem.Session.class, key);
+    Optional<Session> known = partition.items.find(Session.class, key);
     if (known.filter(last -> last.number() >= request.number()).isPresent()) {
       // An older request has had its response, so this is a delayed copy.
       reply.accept(
@@ -76,23 +79,22 @@ final class EnqueueHandler {
       return;
     }
     partition.named(request.queue());
-    take(request, key, known.map(TaskItem.Session::unknown).orElse(UnknownFields.NONE), reply);
+    take(request, key, known.map(Session::unknown).orElse(UnknownFields.NONE), reply);
   }
 
-  private void take(
-      TaskMessage.Enqueue request, String key, UnknownFields unknown, Consumer<Message> reply) {
+  private void take(Enqueue request, String key, UnknownFields unknown, Consumer<Message> reply) {
     long now = partition.now();
     request.tasks().forEach(this::expireKeyHolder);
-    CollectionView.WriteBatch draft = partition.items.draft();
+    WriteBatch draft = partition.items.draft();
     draft.markAddsData();
-    Map<String, TaskItem.OpenTask> waiting = new LinkedHashMap<>();
-    List<TaskMessage.Accepted> accepted =
+    Map<String, OpenTask> waiting = new LinkedHashMap<>();
+    List<Accepted> accepted =
         request.tasks().stream().map(task -> accept(task, now, draft, waiting)).toList();
     List<String> old = oldSessions(now);
     old.forEach(draft::remove);
-    draft.put(key, new TaskItem.Session(request.number(), accepted, now, unknown));
+    draft.put(key, new Session(request.number(), accepted, now, unknown));
     PendingRequest pending = new PendingRequest(request.number(), new ArrayList<>(List.of(reply)));
-    int fresh = (int) accepted.stream().filter(TaskMessage.Accepted::isNew).count();
+    int fresh = (int) accepted.stream().filter(Accepted::isNew).count();
     Optional<Failure> refusal = partition.change(draft, fresh);
     if (refusal.isPresent()) {
       reply.accept(TaskMessage.Rejected.of(refusal.get()));
@@ -108,8 +110,8 @@ final class EnqueueHandler {
   /** Releases the unique key of an expired task, even if the queue has no workers. */
   private void expireKeyHolder(TaskMessage.NewTask task) {
     PartitionKeys.unique(task)
-        .flatMap(key -> partition.items.find(TaskItem.Pointer.class, key))
-        .map(TaskItem.Pointer::to)
+        .flatMap(key -> partition.items.find(Pointer.class, key))
+        .map(Pointer::to)
         .filter(id -> !partition.attempts.containsKey(id))
         .filter(
             id ->
@@ -125,35 +127,30 @@ final class EnqueueHandler {
    *
    * @param waiting receives the task unless it has to wait behind another in its lane
    */
-  private TaskMessage.Accepted accept(
-      TaskMessage.NewTask task,
-      long now,
-      CollectionView.WriteBatch draft,
-      Map<String, TaskItem.OpenTask> waiting) {
+  private Accepted accept(
+      TaskMessage.NewTask task, long now, WriteBatch draft, Map<String, OpenTask> waiting) {
     Optional<String> unique = PartitionKeys.unique(task);
     Optional<String> earlier =
-        unique
-            .flatMap(key -> partition.items.find(TaskItem.Pointer.class, key, draft))
-            .map(TaskItem.Pointer::to);
+        unique.flatMap(key -> partition.items.find(Pointer.class, key, draft)).map(Pointer::to);
     if (earlier.isPresent()) {
-      return new TaskMessage.Accepted(earlier.get(), false);
+      return new Accepted(earlier.get(), false);
     }
     String position = partition.firstPosition(task);
     long due = now + Math.max(0, partition.untilDue(position));
     long expires = task.expireAfter() == 0 ? 0 : due + task.expireAfter();
-    TaskItem.OpenTask fresh = TaskItem.OpenTask.fresh(position, task, expires);
-    unique.ifPresent(key -> draft.put(key, new TaskItem.Pointer(position)));
+    OpenTask fresh = OpenTask.fresh(position, task, expires);
+    unique.ifPresent(key -> draft.put(key, new Pointer(position)));
     if (partition.lanes.enter(draft, fresh)) {
       draft.put(PartitionKeys.TASK + position, fresh);
       waiting.put(position, fresh);
     }
-    return new TaskMessage.Accepted(position, true);
+    return new Accepted(position, true);
   }
 
   /** Removes expired sessions without waiting for the next task, which may never come. */
   void removeOldSessions() {
     List<String> old = oldSessions(partition.now()).stream().limit(TaskMessage.MAX_TASKS).toList();
-    CollectionView.WriteBatch draft = partition.items.draft();
+    WriteBatch draft = partition.items.draft();
     old.forEach(draft::remove);
     if (!old.isEmpty() && partition.change(draft, 0).isEmpty()) {
       old.forEach(sessions::remove);
@@ -171,8 +168,7 @@ final class EnqueueHandler {
     return old;
   }
 
-  private void decided(
-      TaskMessage.Enqueue request, PendingRequest pending, List<TaskMessage.Accepted> accepted) {
+  private void decided(Enqueue request, PendingRequest pending, List<Accepted> accepted) {
     inFlight.remove(request.session(), pending);
     pending.replies().forEach(replies -> replies.accept(new TaskMessage.Enqueued(accepted)));
   }

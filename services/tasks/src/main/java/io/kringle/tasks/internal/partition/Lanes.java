@@ -1,8 +1,12 @@
 package io.kringle.tasks.internal.partition;
 
 import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.collection.CollectionView.Found;
+import io.kringle.replication.collection.CollectionView.WriteBatch;
 import io.kringle.ring.Id;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskItem.Lane;
+import io.kringle.tasks.messages.TaskItem.OpenTask;
+import io.kringle.tasks.messages.TaskItem.Pointer;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,30 +28,30 @@ final class Lanes {
     this.items = items;
   }
 
-  private static String name(TaskItem.OpenTask task) {
+  private static String name(OpenTask task) {
     return Id.ofKey(task.task().lane()).toString().substring(0, NAME);
   }
 
   /** Adds a task to its lane, if any. Returns false if it becomes a follower. */
-  boolean enter(CollectionView.WriteBatch draft, TaskItem.OpenTask task) {
+  boolean enter(WriteBatch draft, OpenTask task) {
     if (task.task().lane().isEmpty()) {
       return true;
     }
     String lane = PartitionKeys.LANE + name(task);
-    Optional<TaskItem.Lane> known = items.find(TaskItem.Lane.class, lane, draft);
-    draft.put(lane, known.map(TaskItem.Lane::longer).orElseGet(() -> TaskItem.Lane.of(task.id())));
+    Optional<Lane> known = items.find(Lane.class, lane, draft);
+    draft.put(lane, known.map(Lane::longer).orElseGet(() -> Lane.of(task.id())));
     if (known.isPresent()) {
       long number = known.get().next();
       String followerKey =
           PartitionKeys.FOLLOWER + name(task) + String.format(Locale.ROOT, "%016x", number);
       draft.put(followerKey, task);
-      draft.put(PartitionKeys.FOLLOWER_POINTER + task.id(), new TaskItem.Pointer(followerKey));
+      draft.put(PartitionKeys.FOLLOWER_POINTER + task.id(), new Pointer(followerKey));
     }
     return known.isEmpty();
   }
 
   /** Removes the head of a lane, and returns the promoted task, if any. */
-  Optional<TaskItem.OpenTask> leave(CollectionView.WriteBatch draft, TaskItem.OpenTask task) {
+  Optional<OpenTask> leave(WriteBatch draft, OpenTask task) {
     if (task.task().lane().isEmpty()) {
       return Optional.empty();
     }
@@ -58,21 +62,17 @@ final class Lanes {
    * Returns the followers of a lane's head in order, after {@code after} if that key is in the
    * lane.
    */
-  List<CollectionView.Found<TaskItem.OpenTask>> followers(
-      TaskItem.OpenTask task, String after, int limit) {
+  List<Found<OpenTask>> followers(OpenTask task, String after, int limit) {
     String followerKey = PartitionKeys.FOLLOWER + name(task);
     return items.from(
-        TaskItem.OpenTask.class,
+        OpenTask.class,
         followerKey,
         after.startsWith(followerKey) ? after + "0" : followerKey,
         limit);
   }
 
   /** As {@link #leave}, for a draft that removes all followers before {@code next}. */
-  Optional<TaskItem.OpenTask> pass(
-      CollectionView.WriteBatch draft,
-      TaskItem.OpenTask task,
-      Optional<CollectionView.Found<TaskItem.OpenTask>> next) {
+  Optional<OpenTask> pass(WriteBatch draft, OpenTask task, Optional<Found<OpenTask>> next) {
     if (task.task().lane().isEmpty()) {
       return Optional.empty();
     }
@@ -81,42 +81,34 @@ final class Lanes {
       draft.remove(lane);
       return Optional.empty();
     }
-    TaskItem.OpenTask first = next.get().item();
+    OpenTask first = next.get().item();
     remove(draft, next.get());
     draft.put(PartitionKeys.TASK + first.id(), first);
     draft.put(
         lane,
         items
-            .find(TaskItem.Lane.class, lane)
+            .find(Lane.class, lane)
             .map(known -> known.turnOf(first.id()))
-            .orElseGet(() -> TaskItem.Lane.of(first.id())));
+            .orElseGet(() -> Lane.of(first.id())));
     return Optional.of(first);
   }
 
   /** Returns the task with this id if it is a follower. */
-  Optional<CollectionView.Found<TaskItem.OpenTask>> behind(String id) {
+  Optional<Found<OpenTask>> behind(String id) {
     return items
-        .find(TaskItem.Pointer.class, PartitionKeys.FOLLOWER_POINTER + id)
-        .map(TaskItem.Pointer::to)
-        .flatMap(
-            key ->
-                items
-                    .find(TaskItem.OpenTask.class, key)
-                    .map(task -> new CollectionView.Found<>(key, task)));
+        .find(Pointer.class, PartitionKeys.FOLLOWER_POINTER + id)
+        .map(Pointer::to)
+        .flatMap(key -> items.find(OpenTask.class, key).map(task -> new Found<>(key, task)));
   }
 
   /** Removes a follower. */
-  static void remove(
-      CollectionView.WriteBatch draft, CollectionView.Found<TaskItem.OpenTask> task) {
+  static void remove(WriteBatch draft, Found<OpenTask> task) {
     draft.remove(task.key());
     draft.remove(PartitionKeys.FOLLOWER_POINTER + task.item().id());
   }
 
   /** Returns the id of the head of the task's lane. */
-  String first(TaskItem.OpenTask task) {
-    return items
-        .find(TaskItem.Lane.class, PartitionKeys.LANE + name(task))
-        .map(TaskItem.Lane::first)
-        .orElse("");
+  String first(OpenTask task) {
+    return items.find(Lane.class, PartitionKeys.LANE + name(task)).map(Lane::first).orElse("");
   }
 }

@@ -1,14 +1,16 @@
 package io.kringle.tasks.internal.partition;
 
-import io.kringle.replication.collection.CollectionView;
+import io.kringle.replication.collection.CollectionView.WriteBatch;
 import io.kringle.ring.Failure;
 import io.kringle.ring.Id;
 import io.kringle.ring.Message;
 import io.kringle.ring.Result;
 import io.kringle.ring.UnknownFields;
 import io.kringle.tasks.internal.Recurrence;
-import io.kringle.tasks.messages.TaskItem;
+import io.kringle.tasks.messages.TaskItem.OpenTask;
+import io.kringle.tasks.messages.TaskItem.ScheduleState;
 import io.kringle.tasks.messages.TaskMessage;
+import io.kringle.tasks.messages.TaskMessage.Rejected;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +46,7 @@ final class Scheduler {
   /** The schedules that were due but waiting for their previous task at the last tick. */
   private final Set<String> held = new TreeSet<>();
 
-  private record Entry(TaskItem.ScheduleState item, Recurrence times) {}
+  private record Entry(ScheduleState item, Recurrence times) {}
 
   Scheduler(PartitionState partition, TaskQueries queries, TaskCompleter completer) {
     this.completer = completer;
@@ -53,15 +55,12 @@ final class Scheduler {
     partition
         .items
         .from(
-            TaskItem.ScheduleState.class,
-            PartitionKeys.SCHEDULE,
-            PartitionKeys.SCHEDULE,
-            Integer.MAX_VALUE)
+            ScheduleState.class, PartitionKeys.SCHEDULE, PartitionKeys.SCHEDULE, Integer.MAX_VALUE)
         .forEach(found -> register(found.item()));
   }
 
   /** Ignores a schedule that this release cannot parse. */
-  private void register(TaskItem.ScheduleState item) {
+  private void register(ScheduleState item) {
     if (Recurrence.parse(item.times()) instanceof Result.Ok<Recurrence> times) {
       byName.put(item.name(), new Entry(item, times.value()));
     }
@@ -94,7 +93,7 @@ final class Scheduler {
   void tick() {
     held.clear();
     for (Entry known : List.copyOf(byName.values())) {
-      TaskItem.ScheduleState item = known.item();
+      ScheduleState item = known.item();
       boolean isDue = !item.isPaused() && item.next() != 0 && item.next() <= now(known.times());
       if (isDue && expireIfLate(item.lastTask())) {
         new Firing(known).make();
@@ -123,11 +122,11 @@ final class Scheduler {
 
   /** Enqueues the due tasks of one schedule, as many as fit into one change. */
   private final class Firing {
-    private final TaskItem.ScheduleState item;
+    private final ScheduleState item;
     private final Recurrence times;
     private final long now;
-    private final CollectionView.WriteBatch draft = partition.items.draft();
-    private final Map<String, TaskItem.OpenTask> fresh = new TreeMap<>();
+    private final WriteBatch draft = partition.items.draft();
+    private final Map<String, OpenTask> fresh = new TreeMap<>();
     private long time;
     private long last;
     private String lastTask;
@@ -209,7 +208,7 @@ final class Scheduler {
       TaskMessage.NewTask task = item.task().at(times.isByDate() ? time : 0);
       String position = partition.firstPosition(task);
       long expires = task.expireAfter() == 0 ? 0 : partition.now() + task.expireAfter();
-      TaskItem.OpenTask added = TaskItem.OpenTask.fresh(position, task, expires);
+      OpenTask added = OpenTask.fresh(position, task, expires);
       fresh.put(position, added);
       draft.put(PartitionKeys.TASK + position, added);
       last = times.isByDate() ? time : partition.node.world().wallClock();
@@ -220,8 +219,7 @@ final class Scheduler {
 
     /** If the change is rejected, the next tick retries. */
     private void change() {
-      TaskItem.ScheduleState later =
-          item.advanced(time, last, lastTask, fresh.size(), skipped, caughtUp);
+      ScheduleState later = item.advanced(time, last, lastTask, fresh.size(), skipped, caughtUp);
       draft.put(key(item.name()), later);
       draft.markAddsData();
       if (partition.change(draft, fresh.size()).isEmpty()) {
@@ -240,17 +238,16 @@ final class Scheduler {
     partition.named(request.queue());
     if (!(Recurrence.parse(request.times()) instanceof Result.Ok<Recurrence> read)) {
       reply.accept(
-          new TaskMessage.Rejected(
-              Failure.Kind.INVALID, "invalid schedule '" + request.times() + "'"));
+          new Rejected(Failure.Kind.INVALID, "invalid schedule '" + request.times() + "'"));
       return;
     }
     Recurrence times = read.value();
     Optional<Entry> before = Optional.ofNullable(byName.get(request.name()));
-    Optional<TaskItem.ScheduleState> same =
+    Optional<ScheduleState> same =
         before.map(Entry::item).filter(item -> item.times().equals(request.times()));
     if (same.isEmpty() && times.next(now(times)) == 0) {
       reply.accept(
-          new TaskMessage.Rejected(
+          new Rejected(
               Failure.Kind.INVALID,
               "the schedule '" + request.times() + "' has no future occurrence"));
       return;
@@ -258,26 +255,26 @@ final class Scheduler {
 
     if (before.isEmpty() && byName.size() >= MAX_SCHEDULES) {
       reply.accept(
-          new TaskMessage.Rejected(
+          new Rejected(
               Failure.Kind.OVERLOADED,
               "the queue already has the maximum of " + MAX_SCHEDULES + " schedules"));
       return;
     }
 
-    TaskItem.ScheduleState item =
-        new TaskItem.ScheduleState(
+    ScheduleState item =
+        new ScheduleState(
             request.name(),
             request.times(),
             request.missed(),
             request.overlaps() || times instanceof Recurrence.Once,
             request.task(),
-            same.map(TaskItem.ScheduleState::isPaused).orElse(false),
-            same.map(TaskItem.ScheduleState::next).orElseGet(() -> times.next(now(times))),
+            same.map(ScheduleState::isPaused).orElse(false),
+            same.map(ScheduleState::next).orElseGet(() -> times.next(now(times))),
             before.map(known -> known.item().last()).orElse(0L),
             before.map(known -> known.item().lastTask()).orElse(""),
             before.map(known -> known.item().added()).orElse(0L),
             before.map(known -> known.item().skipped()).orElse(0L),
-            same.map(TaskItem.ScheduleState::caughtUp).orElse(0),
+            same.map(ScheduleState::caughtUp).orElse(0),
             before.map(known -> known.item().unknown()).orElse(UnknownFields.NONE));
     change(item, times, () -> new TaskMessage.SchedulePage(List.of(info(item, times))), reply);
   }
@@ -289,25 +286,22 @@ final class Scheduler {
     if (known.isEmpty()) {
       partition.reply(response, reply);
     } else if (request.ends()) {
-      CollectionView.WriteBatch draft = partition.items.draft();
+      WriteBatch draft = partition.items.draft();
       draft.remove(key(request.name()));
       reply(partition.change(draft, 0), () -> byName.remove(request.name()), () -> response, reply);
     } else {
-      TaskItem.ScheduleState item = known.get().item();
+      ScheduleState item = known.get().item();
       Recurrence times = known.get().times();
       boolean resumes = item.isPaused() && !request.isPaused() && item.next() != 0;
       long next = resumes ? Math.max(item.next(), times.next(now(times))) : item.next();
-      TaskItem.ScheduleState changed = item.withPaused(request.isPaused(), next);
+      ScheduleState changed = item.withPaused(request.isPaused(), next);
       change(changed, times, () -> response, reply);
     }
   }
 
   private void change(
-      TaskItem.ScheduleState item,
-      Recurrence times,
-      Supplier<Message> response,
-      Consumer<Message> reply) {
-    CollectionView.WriteBatch draft = partition.items.draft();
+      ScheduleState item, Recurrence times, Supplier<Message> response, Consumer<Message> reply) {
+    WriteBatch draft = partition.items.draft();
     draft.put(key(item.name()), item);
     Entry stored = byName.get(item.name());
     if (stored == null || !stored.item().task().equals(item.task())) {
@@ -326,7 +320,7 @@ final class Scheduler {
       Supplier<Message> response,
       Consumer<Message> reply) {
     if (refusal.isPresent()) {
-      reply.accept(TaskMessage.Rejected.of(refusal.get()));
+      reply.accept(Rejected.of(refusal.get()));
     } else {
       changed.run();
       partition.items.whenDecided(() -> reply.accept(response.get()));
@@ -346,7 +340,7 @@ final class Scheduler {
         schedules.map(known -> info(known.item(), known.times())).toList());
   }
 
-  private TaskMessage.ScheduleInfo info(TaskItem.ScheduleState item, Recurrence times) {
+  private TaskMessage.ScheduleInfo info(ScheduleState item, Recurrence times) {
     long wait = item.next() - now(times);
     return new TaskMessage.ScheduleInfo(
         item.name(),

@@ -3,6 +3,7 @@ package io.kringle.tasks.internal.worker;
 import io.kringle.ring.Timer;
 import io.kringle.ring.World;
 import io.kringle.tasks.TaskQueues;
+import io.kringle.tasks.TaskQueues.Outcome;
 import java.util.function.BiConsumer;
 
 /** An attempt assigned to this node. It may wait for capacity; its timeout starts when it runs. */
@@ -10,7 +11,7 @@ final class Attempt {
   final TaskQueues.Run run;
   private final World world;
   private final QueueWorker work;
-  private final BiConsumer<TaskQueues.Outcome, Long> ended;
+  private final BiConsumer<Outcome, Long> ended;
   private State state = State.WAITING;
   private long begunAt;
   private Timer timer = () -> {};
@@ -27,11 +28,7 @@ final class Attempt {
    * @param ended receives the outcome and the run time in microseconds, unless the attempt is
    *     revoked
    */
-  Attempt(
-      World world,
-      QueueWorker work,
-      TaskQueues.Run run,
-      BiConsumer<TaskQueues.Outcome, Long> ended) {
+  Attempt(World world, QueueWorker work, TaskQueues.Run run, BiConsumer<Outcome, Long> ended) {
     this.world = world;
     this.work = work;
     this.run = run;
@@ -40,7 +37,7 @@ final class Attempt {
 
   /** Returns the task to the queue without using up an attempt. */
   void giveBack() {
-    end(new TaskQueues.Outcome.Returned());
+    end(new Outcome.Returned());
   }
 
   void begin() {
@@ -53,12 +50,10 @@ final class Attempt {
   /** Fails the attempt, and ignores whatever its handler does afterwards. */
   private void timeUp() {
     work.performer.revoked(run);
-    end(
-        new TaskQueues.Outcome.Failed(
-            "the attempt timed out after " + run.timeout().toMillis() + " ms"));
+    end(new Outcome.Failed("the attempt timed out after " + run.timeout().toMillis() + " ms"));
   }
 
-  private void end(TaskQueues.Outcome outcome) {
+  private void end(Outcome outcome) {
     if (state != State.OVER) {
       long micros = state == State.RUNNING ? (world.clock() - begunAt) / 1_000 : 0;
       leave();
