@@ -40,10 +40,7 @@ public final class Id implements Comparable<Id> {
     this.low = low;
   }
 
-  /**
-   * Returns the SHA-1 (FIPS 180-4) of a key's UTF-8 form, as in Pastry: for distribution, not
-   * security.
-   */
+  /** Returns the SHA-1 of a key's UTF-8 form, as in Pastry: for distribution, not security. */
   public static Id ofKey(String key) {
     return hash(key.getBytes(StandardCharsets.UTF_8));
   }
@@ -182,10 +179,7 @@ public final class Id implements Comparable<Id> {
     return clockwise.high < 0 ? minus(other) : clockwise;
   }
 
-  /**
-   * Whether this id is closer to {@code a} than to {@code b}. A tie goes to the higher id, so that
-   * all nodes agree.
-   */
+  /** Whether this id is closer to {@code a} than to {@code b}. A tie goes to the higher id. */
   public boolean isCloserTo(Id a, Id b) {
     int order = distanceTo(a).compareTo(distanceTo(b));
     return order != 0 ? order < 0 : a.compareTo(b) > 0;

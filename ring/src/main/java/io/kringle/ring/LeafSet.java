@@ -260,10 +260,7 @@ public final class LeafSet {
     return digestWithoutEnd(counterClockwise, clockwise);
   }
 
-  /**
-   * Omits the farthest leaf of a full side, which the neighbour does not know, unless both sides
-   * have it.
-   */
+  /** Omits a full side's farthest leaf, which the neighbour lacks, unless both sides have it. */
   private long digestWithoutEnd(List<Peer> side, List<Peer> otherSide) {
     long digest = 0;
     for (Peer peer : circle) {

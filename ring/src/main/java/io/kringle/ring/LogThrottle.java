@@ -17,10 +17,7 @@ public final class LogThrottle {
     this.out = out;
   }
 
-  /**
-   * Passes or drops a line, by a monotonic clock. The next line that passes counts the dropped
-   * ones.
-   */
+  /** Passes or drops a line. The next line that passes counts the dropped ones. */
   public void log(long nowNanos, String line) {
     if (hasLogged && nowNanos - loggedAt < intervalNanos) {
       suppressed++;

@@ -3,10 +3,7 @@ package io.kringle.ring;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/**
- * Runs a task periodically. The first run is after a random fraction of the period, so that nodes
- * do not synchronize.
- */
+/** Runs a task periodically, with a random phase so that nodes do not synchronize. */
 public final class Periodic implements Timer {
   private final World world;
   private final Supplier<Duration> period;

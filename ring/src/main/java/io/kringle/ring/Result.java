@@ -3,10 +3,7 @@ package io.kringle.ring;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/**
- * The outcome of an operation: a value or a failure. Callbacks that take one are called exactly
- * once.
- */
+/** The outcome of an operation: a value or a failure. A callback receives exactly one. */
 public sealed interface Result<T> {
 
   /** A successful result. */

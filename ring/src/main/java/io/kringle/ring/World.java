@@ -41,10 +41,7 @@ public interface World {
    */
   boolean send(Peer to, Message message);
 
-  /**
-   * Sends to whichever node of this ring listens at {@code to}, or reports {@link
-   * Inbound#contactFailed}.
-   */
+  /** Sends to the node of this ring at an endpoint, or reports {@link Inbound#contactFailed}. */
   void contact(Endpoint to, Message message);
 
   /**

@@ -16,10 +16,7 @@ import io.kringle.routing.messages.RoutingMessage.Reply;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/**
- * Delivers a message at its destination: calls the handler once, and sends the reply directly to
- * the origin.
- */
+/** Delivers a message to its handler once, and sends the reply directly to the origin. */
 final class LocalDelivery {
   private static final int MAX_FAILURE_TEXT = 1_000;
 
@@ -127,10 +124,7 @@ final class LocalDelivery {
     return replies.state(name(routed)) != ReplyCache.State.NEW;
   }
 
-  /**
-   * Whether a message is a duplicate. If it is a request, resends the reply, or reports it as in
-   * progress.
-   */
+  /** Whether a message is a duplicate. For a request, resends the reply or an InProgress. */
   boolean isRepeated(RoutedMessage routed) {
     ReplyCache.MessageKey name = name(routed);
     ReplyCache.State state = replies.state(name);
@@ -154,10 +148,7 @@ final class LocalDelivery {
     return true;
   }
 
-  /**
-   * Reports requests as in progress if their keys have moved, so that their origins do not retry
-   * them at the new owner.
-   */
+  /** Reports running requests whose keys have moved, so that no origin retries at the new owner. */
   void ownershipChanged(Predicate<Id> owned) {
     for (ReplyCache.Running request : replies.inFlight()) {
       if (!owned.test(request.key())) {

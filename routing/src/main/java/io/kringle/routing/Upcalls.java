@@ -76,10 +76,7 @@ final class Upcalls {
     }
   }
 
-  /**
-   * Returns the application message, decoded at most once, or throws a {@link
-   * MalformedMessageException}.
-   */
+  /** Decodes the message at most once; may throw a {@link MalformedMessageException}. */
   Message message(RoutedMessage routed) {
     Message message = routed.message();
     if (message == null) {

@@ -15,10 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/**
- * An Ed25519 key pair (RFC 8032) of a node or a ring. Immutable. Only {@link #toPem} exposes the
- * private key.
- */
+/** An immutable Ed25519 key pair (RFC 8032). Only {@link #toPem} exposes the private key. */
 public final class SigningKey {
   private static final String ALGORITHM = "Ed25519";
 

@@ -1,7 +1,4 @@
-/**
- * Node identity: keys, the certificates that admit nodes to a ring, and peer verification. Uses no
- * sockets.
- */
+/** Node identity: keys, ring certificates and peer verification. Uses no sockets. */
 @NullMarked
 package io.kringle.ring.identity;
 

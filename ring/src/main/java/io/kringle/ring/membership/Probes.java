@@ -58,10 +58,7 @@ final class Probes {
     }
   }
 
-  /**
-   * Probes a peer that another node has found dead: with fewer tries, and one refused connection is
-   * conclusive.
-   */
+  /** Confirms another node's verdict with fewer tries; one refused connection is conclusive. */
   void beginConfirming(Peer peer) {
     if (!inFlight.containsKey(peer) && inFlight.size() < CAPACITY) {
       ask(peer, world.now(), config.probe().triesInDoubt() - 1, 1);

@@ -222,10 +222,7 @@ final class RingMembership {
     }
   }
 
-  /**
-   * Activates a joining node once no probe is outstanding. Called after each step that may end a
-   * probe.
-   */
+  /** Activates a joining node if no probe is outstanding. Call after any probe may have ended. */
   void settle() {
     if (state == State.ANNOUNCING && probes.isEmpty()) {
       if (!leafSet.leaves().peers().isEmpty() || mayBeAlone) {

@@ -103,10 +103,7 @@ public sealed interface RingMessage extends Message {
    */
   record Suspected(Peer peer) implements RingMessage {}
 
-  /**
-   * Reports the dead peers in the gap next to the sender. The receiver probes them before it drops
-   * them.
-   */
+  /** Reports the dead peers next to the sender. The receiver probes them before dropping them. */
   record Failed(List<Peer> peers) implements RingMessage {
     public Failed {
       peers = Ranges.atMost("peers", MAX_PEERS, peers);

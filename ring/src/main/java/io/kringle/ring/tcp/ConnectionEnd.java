@@ -19,10 +19,7 @@ sealed interface ConnectionEnd {
   /** One side refused the other permanently. */
   record Refused(String reason) implements ConnectionEnd {}
 
-  /**
-   * The handshake with an unauthenticated peer failed. The node logs the reason, and otherwise
-   * treats this like no response.
-   */
+  /** An unauthenticated peer's handshake failed. It is logged, and treated as no response. */
   record Untrusted(String reason) implements ConnectionEnd {}
 
   /** The dialled node refused, as it belongs to another ring. */

@@ -64,10 +64,7 @@ final class FrameQueue {
     other.bytes = 0;
   }
 
-  /**
-   * Writes everything, and flushes. {@code done} runs once the last byte is written, or the
-   * connection is lost.
-   */
+  /** Writes and flushes all frames. {@code done} runs when they are written or lost. */
   void writeTo(Channel channel, Runnable done) {
     long written = bytes;
     bytes = 0;

@@ -31,10 +31,7 @@ final class Handshake {
   /** The protocol version; the only one so far. */
   static final int VERSION = 1;
 
-  /**
-   * A feature bit: the dialling node is joining, and requests a dial-back to its advertised
-   * address.
-   */
+  /** A feature bit: the dialling node is joining, and requests a dial-back. */
   static final long WANTS_DIAL_BACK = 4;
 
   private static final int MAGIC = 0x4b524e47; // KRNG

@@ -47,10 +47,7 @@ final class PeerLink {
     return queuedBytes() == 0;
   }
 
-  /**
-   * Adds a frame; returns true for the first frame since the last flush, so the caller schedules
-   * one.
-   */
+  /** Adds a frame; returns whether the caller must schedule a flush. */
   boolean add(byte[] message, int length) {
     queue.add(message, length);
     return markDirty();

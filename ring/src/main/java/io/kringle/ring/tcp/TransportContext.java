@@ -31,10 +31,7 @@ record TransportContext(
     SendBudget budget,
     LogThrottle warnings) {
 
-  /**
-   * The reason with which a node refuses a connection to itself. Part of the protocol: the dialling
-   * side compares it.
-   */
+  /** The refusal of a connection to oneself. Part of the protocol: the dialler compares it. */
   static final String ITSELF = "that is this node";
 
   /** The prefix of the refusal of a hello that is meant for another node. Part of the protocol. */

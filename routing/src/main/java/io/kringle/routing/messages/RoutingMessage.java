@@ -53,10 +53,7 @@ public sealed interface RoutingMessage extends Message {
   /** Refuses a hop: the sender has not joined, or is not the owner and knows no closer node. */
   record Nack(long sequence) implements RoutingMessage {}
 
-  /**
-   * Returns a copy of a message to its origin while the sender waits for a silent owner, in case
-   * the sender dies too.
-   */
+  /** Returns a copy of a message that waits for a silent owner, in case the sender dies too. */
   record Stuck(long request, Id key, Bytes body) implements RoutingMessage {}
 
   /**
@@ -101,10 +98,7 @@ public sealed interface RoutingMessage extends Message {
     }
   }
 
-  /**
-   * Reports that the sender's successor is gone. The sender, its neighbour, can replace it in the
-   * receiver's table for now.
-   */
+  /** Reports the death of the sender's successor. The sender can replace it in the table. */
   record Gone(Peer peer) implements RoutingMessage {}
 
   /** Requests a row, 0 to 25, of the receiver's routing table. Also serves as a ping. */
@@ -150,10 +144,7 @@ public sealed interface RoutingMessage extends Message {
   /** A {@link NearestRequest} with the sender's signed address, which the receiver may pass on. */
   record SignedNearestRequest(long sequence, Id key, SignedPeer sender) implements RoutingMessage {}
 
-  /**
-   * A {@link NearestReply} with the sender's signed address, and only peers whose signatures the
-   * sender has verified.
-   */
+  /** A {@link NearestReply} with the sender's signed address, and only verified peers. */
   record SignedNearestReply(long sequence, SignedPeer sender, List<SignedPeer> peers)
       implements RoutingMessage {
     public SignedNearestReply {

@@ -18,10 +18,7 @@ public final class RoundTrips {
 
   private static final long INITIAL_TIMEOUT = Duration.ofMillis(300).toNanos();
 
-  /**
-   * Shorter than a garbage collection at the peer: an early reroute costs only one message, and
-   * receivers drop duplicates.
-   */
+  /** Shorter than a peer's GC pause: an early reroute only causes a duplicate, which is dropped. */
   private static final long MIN_TIMEOUT = Duration.ofMillis(30).toNanos();
 
   /** Caps the estimates that other nodes report. */
