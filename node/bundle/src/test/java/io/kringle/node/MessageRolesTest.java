@@ -57,6 +57,6 @@ class MessageRolesTest {
     assertThat(codec.decode(frame)).isEqualTo(new RingWideMessage.BroadcastResponse(0, true, 0));
     assertThatThrownBy(() -> codec.decodeSent(frame, 0, frame.length))
         .isInstanceOf(MalformedMessageException.class)
-        .hasMessage("Reached is not a top-level message");
+        .hasMessage("BroadcastResponse is not a top-level message");
   }
 }

@@ -201,7 +201,7 @@ class NodeSecurityTest {
   @Test
   void inPublicANodeAdvertisesAnAddress() {
     assertThatThrownBy(() -> inPublic(0, "advertise", "node.example:7400"))
-        .hasMessageContaining("requires an IP address, not a host name");
+        .hasMessageContaining("address, not a name");
   }
 
   @Test
