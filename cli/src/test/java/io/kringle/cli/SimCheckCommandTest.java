@@ -134,7 +134,7 @@ class SimCheckCommandTest {
   void aFileThatIsNoHistoryIsRefusedWithTheLine() throws IOException {
     assertThat(run("sim", "check", file(put(0, "a", written(1)) + "{\"client\":1")))
         .isEqualTo(Exit.USAGE);
-    assertThat(err.toString()).contains("is no history: line 2: is not JSON");
+    assertThat(err.toString()).contains("is not a valid history: line 2: is not JSON");
   }
 
   @ParameterizedTest

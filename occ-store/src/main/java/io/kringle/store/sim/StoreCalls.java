@@ -39,13 +39,13 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What one client may ask about a single key, and what is noted of it. Every value that it writes
- * is another, and tells if it has a limited time to live.
+ * Issues the single-key operations of one client, and records them in the history. Each written
+ * value is unique, and shows whether it has a time to live.
  */
 final class StoreCalls {
   private static final UpdateOptions UPDATE = UpdateOptions.DEFAULT.withAttempts(5);
 
-  /** So much slower than the world's may a clock be at the most. */
+  /** The minimum rate of a clock relative to real time. */
   private static final double SLOWEST_CLOCK = 0.9;
 
   private static final String LIMITED = " for ";
@@ -60,12 +60,12 @@ final class StoreCalls {
     this.history = history;
   }
 
-  /** The version that this client has seen last; 0 before it has seen any. */
+  /** Returns the last version that this client saw, or 0. */
   long lastVersion(String key) {
     return versions.getOrDefault(key, 0L);
   }
 
-  /** Whether this value is to be gone some time. */
+  /** Returns whether the value has a time to live. */
   static boolean isLimited(String value) {
     return value.contains(LIMITED);
   }
@@ -78,16 +78,12 @@ final class StoreCalls {
     return at.node().orElseThrow().layer(StoreLayer.class).store();
   }
 
-  // ---- reading
-
-  /** Reads a key. */
   Request get(SimulatedProcess<StackNode> at, String key) {
     Request request = request(at, key, new Get());
     store(at).get(key, result -> complete(request, key, new Get(), result.map(this::read)));
     return request;
   }
 
-  /** Reads a key from any replica. */
   Request getStale(SimulatedProcess<StackNode> at, String key) {
     Request request = request(at, key, new GetStale());
     store(at)
@@ -121,20 +117,15 @@ final class StoreCalls {
     return new String(value.array(), UTF_8);
   }
 
-  // ---- writing
-
-  /** Writes a value. */
   Request put(SimulatedProcess<StackNode> at, String key, Condition condition) {
     return write(at, key, new Write(Optional.of(newValue()), condition), Optional.empty());
   }
 
-  /** Writes a value that is to be gone after some time. */
   Request put(SimulatedProcess<StackNode> at, String key, Duration timeToLive) {
     String value = newValue() + LIMITED + timeToLive.toMillis() + " ms";
     return write(at, key, new Write(Optional.of(value), new Always()), Optional.of(timeToLive));
   }
 
-  /** Deletes a key. */
   Request delete(SimulatedProcess<StackNode> at, String key, Condition condition) {
     return write(at, key, new Write(Optional.empty(), condition), Optional.empty());
   }
@@ -157,7 +148,7 @@ final class StoreCalls {
     return request;
   }
 
-  /** A write, and that its value may go by itself later on if it was written. */
+  /** Returns the observations of a write, including the later expiry of its value. */
   private static List<Observation> notes(
       String key, Write write, Outcome outcome, Optional<Duration> timeToLive) {
     List<Observation> notes = new ArrayList<>();
@@ -203,16 +194,13 @@ final class StoreCalls {
     return failure.kind() == Failure.Kind.OUTCOME_UNKNOWN ? new Unknown() : new Failed();
   }
 
-  // ---- updating
-
-  /** Reads a key and writes it anew. */
   Request update(SimulatedProcess<StackNode> at, String key) {
     return new Updating(key).begin(at);
   }
 
   /**
-   * An update: what its resolver was shown was read, and what it made of that is written if the
-   * version is still the same. Of several attempts all but the last have met a conflict.
+   * Records an update as a read of the resolver's input, followed by a conditional write of its
+   * output. All attempts but the last ended in a conflict.
    */
   private final class Updating {
     private final String key;

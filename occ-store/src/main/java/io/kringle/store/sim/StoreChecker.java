@@ -12,13 +12,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What is to be said of a history that has come to its end. */
+/** Checks a complete history for linearizability and lost writes. */
 final class StoreChecker {
   private static final int MAX_STEPS = 500_000;
 
   private StoreChecker() {}
 
-  /** Why no store that keeps its word could have given it, in words; empty if one could. */
+  /** Describes why no correct store could produce the history, or returns empty. */
   static Optional<String> contradiction(List<Operation> history) {
     return ObservedValues.contradiction(history).or(() -> unordered(history));
   }
@@ -35,7 +35,7 @@ final class StoreChecker {
     if (verdict instanceof Linearizability.Broken broken) {
       List<Operation> left = new ArrayList<>(broken.operations());
       left.removeAll(broken.reached());
-      return "no register gives these answers: of %d operations on '%s' an order is found up to %s, and none that goes on with any of %s"
+      return "not linearizable: the %d operations on '%s' can be ordered up to %s, but none of %s can come next"
           .formatted(
               broken.operations().size(),
               broken.key(),
@@ -48,11 +48,9 @@ final class StoreChecker {
   }
 
   /**
-   * Whether the last acknowledged write of a key is as if it had never been. It is not lost where
-   * the key reads as never written, and that write deleted it, or gave it a limited time to live,
-   * or a delete of unknown outcome may have come after it: what is deleted may be forgotten.
-   *
-   * @param last what was read in the end
+   * Returns whether the final read misses the last acknowledged write of a key. A key may read as
+   * never written if that write was a delete or had a time to live, or if a delete with an unknown
+   * outcome may have followed, because tombstones expire.
    */
   static boolean isLost(List<Operation> ofKey, Read last) {
     long acknowledged = 0;

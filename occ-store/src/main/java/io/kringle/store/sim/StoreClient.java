@@ -13,14 +13,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Asks one thing after the other, until it is told to stop: half of the time of the node where it
- * is at home, so that this is asked again as soon as it is back; else of whichever is well.
+ * Issues random operations, one at a time. Half of them go to a home node, so that this node gets
+ * requests right after a restart. The rest go to any healthy node.
  */
 final class StoreClient {
   private static final Duration MIN_REST = Duration.ofMillis(1);
   private static final Duration MIN_TTL = Duration.ofMillis(30);
 
-  /** After so long, and a little more, no value of a limited time to live is left. */
   static final Duration MAX_TTL = Duration.ofSeconds(10);
 
   private final RunContext context;
@@ -48,12 +47,11 @@ final class StoreClient {
     this.walk = new StoreScanner(number, history, keys);
   }
 
-  /** Begins, and goes on by itself. */
   void begin() {
     context.simulation().at(context.random().between(MIN_REST, longestRest), this::turn);
   }
 
-  /** Asks nothing more; what it has asked may still be answered. */
+  /** Stops issuing operations. An open operation may still complete. */
   void stop() {
     stopped = true;
   }

@@ -17,11 +17,11 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * What clients have asked the store, and what they were told. A client that has lost its node never
- * hears the answer.
+ * Records the requests of all clients and their responses. A client whose node dies gets no
+ * response.
  */
 final class StoreHistory {
-  /** How soon an answer is due where a majority of every arc is within reach all the time. */
+  /** The expected maximum latency while a majority of every arc is reachable. */
   static final Duration SOON = Duration.ofSeconds(2);
 
   static final Figure OPERATIONS = Figure.total("operations", "client operations");
@@ -65,7 +65,6 @@ final class StoreHistory {
     this.measured = measured;
   }
 
-  /** What a question came to, for its client. */
   enum Answer {
     OK,
     CONFLICT,
@@ -74,12 +73,8 @@ final class StoreHistory {
   }
 
   /**
-   * What is to be noted of a question.
-   *
-   * @param key which register
-   * @param call what it was asked
-   * @param outcome what it told
-   * @param notBefore how long after the question it can have happened at the earliest
+   * An operation on one key that a request implies. It takes effect at least {@code notBefore}
+   * after the request.
    */
   record Observation(String key, Call call, Outcome outcome, Duration notBefore) {
     Observation(String key, Call call, Outcome outcome) {
@@ -92,7 +87,7 @@ final class StoreHistory {
     }
   }
 
-  /** One question until its answer. */
+  /** An open request. */
   final class Request {
     private final int client;
     private final SimulatedProcess<StackNode> at;
@@ -117,10 +112,10 @@ final class StoreHistory {
       return isOpen;
     }
 
-    /** The answer, which may come once. */
+    /** Records the response. A second response is a violation. */
     void complete(Answer answer, List<Observation> what) {
       if (!isOpen && !isOrphaned()) {
-        violation("client " + client + " was told twice: " + what);
+        violation("client " + client + " got a second response: " + what);
       }
       if (isOpen) {
         end(answer, what);
@@ -154,11 +149,7 @@ final class StoreHistory {
     }
   }
 
-  /**
-   * A client asks.
-   *
-   * @param ifUnanswered what is noted if its node dies
-   */
+  /** Opens a request. {@code ifUnanswered} is recorded if its node dies. */
   Request begin(int client, SimulatedProcess<StackNode> at, List<Observation> ifUnanswered) {
     Request request = new Request(client, at, at.node().orElseThrow(), ifUnanswered);
     open.add(request);
@@ -166,8 +157,8 @@ final class StoreHistory {
   }
 
   /**
-   * Looks at the open questions: a client that has lost its node gives up, and one that cannot
-   * reach a majority of every arc need not be answered soon.
+   * Abandons the requests whose node died, and exempts those without a reachable majority from the
+   * latency bound.
    */
   void poll(Predicate<SimulatedProcess<StackNode>> isWithinReach) {
     for (Request request : List.copyOf(open)) {
@@ -179,12 +170,12 @@ final class StoreHistory {
     }
   }
 
-  /** No client waits any more: what is not answered by now may have been carried out, or not. */
+  /** Records all open requests with an unknown outcome. */
   void close() {
     List.copyOf(open).forEach(request -> request.end(Answer.UNKNOWN, request.ifUnanswered));
   }
 
-  /** A client was told something that is wrong whatever the values are. */
+  /** Records a violation that does not depend on the values. */
   void violation(String what) {
     violation = violation.or(() -> Optional.of(what));
   }
@@ -193,7 +184,6 @@ final class StoreHistory {
     return open.isEmpty();
   }
 
-  /** What was not as promised, apart from the values; empty if nothing. */
   Optional<String> violation() {
     return violation;
   }

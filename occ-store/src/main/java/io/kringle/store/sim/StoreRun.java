@@ -27,18 +27,17 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * One seed: a ring forms, clients read and write a few keys of it under faults, and what they were
- * told has to be what one register for each key could have told them.
+ * Runs one seed of {@link StoreWorkload}.
  *
  * <ol>
- *   <li>Growth, without faults.
- *   <li>Clients begin, and then the faults; {@link StackNodeFactory} says what these leave alone.
- *   <li>Healing: within {@link #MAX_HEALING} the nodes are one ring, and of each arc all replicas
- *       are equal, led by one, and no replica is left without an arc. Clients stop in between, and
- *       each has its last answer.
- *   <li>Every key is read once more, when no value of a limited time to live may be left. Whether
- *       all that went well or not, the history is checked.
- *   <li>In every seventh run a client has watched all records meanwhile, and is to know them now.
+ *   <li>The ring forms without faults.
+ *   <li>Clients start, and then the faults; {@link StackNodeFactory} describes their limits.
+ *   <li>Within {@link #MAX_HEALING} the nodes are one ring, each arc has one leader and equal
+ *       replicas, and no stray replica remains. Clients stop meanwhile, and get their last
+ *       responses.
+ *   <li>Every key is read again after all times to live have expired. The history is checked even
+ *       if an earlier phase failed.
+ *   <li>In every seventh run a client has watched all records, and must know their final state.
  * </ol>
  */
 final class StoreRun {
@@ -47,20 +46,19 @@ final class StoreRun {
   static final WorkloadOption KEYS =
       new WorkloadOption("--keys", "The number of keys that the clients share", 1, 1_000, 3);
 
-  /** How long the ring, and then the replicas, have to be as they should be. */
   static final Duration MAX_HEALING = Duration.ofMinutes(2);
 
-  /** Longer than any operation goes on. */
+  /** Longer than any operation takes. */
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(90);
 
   private static final Duration CALM = Duration.ofSeconds(5);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
   private static final int READ_TRIES = 10;
 
-  /** Watches send messages of their own, so that there are runs without as well. */
+  /** Watches send their own messages, so most runs have none. */
   private static final int WATCHED_INTERVAL = 7;
 
-  /** Longer than any time to live, by whatever clock. */
+  /** Longer than any time to live, on any clock. */
   private static final Duration LAST_EXPIRY = StoreClient.MAX_TTL.multipliedBy(2);
 
   private final RunConfig config;
@@ -126,7 +124,7 @@ final class StoreRun {
         () ->
             history.isAllAnswered()
                 ? harness.within(MAX_HEALING, harness::unhealed)
-                : Optional.of("a client never got an answer"));
+                : Optional.of("a client never got a response"));
   }
 
   private void poll() {
@@ -136,15 +134,13 @@ final class StoreRun {
     simulation.at(POLL_INTERVAL, this::poll);
   }
 
-  // ---- the verdict
-
-  /** Reads as a new client: every key, and then all of them by a walk. */
+  /** Reads every key as a new client, and then scans all keys. */
   private Optional<String> readAll() {
     simulation.run(LAST_EXPIRY);
     Optional<String> unread = readOnce();
     if (unread.isEmpty() && keys.stream().anyMatch(key -> isLimited(lastRead(key)))) {
-      // Where arcs were merged, time went on from the earlier clock of both. That stood still while
-      // all members of its arc were down, which is no longer than faults lasted.
+      // A merged arc continues from the earlier of two clocks. That clock stood still while all
+      // members of its arc were down, at most for the duration of the faults.
       simulation.run(config.duration());
       unread = readOnce();
     }
@@ -161,13 +157,13 @@ final class StoreRun {
     StoreScanner walk = new StoreScanner(config.get(CLIENTS), history, keys);
     do {
       if (!isAnswered(() -> walk.step(random.pick(ring.awake()), keys.size()))) {
-        return Optional.of("no node can walk over all records");
+        return Optional.of("no node can scan all records");
       }
     } while (!walk.isAtStart());
     return Optional.empty();
   }
 
-  /** Asks until there is an answer, some times. */
+  /** Retries a request a few times until it succeeds. */
   private boolean isAnswered(Supplier<Request> ask) {
     long before = measured.count(StoreHistory.OK);
     for (int i = 0; i < READ_TRIES && measured.count(StoreHistory.OK) == before; i++) {
@@ -177,16 +173,15 @@ final class StoreRun {
     return measured.count(StoreHistory.OK) > before;
   }
 
-  /** What is wrong with what was read of a key in the end. */
   private Optional<String> checkFinalRead(String key) {
     Read last = lastRead(key);
     if (StoreChecker.isLost(operationsOf(key), last)) {
       measured.add(StoreHistory.LOST_WRITES, 1);
       return Optional.of(
-          "an acknowledged write of %s is lost: in the end there is %s".formatted(key, last));
+          "an acknowledged write of %s is lost: the final read is %s".formatted(key, last));
     }
     return isLimited(last)
-        ? Optional.of("%s outlives its time: %s".formatted(key, last))
+        ? Optional.of("%s outlives its time to live: %s".formatted(key, last))
         : Optional.empty();
   }
 
@@ -200,7 +195,6 @@ final class StoreRun {
     return history.operations().stream().filter(each -> each.key().equals(key)).toList();
   }
 
-  /** What the client that came in the end has read last. */
   private Read lastRead(String key) {
     return operationsOf(key).stream()
         .filter(operation -> operation.client() == config.get(CLIENTS))

@@ -20,10 +20,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * One client's walks over all records, a page at a time, each page at whichever node is well; one
- * walk after the other. A page reads every key between its beginning and its end: those that it
- * lists, and those that it does not, which have no value. So the keys of a walk are each met once,
- * for the pages meet end to end.
+ * Scans all records repeatedly, one page at a time. A page counts as a read of every key in its
+ * range; an unlisted key has no value. Pages are contiguous, so a scan reads each key once.
  */
 final class StoreScanner {
   private static final Comparator<Scan.Position> ORDER =
@@ -34,18 +32,13 @@ final class StoreScanner {
   private final List<String> keys;
   private Scan.Position from = Scan.START;
 
-  /**
-   * A walk that has not begun.
-   *
-   * @param keys all that there are
-   */
   StoreScanner(int client, StoreHistory history, List<String> keys) {
     this.client = client;
     this.history = history;
     this.keys = keys;
   }
 
-  /** Asks for the next page; of a new walk if the last has come to its end. */
+  /** Requests the next page, and starts a new scan after the last page. */
   Request step(SimulatedProcess<StackNode> at, int limit) {
     Scan scan = new Scan(from, "", limit);
     Request request = history.begin(client, at, List.of());
@@ -62,7 +55,6 @@ final class StoreScanner {
     return request;
   }
 
-  /** Whether the next step begins a walk. */
   boolean isAtStart() {
     return from.equals(Scan.START);
   }

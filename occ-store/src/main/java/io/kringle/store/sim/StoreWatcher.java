@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Watches all records: at one node for as long as that lives, then at another, where it begins
- * anew. The versions that it is told of a key ascend, and in the end it knows what is there.
+ * Watches all records at one node, and starts again at another node if that node dies. Checks that
+ * the versions of each key ascend, and that the final state is correct.
  */
 final class StoreWatcher {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
@@ -34,7 +34,6 @@ final class StoreWatcher {
     this.ring = ring;
   }
 
-  /** Begins, and goes on by itself. */
   void begin() {
     List<SimulatedProcess<StackNode>> awake = ring.awake();
     if (instance.filter(Session::duration).isEmpty() && !awake.isEmpty()) {
@@ -43,13 +42,7 @@ final class StoreWatcher {
     context.simulation().at(POLL_INTERVAL, this::begin);
   }
 
-  /**
-   * What it takes a key for.
-   *
-   * @param key one that was read
-   * @param read what is there in truth
-   * @return empty if it knows that
-   */
+  /** Describes how the watched state of a key differs from its final read, if it does. */
   Optional<String> violationOf(String key, Read read) {
     Optional<WatchEvent.Changed> told =
         instance
@@ -60,14 +53,15 @@ final class StoreWatcher {
             .orElse(read.value().isEmpty());
     return isRight
         ? Optional.empty()
-        : Optional.of("a watch takes %s for %s: there is %s".formatted(key, told, read));
+        : Optional.of(
+            "the watch of %s saw %s, but the final read is %s".formatted(key, told, read));
   }
 
   private static Optional<String> text(WatchEvent.Changed told) {
     return told.value().map(StoreCalls::text);
   }
 
-  /** What is told at one node. */
+  /** The watch at one node instance. */
   private static final class Session implements WatchListener {
     private final SimulatedProcess<StackNode> process;
     private final StackNode node;
@@ -97,7 +91,7 @@ final class StoreWatcher {
         WatchEvent.Changed before = latest.put(changed.key(), changed);
         if (before != null && before.version() >= changed.version()) {
           throw new IllegalStateException(
-              "a watch at %s is told %s after %s".formatted(process, changed, before));
+              "the watch at %s received %s after %s".formatted(process, changed, before));
         }
       } else if (event instanceof WatchEvent.Reset reset) {
         Arc arc = reset.arc();

@@ -1,5 +1,6 @@
 /**
- * {@code kringle sim store}: whether clients of the store are told the truth under random faults.
+ * The workload of {@code kringle sim store}, which checks linearizability and durability under
+ * faults.
  */
 @NullMarked
 package io.kringle.store.sim;

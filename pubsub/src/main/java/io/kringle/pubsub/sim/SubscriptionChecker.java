@@ -19,9 +19,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * One subscription in one life of one node, from its confirmation to the end of either. It is to
- * get every number from its first on, each once and in order; what is not kept it may miss, if it
- * is told.
+ * Checks one subscription on one node instance. The subscription must receive every sequence number
+ * from its first, once and in order. It may miss messages that are no longer retained, if it is
+ * notified.
  */
 final class SubscriptionChecker implements Subscriber {
   private static final Duration MIN_WORK = Duration.ofMillis(1);
@@ -46,8 +46,7 @@ final class SubscriptionChecker implements Subscriber {
   private boolean over;
 
   /**
-   * The topic of a subscription, and how far its subscriber has got; a durable one's goes on from
-   * one span to the next.
+   * The topic and the progress of a subscriber. A durable subscriber keeps it across subscriptions.
    */
   static final class Cursor {
     private final String topic;
@@ -55,11 +54,7 @@ final class SubscriptionChecker implements Subscriber {
     private final boolean durable;
     private long covered = -1;
 
-    /**
-     * Nothing is got yet.
-     *
-     * @param kept how many messages the topic keeps, if that is fewer than there are
-     */
+    /** {@code kept} is the retention limit of the topic in messages, if it has a low one. */
     Cursor(String topic, Optional<Integer> kept, boolean durable) {
       this.topic = topic;
       this.kept = kept;
@@ -91,7 +86,7 @@ final class SubscriptionChecker implements Subscriber {
     this.slow = slow;
   }
 
-  /** Whether it goes on: neither ended, nor is the node of another life. */
+  /** Returns whether the subscription has not ended, and its node has not restarted. */
   boolean isAlive() {
     return !over && process.node().filter(node::equals).isPresent();
   }
@@ -100,12 +95,11 @@ final class SubscriptionChecker implements Subscriber {
     return subscription.isPresent();
   }
 
-  /** The number that it is to get, or to hear that it has missed it, next. */
+  /** Returns the next number that must be received or reported as missed. */
   long next() {
     return next;
   }
 
-  /** The number that it was to get first. */
   long first() {
     return first;
   }
@@ -124,7 +118,7 @@ final class SubscriptionChecker implements Subscriber {
     over = true;
   }
 
-  /** Unsubscribes; nothing may come once that is confirmed. */
+  /** Unsubscribes. No message may arrive after the confirmation. */
   void cancel() {
     subscription.ifPresent(begun -> begun.cancel(() -> over = true));
   }
@@ -176,7 +170,10 @@ final class SubscriptionChecker implements Subscriber {
     }
   }
 
-  /** What a durable one had got after its place was written it may miss when it comes again. */
+  /**
+   * A returning durable subscriber may be told that it missed messages after its committed offset
+   * that it had received.
+   */
   @Override
   public void missed(MissedMessages missed) {
     boolean isRepeated = place.durable && heard.isEmpty() && missed.from() < next;
@@ -186,7 +183,7 @@ final class SubscriptionChecker implements Subscriber {
               .formatted(this, next, missed.from()));
     }
     if (place.kept.isEmpty()) {
-      checker.lost(missed.count(), this + ", though all is kept");
+      checker.lost(missed.count(), this + ", although the topic retains all messages");
     }
     lastMissed = missed.from() + missed.count() - 1;
     got(missed.from(), lastMissed);
@@ -220,7 +217,7 @@ final class SubscriptionChecker implements Subscriber {
     return new String(event.payload().array(), UTF_8);
   }
 
-  /** In the end, of one that has stayed or not: it has got all that it was to get. */
+  /** Checks at the end of the run that no message is missing. */
   void check() {
     if (!isConfirmed()) {
       return;
@@ -232,7 +229,8 @@ final class SubscriptionChecker implements Subscriber {
     }
     place.kept.ifPresent(
         kept ->
-            checker.lost(lastMissed - Math.max(0, last - kept), this + ", though they are kept"));
+            checker.lost(
+                lastMissed - Math.max(0, last - kept), this + ", although they are retained"));
   }
 
   @Override

@@ -15,8 +15,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * All listeners to the topics: subscribers of every topic, and for each topic that keeps all its
- * messages a group that shares it.
+ * Manages the subscribers of all topics, and one consumer group for each topic that retains all
+ * messages.
  */
 final class TopicConsumers {
   private static final int MEMBERS = 3;
@@ -33,12 +33,6 @@ final class TopicConsumers {
   private final List<TopicsGroup> groups = new ArrayList<>();
   private final List<TopicsMember> members = new ArrayList<>();
 
-  /**
-   * No listeners yet.
-   *
-   * @param limited how much every second topic keeps
-   * @param isPoisoned whether groups meet messages that they cannot handle
-   */
   TopicConsumers(
       RunContext context,
       SimulatedCluster<StackNode> ring,
@@ -54,7 +48,7 @@ final class TopicConsumers {
     this.isPoisoned = isPoisoned;
   }
 
-  /** Whether a topic is one of those that are told to keep little. */
+  /** Returns whether a topic has the low retention limit. Every second topic has it. */
   static boolean isLimited(int topic) {
     return topic % 2 == 1;
   }
@@ -115,7 +109,7 @@ final class TopicConsumers {
     members.forEach(TopicsMember::settle);
   }
 
-  /** One more subscriber of each topic, which wants all that is kept. */
+  /** Adds one subscriber per topic that reads from the oldest retained message. */
   List<TopicsSubscriber> addReaders() {
     List<TopicsSubscriber> readers = new ArrayList<>();
     for (int topic = 0; topic < topics.size(); topic++) {
@@ -135,13 +129,13 @@ final class TopicConsumers {
     return readers;
   }
 
-  /** A subscriber that has not got everything yet; empty if all have. */
+  /** Describes a subscriber or group that has not caught up, if there is one. */
   Optional<String> behind() {
     Optional<Object> subscriber =
         subscribers.stream().filter(each -> !each.hasAll()).findFirst().map(each -> each);
     return subscriber
         .or(() -> groups.stream().filter(each -> !each.hasAll()).findFirst())
-        .map(each -> each + " has not got everything");
+        .map(each -> each + " has not caught up");
   }
 
   void check() {

@@ -21,8 +21,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Messages to all nodes, now and then: no node may hear one twice in a life, and no more may be
- * said to have heard it than have. In the end all nodes hear one, and its count says so.
+ * Sends occasional broadcasts, and checks them. No node instance may receive one twice, and no
+ * sender may count more receivers than there were. A final broadcast must reach and count all
+ * nodes.
  */
 final class TopicsBroadcasts {
   private static final Duration MEAN = Duration.ofSeconds(4);
@@ -44,7 +45,6 @@ final class TopicsBroadcasts {
     this.checker = checker;
   }
 
-  /** One message, and what its sender was told of it. */
   private static final class Sent {
     private final String text;
     private Optional<Result<BroadcastReach>> answer = Optional.empty();
@@ -54,7 +54,6 @@ final class TopicsBroadcasts {
     }
   }
 
-  /** Everything that a node hears is noted. */
   void listenAt(StackNode node) {
     node.layer(TopicsLayer.class).broadcasts().listen(message -> heard(node, message));
   }
@@ -62,11 +61,10 @@ final class TopicsBroadcasts {
   private void heard(StackNode node, Received message) {
     String text = new String(message.payload().array(), UTF_8);
     if (!heard.computeIfAbsent(text, any -> new HashSet<>()).add(node)) {
-      checker.violation("a node has heard '" + text + "' twice");
+      checker.violation("a node received '" + text + "' twice");
     }
   }
 
-  /** Begins, and goes on by itself. */
   void begin(SimulatedCluster<StackNode> ring) {
     context
         .simulation()
@@ -109,7 +107,7 @@ final class TopicsBroadcasts {
             timeout,
             result -> {
               if (one.answer.isPresent()) {
-                checker.violation("there are two answers to '" + one.text + "'");
+                checker.violation("there are two responses to '" + one.text + "'");
               }
               one.answer = Optional.of(result);
             });
@@ -125,9 +123,8 @@ final class TopicsBroadcasts {
   }
 
   /**
-   * Why a healed ring does not hear a message as a whole; empty if it does. The first messages may
-   * find a node dead that no other has asked anything since it died: those are counted, too, but
-   * not as all that there are.
+   * Checks that a broadcast reaches all nodes of a healed ring. The first attempts may discover a
+   * dead node; their counts are then correct, but not marked as exact.
    */
   Optional<String> reachAll(SimulatedCluster<StackNode> ring) {
     StackNode from = context.random().pick(ring.active()).node().orElseThrow();
@@ -139,7 +136,7 @@ final class TopicsBroadcasts {
     return isExact(last) && isCounted(last, nodes)
         ? Optional.empty()
         : Optional.of(
-            "'%s' was heard by %d of %d nodes, and its sender was told %s"
+            "'%s' reached %d of %d nodes, and its sender got %s"
                 .formatted(last.text, hearers(last), nodes, last.answer));
   }
 
@@ -162,7 +159,7 @@ final class TopicsBroadcasts {
       int told = reach(one).map(BroadcastReach::nodes).orElse(0);
       if (told > hearers(one)) {
         checker.violation(
-            "'%s' was heard by %d nodes, and not by %d".formatted(one.text, hearers(one), told));
+            "'%s' reached %d nodes, but %d were reported".formatted(one.text, hearers(one), told));
       }
     }
   }

@@ -13,12 +13,10 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * What was published, acknowledged and handed to subscribers, seen from above; and what of that
- * must not be.
+ * Records publishes, deliveries and anycasts, and checks the guarantees of topics.
  *
- * <p>Every message has a text of its own. So what is to hold of a topic is simple: a number is one
- * text's for ever, whichever node tells it, and a text has one number, however often it is
- * published with the same key.
+ * <p>Every message has a unique text. A sequence number must always map to the same text, on every
+ * node. A text must have one number, however often it is published with the same key.
  */
 final class TopicsChecker {
   private static final String DELIVERY = "delivery";
@@ -82,7 +80,7 @@ final class TopicsChecker {
   private final Map<String, Publication> byText = new HashMap<>();
   private final Set<String> isAcknowledged = new HashSet<>();
 
-  /** By text: how many tries to publish it were not told that it certainly was not published. */
+  /** By text, the number of publish attempts that did not definitely fail. */
   private final Map<String, Integer> mayBePublished = new HashMap<>();
 
   private final List<Offered> offers = new ArrayList<>();
@@ -95,10 +93,9 @@ final class TopicsChecker {
     this.measured = measured;
   }
 
-  /** A message that a publisher wants to publish. */
   record Publication(String topic, String text, long at) {}
 
-  /** Whether no member of a group can handle a message, where there are such. */
+  /** Returns whether a message fails at every group member in runs with poison. */
   static boolean isPoison(String text) {
     return text.endsWith("7");
   }
@@ -106,8 +103,6 @@ final class TopicsChecker {
   long now() {
     return now.getAsLong();
   }
-
-  // ---- publishing
 
   Publication publish(String topic) {
     Publication publication =
@@ -118,12 +113,11 @@ final class TopicsChecker {
     return publication;
   }
 
-  /** A node is asked to publish it. */
   void tried(Publication publication) {
     mayBePublished.merge(publication.text(), 1, Integer::sum);
   }
 
-  /** The publisher hears that a try certainly has not published it, and will not. */
+  /** Records that an attempt definitely failed. */
   void unpublished(Publication publication) {
     mayBePublished.merge(publication.text(), -1, Integer::sum);
   }
@@ -133,7 +127,7 @@ final class TopicsChecker {
     seen(publication.topic(), number, publication.text());
   }
 
-  /** The highest number of a topic that any node has told; 0 if there is none. */
+  /** Returns the highest sequence number seen for a topic, or 0. */
   long last(String topic) {
     TreeMap<Long, String> known = topics.getOrDefault(topic, new TreeMap<>());
     return known.isEmpty() ? 0 : known.lastKey();
@@ -154,8 +148,6 @@ final class TopicsChecker {
       violation("%s has '%s', which was never published".formatted(topic, text));
     }
   }
-
-  // ---- delivery
 
   void delivered(String topic, long number, String text, long confirmedAt) {
     measured.add(DELIVERED, 1);
@@ -191,8 +183,8 @@ final class TopicsChecker {
   }
 
   /**
-   * A subscriber that was confirmed before a message was published is to get it: its number is not
-   * before the first one that the subscriber was to get.
+   * Checks that a subscription starts before every message that was published after its
+   * confirmation.
    */
   void checkBegin(String topic, long first, long confirmedAt, String subscriber) {
     long early =
@@ -203,34 +195,26 @@ final class TopicsChecker {
     lost(early, subscriber + ", confirmed too early");
   }
 
-  // ---- groups
-
-  /** A member of a group is handed a message. */
   void handed(String topic, long number, String text) {
     seen(topic, number, text);
   }
 
-  /**
-   * A member of a group acknowledges a message.
-   *
-   * @param again whether one has done so before
-   */
   void acknowledgedByMember(boolean again) {
     measured.add(HANDLED, 1);
     measured.add(HANDLED_AGAIN, again ? 1 : 0);
   }
 
-  /** A group's dead letters have a message; returns its number on its topic. */
+  /** Records a dead letter, and returns its number in the original topic. */
   long deadLettered(String text, String group) {
     measured.add(DEAD_LETTERS, 1);
     Long number = numbers.get(text);
     if (number == null || !isPoison(text)) {
-      violation("%s has given up '%s', which can be handled".formatted(group, text));
+      violation("%s dead-lettered '%s', which is not poison".formatted(group, text));
     }
     return number == null ? 0 : number;
   }
 
-  /** How many of a topic's messages that were published after {@code since} are not among these. */
+  /** Counts the messages published after {@code since} whose numbers are not in the set. */
   long unseen(String topic, long since, Set<Long> numbersSeen) {
     return topics.getOrDefault(topic, new TreeMap<>()).entrySet().stream()
         .filter(each -> !numbersSeen.contains(each.getKey()))
@@ -239,9 +223,6 @@ final class TopicsChecker {
         .count();
   }
 
-  // ---- anycast
-
-  /** A message that is offered to some of a topic's subscribers. */
   static final class Offered {
     private final String text;
     private final int acceptors;
@@ -269,7 +250,6 @@ final class TopicsChecker {
     return offered;
   }
 
-  /** A subscriber accepts it. */
   void handled(String text) {
     Offered offered = offersByText.get(text);
     if (offered == null) {
@@ -281,27 +261,21 @@ final class TopicsChecker {
     }
   }
 
-  /**
-   * The asker hears what came of it.
-   *
-   * @param isUnhandled whether it was told that certainly no subscriber has handled it
-   */
+  /** Records the response to an anycast. {@code isUnhandled} means that it definitely failed. */
   void anycastCompleted(Offered offered, boolean isUnhandled, boolean wasRefused) {
     if (offered.answered) {
-      violation("the origin of '" + offered.text + "' was told twice");
+      violation("the origin of '" + offered.text + "' got two responses");
     }
     offered.answered = true;
     offered.isUnhandled = isUnhandled;
     measured.add(NO_ACCEPTOR, wasRefused ? 1 : 0);
   }
 
-  // ---- the verdict
-
   void violation(String what) {
     violation = violation.or(() -> Optional.of(what));
   }
 
-  /** The first thing that must not be. */
+  /** Runs the final checks, and returns the first violation. */
   Optional<String> violation() {
     for (Offered each : offers) {
       if (!each.idempotent && each.handled > each.acceptors) {
@@ -309,13 +283,13 @@ final class TopicsChecker {
       }
       if (!each.idempotent && each.isUnhandled && each.handled > 0) {
         violation(
-            "'%s' was handled, though its asker was told that it was not".formatted(each.text));
+            "'%s' was handled, although its sender got a definite failure".formatted(each.text));
       }
     }
     for (Publication each : publications) {
       if (mayBePublished.getOrDefault(each.text(), 0) == 0 && numbers.containsKey(each.text())) {
         violation(
-            "'%s' was published, though its publisher was told that it was not"
+            "'%s' was published, although its publisher got a definite failure"
                 .formatted(each.text()));
       }
     }

@@ -12,11 +12,10 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * A group that shares a topic, seen from above: what its members have acknowledged. In the end that
- * is everything that was published since the first of them was confirmed; more than once only what
- * a member acknowledged that could not be heard. Where there is {@linkplain
- * io.kringle.sim.faults.FaultKind#POISON poison}, that is among the group's dead letters instead,
- * once each, and nothing else is.
+ * Checks a consumer group. Its members must acknowledge every message published after the first
+ * member was confirmed. A message is redelivered only if its acknowledgement did not arrive.
+ * {@linkplain io.kringle.sim.faults.FaultKind#POISON Poison} messages, and no others, must be
+ * dead-lettered once.
  */
 final class TopicsGroup {
   private final TopicsChecker checker;
@@ -52,17 +51,14 @@ final class TopicsGroup {
     checker.acknowledgedByMember(!acknowledged.add(number));
   }
 
-  /** Whether it meets messages that its members cannot handle. */
   boolean isPoisoned() {
     return isPoisoned;
   }
 
-  /** Whether its members cannot handle a message. */
   boolean cannotHandle(String text) {
     return isPoisoned && TopicsChecker.isPoison(text);
   }
 
-  /** Reads what is new among its dead letters. */
   void readLetters(TopicOperations topics) {
     if (isPoisoned) {
       long last = letters.isEmpty() ? 0 : letters.lastKey();
@@ -90,7 +86,7 @@ final class TopicsGroup {
     return since.isEmpty() ? 0 : checker.unseen(topic, since.getAsLong(), acknowledged);
   }
 
-  /** Whether it has a member, and has handled all that there is. */
+  /** Returns whether the group has a member, and has handled all messages. */
   boolean hasAll() {
     return since.isPresent() && missing() == 0;
   }

@@ -20,8 +20,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A member of a group for as long as the run lasts, at any node: joins again when its node has
- * died, or it has left. It acknowledges at once, later, or never, and gives some messages back.
+ * Simulates a group member that rejoins at a random node after a crash or after leaving. It
+ * acknowledges immediately, later or never, and rejects some messages.
  */
 final class TopicsMember {
   private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
@@ -31,7 +31,7 @@ final class TopicsMember {
   private static final List<Duration> TIMEOUT =
       List.of(Duration.ofSeconds(1), Duration.ofSeconds(5), Duration.ofSeconds(30));
 
-  /** So short that a message is given up, by its last attempt, while the run looks on. */
+  /** Short enough that a poison message uses up its attempts during the run. */
   private static final Duration PAUSE = Duration.ofMillis(20);
 
   private static final int MAX_CONCURRENCY = 16;
@@ -68,7 +68,6 @@ final class TopicsMember {
             .ackTimeout(random.pick(TIMEOUT));
   }
 
-  /** Begins, and goes on by itself. */
   void begin() {
     poll();
     context
@@ -76,7 +75,7 @@ final class TopicsMember {
         .at(context.random().between(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL), this::begin);
   }
 
-  /** From now on it stays, and forgets nothing. */
+  /** Stops leaving the group and dropping acknowledgements. */
   void settle() {
     settled = true;
   }
@@ -94,7 +93,7 @@ final class TopicsMember {
     }
   }
 
-  /** From joining at one life of a node to the end of either. */
+  /** One membership on one node instance. */
   private final class Session implements Member {
     private final SimulatedProcess<StackNode> process;
     private final StackNode node;
@@ -125,7 +124,7 @@ final class TopicsMember {
       }
     }
 
-    /** Nothing may come once that is confirmed. */
+    /** Leaves the group. No message may arrive after the confirmation. */
     void leave() {
       membership.ifPresent(member -> member.leave(() -> over = true));
     }

@@ -20,14 +20,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/** Publishes and offers messages at random moments from random nodes. */
+/** Publishes and anycasts messages from random nodes at random times. */
 final class TopicsPublisher {
   private static final double OFFERS = 0.2;
   private static final double IS_IDEMPOTENT = 0.2;
   private static final double TO_SEVERAL = 0.2;
   private static final double AGAIN = 0.2;
 
-  /** How often a node publishes many messages at once, and how many at the most. */
+  /** The probability of a burst of publishes. */
   private static final double BURSTS = 0.05;
 
   private static final int MAX_IN_BURST = 12;
@@ -55,7 +55,7 @@ final class TopicsPublisher {
     this.checker = checker;
   }
 
-  /** Begins, and goes on by itself, at one message in so long on average. */
+  /** Starts sending, with the given mean interval. */
   void begin(Duration mean) {
     context
         .simulation()
@@ -89,13 +89,13 @@ final class TopicsPublisher {
     }
   }
 
-  /** Whether a publisher still waits for an answer and its node is still in the same life. */
+  /** Returns whether a request is open on a node that is still running. */
   boolean isAwaiting() {
     open.removeIf(isOpen -> !isOpen.getAsBoolean());
     return !open.isEmpty();
   }
 
-  /** Some it publishes a second time, from anywhere, with the same key. */
+  /** Publishes a message, and sometimes repeats it from another node with the same key. */
   void publish(SimulatedProcess<StackNode> at, String topic) {
     Publication publication = checker.publish(topic);
     publish(at, publication);
@@ -171,7 +171,7 @@ final class TopicsPublisher {
     checker.anycastCompleted(offered, isCertain(result), kind == Failure.Kind.NO_ACCEPTOR);
   }
 
-  /** Whether what was asked for certainly has not happened, and will not. */
+  /** Returns whether the request definitely failed. */
   private static boolean isCertain(Result<?> result) {
     return result.fold(any -> false, failure -> failure.kind() != Failure.Kind.OUTCOME_UNKNOWN);
   }
@@ -180,7 +180,7 @@ final class TopicsPublisher {
     return Bytes.of(text.getBytes(UTF_8));
   }
 
-  /** The answer to one question, which is to come once while its node lives. */
+  /** Checks that a request gets one response while its node runs. */
   private final class Answer {
     private final String what;
     private boolean here;
@@ -193,7 +193,7 @@ final class TopicsPublisher {
 
     void come() {
       if (here) {
-        checker.violation("there are two answers to '" + what + "'");
+        checker.violation("there are two responses to '" + what + "'");
       }
       here = true;
     }

@@ -30,16 +30,15 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * One seed: a ring forms, messages are published and offered on a few topics of it under faults,
- * and every subscriber has to get them as {@link SubscriptionChecker} says.
+ * Runs one seed of {@link TopicsWorkload}. {@link SubscriptionChecker} checks the deliveries.
  *
  * <ol>
- *   <li>Growth, without faults; every second topic is told to keep little.
- *   <li>Subscribers and publishers begin, and then the faults; {@link StackNodeFactory} says what
- *       these leave alone.
- *   <li>Healing: within {@link #MAX_HEALING} the nodes are one ring again, with all replicas equal;
- *       each publisher has its last answer; each subscriber has got all that there is.
- *   <li>A subscriber that comes only then gets all that is kept, and that is as much as was wanted.
+ *   <li>The ring forms without faults, and every second topic gets a low retention limit.
+ *   <li>Subscribers and publishers start, and then the faults; {@link StackNodeFactory} describes
+ *       their limits.
+ *   <li>Within {@link #MAX_HEALING} the nodes are one ring with equal replicas, publishers have
+ *       their last responses, and subscribers have caught up.
+ *   <li>A new subscriber receives exactly the messages that the retention limit keeps.
  * </ol>
  */
 final class TopicsRun {
@@ -55,7 +54,6 @@ final class TopicsRun {
       new WorkloadOption(
           "--messages", "The approximate number of publishes and anycasts per run", 1, 5_000, 200);
 
-  /** How long the ring, and then each subscriber, has to be as it should be. */
   static final Duration MAX_HEALING = Duration.ofMinutes(2);
 
   private static final Duration LAST_ANSWERS = Duration.ofSeconds(90);
@@ -151,8 +149,6 @@ final class TopicsRun {
     return simulation.runUntil(what, LAST_ANSWERS);
   }
 
-  // ---- under faults
-
   private Optional<String> publishUnderFaults() {
     audience.begin(config.get(SUBSCRIBERS));
     broadcasts.begin(ring);
@@ -167,7 +163,7 @@ final class TopicsRun {
             () ->
                 isSoon(() -> !publisher.isAwaiting())
                     ? Optional.empty()
-                    : Optional.of("a publisher never got an answer"))
+                    : Optional.of("a publisher never got a response"))
         .or(this::publishFinalMessages)
         .or(() -> harness.within(MAX_HEALING, audience::behind));
   }
@@ -185,9 +181,7 @@ final class TopicsRun {
     simulation.at(POLL_INTERVAL, this::poll);
   }
 
-  // ---- afterwards
-
-  /** One more message on each topic, so that the last ones are followed by one. */
+  /** Publishes one more message per topic, so that subscribers can detect a final gap. */
   private Optional<String> publishFinalMessages() {
     for (String topic : topics) {
       long before = measured.count(TopicsChecker.PUBLISHED);
@@ -205,7 +199,6 @@ final class TopicsRun {
     return Optional.empty();
   }
 
-  /** Reads as new subscribers. */
   private Optional<String> readAll() {
     List<TopicsSubscriber> readers = audience.addReaders();
     Optional<String> behind = harness.within(MAX_HEALING, audience::behind);
@@ -223,6 +216,6 @@ final class TopicsRun {
         TopicConsumers.isLimited(topic) ? Math.max(1, last + 1 - settings.limited().items()) : 1;
     long first = reader.present().orElseThrow().first();
     checker.beyond(wanted - first, topics.get(topic));
-    checker.lost(first - wanted, reader + ", the last to come");
+    checker.lost(first - wanted, reader + ", the final reader");
   }
 }

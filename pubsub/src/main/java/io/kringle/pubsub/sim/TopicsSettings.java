@@ -8,12 +8,11 @@ import io.kringle.sim.stack.StackSettings;
 import java.util.List;
 
 /**
- * How the nodes of one exploration are set up. Drawn from its seed, so that what is rare with the
- * default settings happens often: deep trees, and subscribers that are further behind than any node
- * remembers.
+ * Random topic settings for one run. They make rare events frequent: deep trees, and subscribers
+ * that fall behind the cache of every node.
  *
- * @param stack of every node
- * @param limited how much is kept of every second topic
+ * @param stack the settings of every node
+ * @param limited the retention of every second topic
  */
 record TopicsSettings(StackConfig stack, Retention limited) {
   private static final List<Integer> FAN_OUTS = List.of(1, 2, 16);
@@ -35,7 +34,7 @@ record TopicsSettings(StackConfig stack, Retention limited) {
 
   @Override
   public String toString() {
-    return "a node takes in %d children, and remembers %d messages; every second topic keeps %d; audits come every %d ms"
+    return "fan-out %d, history %d messages, low retention %d messages, audit interval %d ms"
         .formatted(
             stack.features().get(TopicsConfig.class).tree().fanOut(),
             stack.features().get(TopicsConfig.class).history().messages(),

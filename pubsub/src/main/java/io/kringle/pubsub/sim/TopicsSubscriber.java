@@ -14,9 +14,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A subscriber of one topic for as long as the run lasts: subscribes again when its node has died,
- * or the subscription has ended or failed. Now and then it unsubscribes first. A durable one also
- * moves from node to node.
+ * Simulates a subscriber that resubscribes after a crash or a failure, and sometimes unsubscribes.
+ * A durable subscriber also moves between nodes.
  */
 final class TopicsSubscriber {
   private static final Duration MIN_POLL_INTERVAL = Duration.ofMillis(50);
@@ -51,7 +50,6 @@ final class TopicsSubscriber {
     this.slow = context.random().chance(IS_SLOW);
   }
 
-  /** Begins, and goes on by itself. */
   void begin() {
     poll();
     context
@@ -59,7 +57,7 @@ final class TopicsSubscriber {
         .at(context.random().between(MIN_POLL_INTERVAL, MAX_POLL_INTERVAL), this::begin);
   }
 
-  /** From now on it stays where it is, unless it has to go. */
+  /** Stops unsubscribing and moving voluntarily. */
   void settle() {
     settled = true;
   }
@@ -73,7 +71,10 @@ final class TopicsSubscriber {
     }
   }
 
-  /** A durable one may forget to unsubscribe: the next holder of its name ends it. */
+  /**
+   * A durable subscriber may skip unsubscribing, because the next holder of its name ends the
+   * subscription.
+   */
   private void leave(SubscriptionChecker alive) {
     if (place.isDurable() && context.random().chance(0.5)) {
       home().ifPresent(this::subscribe);
@@ -109,7 +110,7 @@ final class TopicsSubscriber {
     }
   }
 
-  /** Whether it has a subscription now that has got everything that there is. */
+  /** Returns whether the current subscription has caught up. */
   boolean hasAll() {
     return present
         .filter(span -> span.isAlive() && span.isConfirmed())
@@ -117,7 +118,6 @@ final class TopicsSubscriber {
         .isPresent();
   }
 
-  /** Its latest subscription. */
   Optional<SubscriptionChecker> present() {
     return present;
   }

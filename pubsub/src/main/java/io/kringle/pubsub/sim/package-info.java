@@ -1,7 +1,4 @@
-/**
- * {@code kringle sim topics}: whether subscribers get every message, once and in order, under
- * random faults.
- */
+/** The workload of {@code kringle sim topics}, which checks delivery and ordering under faults. */
 @NullMarked
 package io.kringle.pubsub.sim;
 

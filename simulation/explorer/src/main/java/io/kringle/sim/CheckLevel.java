@@ -1,9 +1,9 @@
 package io.kringle.sim;
 
 /**
- * How closely a run is watched. Whatever it shows, the run is the same: what is broken stays broken
- * for longer than a few steps, and what a codec loses is soon found. Watching all runs closely
- * would leave time for two thirds of the seeds.
+ * Decides how closely a run is checked. The level does not change the run. A broken invariant lasts
+ * for more than a few steps, and codec bugs show quickly, so only some seeds get the full checks.
+ * Full checks for all seeds would reduce throughput by a third.
  */
 final class CheckLevel {
   private static final int CLOSE_INTERVAL = 4;
@@ -11,12 +11,11 @@ final class CheckLevel {
 
   private CheckLevel() {}
 
-  /** Whether messages pass through bytes, and invariants are checked after every step. */
+  /** Returns whether messages are serialized, and invariants are checked after every step. */
   static boolean isClose(long seed) {
     return seed % CLOSE_INTERVAL == 0;
   }
 
-  /** After how many steps of a node its invariants are checked. */
   static int stepsPerCheck(long seed) {
     return isClose(seed) ? 1 : STEPS_PER_CHECK;
   }

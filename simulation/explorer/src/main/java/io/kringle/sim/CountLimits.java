@@ -3,23 +3,16 @@ package io.kringle.sim;
 import io.kringle.DurationText;
 import java.time.Duration;
 
-/**
- * Checks of the numbers in a plan. A message names a number as the option of {@code kringle sim}
- * that sets it.
- */
+/** Range checks for simulation parameters. Each message names the option of {@code kringle sim}. */
 public final class CountLimits {
   private CountLimits() {}
 
-  /** Refuses a count that is not 1 to {@code most}. */
+  /** Checks that a count is between 1 and {@code max}. */
   public static void check(String option, long count, long max) {
     check(option, count, 1, max);
   }
 
-  /**
-   * Refuses a count that is not {@code least} to {@code most}.
-   *
-   * @throws IllegalArgumentException with option, range and count
-   */
+  /** Throws an {@link IllegalArgumentException} unless a count is between the bounds, inclusive. */
   public static void check(String option, long count, long min, long max) {
     if (count < min || count > max) {
       throw new IllegalArgumentException(
@@ -28,9 +21,7 @@ public final class CountLimits {
   }
 
   /**
-   * Refuses a time that is not positive, or longer than {@code most}.
-   *
-   * @throws IllegalArgumentException with option, range and time
+   * Throws an {@link IllegalArgumentException} unless a time is positive and at most {@code max}.
    */
   public static void check(String option, Duration time, Duration max) {
     if (time.isNegative() || time.isZero() || time.compareTo(max) > 0) {

@@ -7,12 +7,12 @@ import io.kringle.storage.SimulatedDisk;
 import java.util.List;
 
 /**
- * A copy of a process's data directory, as it was at some moment.
+ * A snapshot of the data directory of a process.
  *
- * @param self the node that it belongs to
- * @param records its storage
- * @param peers that the node remembered
- * @param arcs of which it had replicas
+ * @param self the node that owns the directory
+ * @param records the storage
+ * @param peers the remembered peers
+ * @param arcs the arcs of which the node had replicas
  */
 public record DirectoryCopy(
     Peer self,

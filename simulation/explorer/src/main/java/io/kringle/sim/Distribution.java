@@ -3,17 +3,12 @@ package io.kringle.sim;
 import java.util.Collection;
 
 /**
- * A few figures that stand for many; all 0 if there are none. Percentiles are nearest rank.
- *
- * @param mean the average
- * @param p50 the median
- * @param p90 what 90 of 100 do not exceed
- * @param p99 what 99 of 100 do not exceed
- * @param max the largest
+ * Summary statistics of a sample. Percentiles use the nearest rank. All values are 0 for an empty
+ * sample.
  */
 public record Distribution(double mean, double p50, double p90, double p99, double max) {
 
-  /** The figures of these values. */
+  /** Summarizes the values. */
   public static Distribution of(Collection<? extends Number> values) {
     double[] sorted = values.stream().mapToDouble(Number::doubleValue).sorted().toArray();
     double sum = 0;

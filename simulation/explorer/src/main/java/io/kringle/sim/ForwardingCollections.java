@@ -12,13 +12,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/**
- * Item collections as they are. Subclasses watch or distort what a sound service does with them.
- */
+/** Forwards every call to other item collections. Subclasses observe or distort the calls. */
 public class ForwardingCollections implements ItemCollections {
   private final ItemCollections collections;
 
-  /** Passes everything on to these. */
+  /** Creates an instance that forwards to the given collections. */
   protected ForwardingCollections(ItemCollections collections) {
     this.collections = collections;
   }
@@ -87,7 +85,7 @@ public class ForwardingCollections implements ItemCollections {
         });
   }
 
-  /** Hands a question that has arrived to the handler. */
+  /** Passes an incoming request to the handler. */
   protected void pass(Handler handler, Id collection, Message request, Consumer<Message> answer) {
     handler.onRequest(collection, request, answer);
   }

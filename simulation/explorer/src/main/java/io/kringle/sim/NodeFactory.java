@@ -6,25 +6,24 @@ import io.kringle.ring.membership.RememberedPeers;
 import io.kringle.storage.SimulatedDisk;
 import java.util.List;
 
-/** Which layers an exploration is of, and what faults may do to them. */
+/** Creates the nodes of a simulated cluster, and limits the faults that they have to survive. */
 public interface NodeFactory<N extends NodeUnderTest> {
   /**
-   * The layers of one life of a process.
+   * Creates the node for one start of a process.
    *
-   * @param remembered the peers that it knew before; kept up to date
-   * @param disk what it has kept of its records
+   * @param remembered the peers from before the start; the node keeps them up to date
    */
   N assemble(World world, Peer self, RememberedPeers remembered, SimulatedDisk disk);
 
-  /** Whether the next new process keeps its records, and with them its incarnation. */
+  /** Returns whether the next new process persists its records, and with them its incarnation. */
   boolean keepsRecords();
 
-  /** Whether nothing that was promised is lost if one of all processes loses its disk. */
+  /** Returns whether all guarantees still hold if this process loses its disk. */
   boolean mayLoseDisk(SimulatedProcess<N> process, List<SimulatedProcess<N>> all);
 
-  /** Whether of everything that a process has on its disk the others have enough without it. */
+  /** Returns whether the other nodes have enough copies of everything on this disk. */
   boolean isReplaceable(Peer self, SimulatedDisk disk);
 
-  /** Whether the processes that are down when the faults stop are all started again. */
+  /** Returns whether all processes that are down must be restarted when the faults stop. */
   boolean needsAllProcesses();
 }

@@ -8,39 +8,39 @@ import io.kringle.ring.RingView;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** What runs in a process of an exploration, for one life of that process. */
+/** The protocol layers that run in a {@link SimulatedProcess} from one start to the next stop. */
 public interface NodeUnderTest extends Inbound {
-  /** Makes a ring. */
+  /** Creates a ring. */
   void create(Id ringId);
 
-  /** Enters a ring for the first time. */
+  /** Joins a ring for the first time. */
   void join(List<Endpoint> seeds, Consumer<Result<Id>> done);
 
-  /** Comes back to the ring that its disk knows. */
+  /** Rejoins the ring that is recorded on the disk. */
   void resume(Id ringId, List<Endpoint> seeds, Consumer<Result<Id>> done);
 
-  /** Stops in order. */
+  /** Stops gracefully. */
   void leave(Runnable whenDone);
 
   /**
-   * Leaves for good.
+   * Leaves the ring permanently.
    *
-   * @param done how many replicas are left, as there is no node to take them; or why it stays
+   * @param done receives the number of replicas that no other node could take, or the reason for
+   *     staying
    */
   default void drain(Consumer<Result<Integer>> done) {
     leave(() -> done.accept(Result.ok(0)));
   }
 
-  /** Tells when its disk is an old copy, so that it is to be started as a new member. */
+  /**
+   * Sets the listener that is called if the disk is an old copy, and the node must restart as a new
+   * member.
+   */
   default void onOutdated(Consumer<String> listener) {}
 
-  /** The ring as it sees it. */
+  /** Returns the node's view of the ring. */
   RingView ring();
 
-  /**
-   * Looks whether everything is as it must be after every step.
-   *
-   * @throws IllegalStateException naming what is not
-   */
+  /** Throws an {@link IllegalStateException} if an invariant is broken. */
   void checkInvariants();
 }

@@ -11,15 +11,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Whether nodes see one ring, and all of it: each has exactly those as leaves that stand next to it
- * in the sorted list of all, and their arcs cover the circle without gap or overlap.
+ * Checks that all nodes agree on one ring. Each leaf set must match the sorted list of all nodes,
+ * and the arcs must cover the circle without gap or overlap.
  */
 public final class RingAgreement {
   private static final int PER_SIDE = RingConfig.DEFAULT.leafSetSize() / 2;
 
   private RingAgreement() {}
 
-  /** What the first node that sees it otherwise has wrong, in words; empty if all agree. */
+  /** Describes the first incorrect view, or returns empty if all nodes agree. */
   public static Optional<String> disagreement(Collection<? extends RingView> views) {
     List<RingView> sorted = new ArrayList<>(views);
     sorted.sort(Comparator.comparing(view -> view.self().id()));
@@ -72,7 +72,7 @@ public final class RingAgreement {
                 + following.from());
   }
 
-  /** Those next to one in one direction, nearest first. */
+  /** Returns the neighbours in one direction, nearest first. */
   private static List<Peer> walk(List<RingView> sorted, int at, int direction) {
     List<Peer> peers = new ArrayList<>();
     for (int step = 1; step <= Math.min(PER_SIDE, sorted.size() - 1); step++) {

@@ -8,12 +8,12 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * What every part of one exploration works with.
+ * The objects that all parts of one run share.
  *
- * @param simulation where the nodes live
- * @param random the choices of this seed
- * @param filter what stands between each node and its world
- * @param log what is done to the ring
+ * @param simulation the virtual time and network
+ * @param random the source of the workload's and the faults' choices
+ * @param filter intercepts what the nodes do
+ * @param log the event log
  */
 public record RunContext(
     Simulation simulation, SeededRandom random, WorldFilter filter, SimulationLog log) {

@@ -12,16 +12,16 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
- * The processes of one exploration.
+ * Manages the simulated processes of one run.
  *
- * <p>What is promised to the ring, so that whatever happens it can become one again: the first few
- * processes, the founders, are the seeds that every process is configured with, themselves
- * included. Their addresses never change, and those that are down when the faults stop are started
- * again. At any time at least one founder has a disk that knows the ring, since a ring of which
- * every disk is lost is gone. Nothing else is promised: all may be down at once, every node may be
- * one of a part that has forgotten the others, and a founder may come back as a stranger.
+ * <p>The faults always leave the ring able to recover. The first few processes, the founders, are
+ * the seeds of all processes, including themselves. Their addresses never change, and they are
+ * restarted when the faults stop. At least one founder always has a disk that records the ring,
+ * because a ring that loses every disk is gone. Nothing else is guaranteed: all nodes may be down
+ * at the same time, any group may have forgotten the others, and a founder may return with a new
+ * id.
  *
- * @param <N> what runs in the processes
+ * @param <N> the type of the nodes
  */
 public final class SimulatedCluster<N extends NodeUnderTest> {
   private static final int MAX_FOUNDERS = 3;
@@ -34,11 +34,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
   private final List<SimulatedProcess<N>> processes = new ArrayList<>();
   private boolean faultless = true;
 
-  /**
-   * No process yet.
-   *
-   * @param max how many there are at most
-   */
+  /** Creates an empty cluster that grows to at most {@code max} processes. */
   public SimulatedCluster(RunContext context, NodeFactory<N> factory, int max) {
     this.context = context;
     this.factory = factory;
@@ -46,20 +42,18 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
     this.founders = context.random().between(1, Math.min(MAX_FOUNDERS, max));
   }
 
-  // ---- the processes
-
-  /** The first process starts, and makes the ring. */
+  /** Starts the first process, which creates the ring. */
   public void createRing() {
     context.log().add(founders + " of the first nodes are the seeds of all");
     newProcess().create(context.random().id());
   }
 
-  /** How many processes there have ever been. */
+  /** Returns the number of processes ever created. */
   public int founded() {
     return processes.size();
   }
 
-  /** Another process starts, for the first time; none if there are enough already. */
+  /** Starts a new process, unless the maximum is reached. */
   public void add() {
     if (processes.size() < max) {
       newProcess().start();
@@ -75,42 +69,42 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
     return added;
   }
 
-  /** All that there have ever been. */
+  /** Returns all processes ever created. */
   public List<SimulatedProcess<N>> processes() {
     return List.copyOf(processes);
   }
 
-  /** Those in which a node runs. */
+  /** Returns the running processes. */
   public List<SimulatedProcess<N>> up() {
     return processes.stream().filter(SimulatedProcess::isUp).toList();
   }
 
-  /** Those that are in the ring. */
+  /** Returns the processes that are in the ring. */
   public List<SimulatedProcess<N>> active() {
     return processes.stream().filter(SimulatedProcess::isActive).toList();
   }
 
-  /** Those that are active, and not in the middle of a pause. */
+  /** Returns the active processes that are not paused. */
   public List<SimulatedProcess<N>> awake() {
     return active().stream().filter(SimulatedProcess::isAwake).toList();
   }
 
-  /** How often a node was not let in. */
+  /** Returns the number of failed join attempts. */
   public int failedJoins() {
     return processes.stream().mapToInt(SimulatedProcess::failedJoins).sum();
   }
 
-  /** Those that are up, in the order of their ids: once round the ring. */
+  /** Returns the running processes, ordered by id. */
   public List<SimulatedProcess<N>> upInOrder() {
     return up().stream().sorted(Comparator.comparing(up -> up.self().id())).toList();
   }
 
-  /** Whether others are configured with it. */
+  /** Returns whether the process is a seed of the others. */
   public boolean isFounder(SimulatedProcess<N> process) {
     return process.number() < founders;
   }
 
-  /** Whether the ring goes on if this process loses its disk. */
+  /** Returns whether the ring survives the loss of this process's disk. */
   public boolean mayLoseDisk(SimulatedProcess<N> process) {
     boolean isRemembered =
         !isFounder(process)
@@ -120,16 +114,14 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
     return isRemembered && factory.mayLoseDisk(process, processes);
   }
 
-  // ---- what is to hold
-
-  /** From now on nodes may be wrong for a while. */
+  /** Disables the check that joins are consistent, which holds only without faults. */
   public void faultsBegin() {
     faultless = false;
   }
 
   /**
-   * Starts the founders that are down, and no other process from now on; or, where all processes
-   * are needed, all that are down, now and whenever one has left after all.
+   * Restarts the founders that are down. If the factory needs all processes, restarts all of them
+   * instead, now and whenever one stops later.
    */
   public void faultsEnd() {
     if (factory.needsAllProcesses()) {
@@ -144,10 +136,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
     context.simulation().at(START_INTERVAL, this::startAll);
   }
 
-  /**
-   * Without faults a join is consistent at any moment: an active node is the only owner of its arc,
-   * since all around it know it by then.
-   */
+  /** Checks that, without faults, a newly active node is the only owner of its arc. */
   private void joined(SimulatedProcess<N> newcomer) {
     if (faultless) {
       Arc arc = arc(newcomer);
@@ -164,7 +153,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
     return process.node().orElseThrow().ring().leafSet().arc();
   }
 
-  /** Why the processes that are up are not one ring yet; empty if they are. */
+  /** Describes why the running processes are not one ring, or returns empty if they are. */
   public Optional<String> disagreement() {
     for (SimulatedProcess<N> process : processes) {
       if (process.isTrying() || process.isUp() && !process.isActive()) {
@@ -181,7 +170,7 @@ public final class SimulatedCluster<N extends NodeUnderTest> {
         .toList();
   }
 
-  /** The nodes that are in the ring. */
+  /** Returns the nodes that are in the ring. */
   public List<Peer> peers() {
     return active().stream().map(SimulatedProcess::self).toList();
   }

@@ -18,14 +18,13 @@ import java.util.SplittableRandom;
 import java.util.function.Consumer;
 
 /**
- * One process of an explored ring as an operator runs it: it has an address for good, a disk that
- * outlives it, and a supervisor that starts it anew when it could not get into the ring and has
- * ended itself, as a real node does.
+ * Simulates an operating-system process that runs a node. It has a fixed address, a disk that
+ * survives restarts, and a supervisor that restarts the node after a failed join.
  *
- * <p>On the disk are the id, the incarnation, the ring once it was joined, and the remembered
- * peers, and the records. Where those are kept in memory only, each life has a new incarnation.
+ * <p>The disk holds the id, the incarnation, the ring id, the remembered peers and the records. If
+ * the records are not persisted, each start has a new incarnation.
  *
- * @param <N> what runs in it
+ * @param <N> the type of the node
  */
 public final class SimulatedProcess<N extends NodeUnderTest> {
   private static final Duration MIN_RESTART_DELAY = Duration.ofSeconds(1);
@@ -33,7 +32,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
 
   private static final int MAX_STEPS_PER_INSTANT = 100_000;
 
-  /** Of one life, which takes some tens of thousands; more is a storm of messages. */
+  /** An instance normally takes tens of thousands of steps. More indicates a message storm. */
   private static final long MAX_STEPS = 5_000_000;
 
   private final RunContext context;
@@ -44,7 +43,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   private final List<Endpoint> seeds;
   private final SimulatedDisk disk = new SimulatedDisk();
 
-  /** What a crash leaves of the last writes. */
+  /** Decides which of the last writes survive a crash. */
   private final SplittableRandom chance;
 
   private final Consumer<SimulatedProcess<N>> joined;
@@ -56,16 +55,10 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   private boolean isLeaving;
   private int failedJoins;
 
-  /** The end of its latest pause. */
+  /** The end of the latest pause. */
   private long awakeFrom;
 
-  /**
-   * A process that was never started.
-   *
-   * @param number of this process, from 0 on
-   * @param seeds what it is configured with
-   * @param joined told of it each time it has got into the ring
-   */
+  /** Creates a stopped process. {@code joined} is called each time the node enters the ring. */
   SimulatedProcess(
       RunContext context,
       NodeFactory<N> factory,
@@ -83,21 +76,16 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     this.chance = new SplittableRandom(self.incarnation());
   }
 
-  /** Where the process of this number listens. */
   static Endpoint endpoint(int number) {
     return new Endpoint("node-" + number, 7400);
   }
 
-  // ---- its lives
-
-  /** Starts the process, which makes the ring. */
   void create(Id ringId) {
     begin(node -> node.create(ringId));
     ringOnDisk = Optional.of(ringId);
     isTrying = false;
   }
 
-  /** Starts the process with what is on its disk. */
   void start() {
     if (disk.isLogDamaged()) {
       damagedLogFound();
@@ -110,13 +98,13 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     begin(node -> enter(node, result -> entered(node, result)));
   }
 
-  /** As a real node does, by {@link io.kringle.replication.protocol.Redundancy}. */
+  /** Decides as a real node does, by {@link io.kringle.replication.protocol.Redundancy}. */
   private void damagedLogFound() {
     if (factory.isReplaceable(self, disk)) {
       context.log().add(this + " has a damaged log, and starts as a new member");
       beNewMember();
     } else {
-      context.log().add(this + " has a damaged log, and goes on without what came after that");
+      context.log().add(this + " has a damaged log, and drops the batches after the damage");
       disk.dropDamaged();
     }
   }
@@ -158,21 +146,21 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
       joined.accept(this);
     } else if (isTrying && result instanceof Result.Failed<Id> failed) {
       failedJoins++;
-      context.log().add(this + " gives up: " + failed.failure());
+      context.log().add(this + " failed to join: " + failed.failure());
       later(Duration.ZERO, node, this::end);
       Duration pause = context.random().between(MIN_RESTART_DELAY, MAX_RESTART_DELAY);
       context.simulation().at(pause, this::startIfWanted);
     }
   }
 
-  /** Starts it if it is neither up nor about to be started anyway. */
+  /** Starts the process, unless it is running or about to be restarted. */
   public void startIfDown() {
     if (!isUp() && !isTrying) {
       start();
     }
   }
 
-  /** The supervisor's turn, unless the machine went down meanwhile. */
+  /** Restarts the process for the supervisor, unless the machine went down meanwhile. */
   private void startIfWanted() {
     if (isTrying && !isUp()) {
       start();
@@ -192,13 +180,13 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   private void becomeNewMember(String reason) {
-    context.log().add(this + " is to be a new member: " + reason);
+    context.log().add(this + " restarts as a new member: " + reason);
     end();
     beNewMember();
     start();
   }
 
-  /** As a real node is one: it knows its id, its ring and its peers, and nothing else. */
+  /** Keeps only the id, the ring id and the peers, as a real node does. */
   private void beNewMember() {
     disk.lose();
     self = new Peer(self.id(), endpoint, context.random().word());
@@ -214,9 +202,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     disk.crash(chance);
   }
 
-  // ---- what is done to it
-
-  /** The process ends at once, and its connections are reset. */
+  /** Kills the process, which resets its connections. */
   public void kill() {
     if (isUp()) {
       end();
@@ -224,7 +210,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     isTrying = false;
   }
 
-  /** Its machine goes, and no other node is told. */
+  /** Stops the process as a power cut does, without notice to its peers. */
   public void vanish() {
     if (isUp()) {
       context.simulation().vanish(self.id());
@@ -234,10 +220,10 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   /**
-   * Nothing is left on the disk of a process that is down.
+   * Erases the disk of a stopped process.
    *
-   * @param keepsId whether it comes back under the id that it was configured with, if without a
-   *     memory; or as a stranger at the same address
+   * @param keepsId whether the node returns with its configured id, or with a new id at the same
+   *     address
    */
   public void loseDisk(boolean keepsId) {
     disk.lose();
@@ -247,18 +233,18 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     remembered = new RememberedPeers();
   }
 
-  /** What is on its disk, but for the last few batches of records; the node may be running. */
+  /** Copies the disk without the last {@code batches}. The node may be running. */
   public DirectoryCopy copyWithout(int batches, List<ArcStatus> arcs) {
     return new DirectoryCopy(self, disk.copyWithout(batches), remembered.snapshot(), arcs);
   }
 
-  /** An earlier copy takes the place of what is on the disk of a process that is down. */
+  /** Replaces the disk of a stopped process with an earlier copy. */
   public void putBack(DirectoryCopy copy) {
     disk.putBack(copy.records());
     remembered = new RememberedPeers(copy.peers());
   }
 
-  /** It does nothing for a while, as during a long collection of garbage. */
+  /** Pauses the process, as a long garbage collection does. */
   public void pause(Duration duration) {
     if (isUp()) {
       context.simulation().pause(self.id(), duration);
@@ -266,14 +252,14 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     }
   }
 
-  /** Ends in order. */
+  /** Stops the process gracefully. */
   public void leave() {
     isTrying = false;
     isLeaving = isUp();
     node().ifPresent(node -> node.leave(() -> later(Duration.ZERO, node, this::end)));
   }
 
-  /** Leaves for good, and takes its disk along; but not if the others cannot do without it. */
+  /** Leaves the ring permanently and erases the disk, unless the other nodes need this one. */
   public void drain() {
     isLeaving = isUp();
     node()
@@ -281,7 +267,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
   }
 
   private void drained(Result<Integer> result) {
-    context.log().add(this + " was to leave for good: " + result);
+    context.log().add(this + " finished draining: " + result);
     isLeaving = false;
     if (result instanceof Result.Ok<Integer> left) {
       end();
@@ -291,39 +277,37 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     }
   }
 
-  // ---- what it is
-
-  /** Whether a node runs in it. */
+  /** Returns whether the process is running. */
   public boolean isUp() {
     return instance.isPresent();
   }
 
-  /** Whether it should be in the ring, or on its way, and is not yet. */
+  /** Returns whether the process is trying to join the ring. */
   boolean isTrying() {
     return isTrying;
   }
 
-  /** The node that runs in it; empty while it is down. */
+  /** Returns the node, or empty while the process is down. */
   public Optional<N> node() {
     return instance.map(present -> present.node);
   }
 
-  /** Its disk, to be made slow or full. */
+  /** Returns the disk. */
   public SimulatedDisk disk() {
     return disk;
   }
 
-  /** Whether it is up and can be asked for something now. */
+  /** Returns whether the process is running and not paused. */
   public boolean isAwake() {
     return isUp() && context.simulation().now() > awakeFrom;
   }
 
-  /** Whether it is up, and on its way out. */
+  /** Returns whether the process is stopping or draining. */
   public boolean isLeaving() {
     return isUp() && isLeaving;
   }
 
-  /** Whether its node is in the ring. */
+  /** Returns whether the node is in the ring. */
   public boolean isActive() {
     return node().filter(node -> node.ring().isActive()).isPresent();
   }
@@ -332,17 +316,16 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     return ringOnDisk.isPresent();
   }
 
-  /** The node that it is, or was last. */
+  /** Returns the current or latest identity of the node. */
   public Peer self() {
     return self;
   }
 
-  /** Which of the processes it is, from 0 on. */
+  /** Returns the index of the process in its cluster. */
   public int number() {
     return number;
   }
 
-  /** How often it was not let in so far. */
   int failedJoins() {
     return failedJoins;
   }
@@ -352,7 +335,7 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
     return "node " + number + " (" + self.id().brief() + ")";
   }
 
-  /** The stack, with its invariants checked after its steps. */
+  /** One start of the process. Checks the node's invariants after its steps. */
   private final class Instance implements Inbound {
     private final N node;
     private final int stepsPerCheck = CheckLevel.stepsPerCheck(context.simulation().seed());
@@ -376,11 +359,11 @@ public final class SimulatedProcess<N extends NodeUnderTest> {
       stepsNow = now == checkedAt ? stepsNow + 1 : 1;
       checkedAt = now;
       if (stepsNow > MAX_STEPS_PER_INSTANT) {
-        throw new IllegalStateException(self + " does one thing after the other in no time");
+        throw new IllegalStateException(self + " is in a busy loop: virtual time does not advance");
       }
       steps++;
       if (steps > MAX_STEPS) {
-        throw new IllegalStateException(self + " is in a storm of messages: step " + steps);
+        throw new IllegalStateException(self + " is in a message storm: step " + steps);
       }
     }
 

@@ -9,34 +9,28 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /**
- * What stands between a node and its world, or its storage. Nothing does, but tests plant faults
- * here, to see whether an exploration finds them.
+ * Intercepts the calls of a node to its world, storage and item collections. Tests plant bugs with
+ * a filter, to show that a workload finds them.
  */
 @FunctionalInterface
 public interface WorldFilter {
-  /** The world as it is. */
+  /** The filter that changes nothing. */
   WorldFilter NONE = (self, world, node) -> world;
 
-  /**
-   * The world that a node is given.
-   *
-   * @param self the node
-   * @param world the one it would have
-   * @param node the node, not to be asked for before it is assembled
-   */
+  /** Wraps the world of a node. The supplier must not be called before the node is assembled. */
   World around(Peer self, World world, Supplier<Inbound> node);
 
-  /** The storage that a node is given, of the one it would have. */
+  /** Wraps the storage of a node. */
   default ArcStorage around(ArcStorage storage) {
     return storage;
   }
 
-  /** The item collections that the services of a node are given, of those that they would have. */
+  /** Wraps the item collections of a node. */
   default ItemCollections around(World world, ItemCollections collections) {
     return collections;
   }
 
-  /** The same, with something else between it and the item collections. */
+  /** Returns a filter that applies {@code below} to the item collections, and then this filter. */
   default WorldFilter overCollections(BiFunction<World, ItemCollections, ItemCollections> below) {
     WorldFilter above = this;
     return new WorldFilter() {

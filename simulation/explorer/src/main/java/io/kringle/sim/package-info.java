@@ -1,6 +1,6 @@
 /**
- * What the simulations of {@code kringle sim} have in common: the processes of a ring as an
- * operator runs them, the choices of a seed, and figures. Each command has a package of its own.
+ * The base of the simulations of {@code kringle sim}: simulated processes, seeded randomness, logs
+ * and statistics.
  */
 @NullMarked
 package io.kringle.sim;

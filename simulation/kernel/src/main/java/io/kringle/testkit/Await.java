@@ -8,11 +8,11 @@ import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
 /**
- * How tests wait for real threads and processes. The limit only ends a test that hangs: it is long
- * enough for a machine with thirty other things to do, and says nothing about speed.
+ * Waits for real threads and processes in tests. The timeout only ends a test that hangs. It is
+ * long enough for an overloaded machine, and asserts nothing about speed.
  */
 public final class Await {
-  /** After which a test has hung. */
+  /** The time after which a test counts as hung. */
   public static final Duration LIMIT = Duration.ofMinutes(2);
 
   private Await() {}
@@ -22,12 +22,12 @@ public final class Await {
     return Awaitility.with().timeout(LIMIT);
   }
 
-  /** What the stage completes with; throws as {@code CompletableFuture.join} does. */
+  /** Returns the result of a stage, and throws as {@code CompletableFuture.join} does. */
   public static <T> T join(CompletionStage<T> stage) {
     return stage.toCompletableFuture().copy().orTimeout(LIMIT.toSeconds(), TimeUnit.SECONDS).join();
   }
 
-  /** The next item of a queue that another thread fills. */
+  /** Takes the next item from a queue that another thread fills. */
   public static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
     T item = queue.poll(LIMIT.toSeconds(), TimeUnit.SECONDS);
     if (item == null) {
@@ -36,7 +36,7 @@ public final class Await {
     return item;
   }
 
-  /** The limit as sockets want it. */
+  /** Returns the timeout in milliseconds, for sockets. */
   public static int millis() {
     return Math.toIntExact(LIMIT.toMillis());
   }

@@ -3,11 +3,11 @@ package io.kringle.testkit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Where the sources of this build lie. */
+/** Locates the source tree of this build. */
 public final class Checkout {
   private Checkout() {}
 
-  /** The folder of the parent pom, from wherever in the checkout a test was started. */
+  /** Returns the directory of the parent pom, from any working directory below it. */
   public static Path root() {
     for (Path folder = Path.of("").toAbsolutePath(); folder != null; folder = folder.getParent()) {
       if (Files.isDirectory(folder.resolve(".mvn"))) {

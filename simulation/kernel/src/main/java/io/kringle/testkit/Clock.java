@@ -1,6 +1,6 @@
 package io.kringle.testkit;
 
-/** A clock that may run too fast or too slow. */
+/** A simulated clock that may drift. */
 final class Clock {
   private long since;
   private long shown;
@@ -17,7 +17,7 @@ final class Clock {
     return shown + passed + (rate == 0 ? 0 : (long) (rate * passed));
   }
 
-  /** How long it takes until this clock has moved on by so much, and not a moment less. */
+  /** Returns the real time, rounded up, until this clock has advanced by the given amount. */
   long delay(long now, long nanos) {
     if (rate == 0) {
       return nanos;

@@ -2,7 +2,7 @@ package io.kringle.testkit;
 
 import java.time.Duration;
 
-/** Points in a square, drawn from their number. */
+/** Computes latencies as distances between pseudo-random points in a square. */
 final class EuclideanLatencies implements Latencies {
   /** The mean distance of two points in a square is 0.5214 of its side. */
   private static final long SIDE = Duration.ofMillis(134).toNanos();
@@ -21,7 +21,7 @@ final class EuclideanLatencies implements Latencies {
     return LEAST + (long) (SIDE * distance);
   }
 
-  /** A number from 0 to 1 by its index: the output function of SplitMix64. */
+  /** Hashes an index to a number from 0 to 1, with the output function of SplitMix64. */
   private double at(long index) {
     long mixed = seed + (index + 1) * 0x9E3779B97F4A7C15L;
     mixed = (mixed ^ mixed >>> 30) * 0xBF58476D1CE4E5B9L;

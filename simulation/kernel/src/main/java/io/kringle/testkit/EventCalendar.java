@@ -5,30 +5,27 @@ import java.util.List;
 import java.util.PriorityQueue;
 
 /**
- * The future events of a simulation, in order of time; events of the same time in the order in
- * which they were added.
+ * The event queue of a simulation, ordered by time and then by insertion.
  *
- * <p>A heap of all events would be larger than a processor's caches, and every step of it a miss.
- * So only those of the present {@linkplain #SLOT_BITS slot of time} are in a heap; those of the
- * next {@value #SLOTS} slots lie in a list for each, as in a calendar queue (Brown 1988), and those
- * of later in one more heap.
+ * <p>A single heap would exceed the processor's caches. Only the events of the current {@linkplain
+ * #SLOT_BITS time slot} are in a heap. The next {@value #SLOTS} slots have one list each, as in a
+ * calendar queue (Brown 1988), and later events are in a second heap.
  *
- * <p>Most timers are cancelled, and to search for each would take as long as there are events. So a
- * cancelled one stays where it is and is passed over; when half of all are such, they are swept
- * out.
+ * <p>Most timers are cancelled, and removal would take linear time. A cancelled event therefore
+ * stays and is skipped. Cancelled events are swept out when they are half of all events.
  *
- * <p>Invariants: {@code present} holds the events before the end of the slot {@code slot}, {@code
- * soon} those of the {@value #SLOTS} slots after it, each in the list of its slot's number modulo
- * that, {@code later} the rest. The first event of all is in {@code present}, if there is any, and
- * not a cancelled one. {@code cancelled} counts those that are and have not been removed yet.
+ * <p>Invariants: {@code present} holds the events before the end of {@code slot}. {@code soon}
+ * holds those of the following {@value #SLOTS} slots, indexed by slot number modulo that count.
+ * {@code later} holds the rest. The first event, if any, is in {@code present} and is not
+ * cancelled. {@code cancelled} counts the cancelled events that are still stored.
  */
 final class EventCalendar {
   private static final int WORTH_SWEEPING = 1_024;
 
-  /** A slot is so many nanoseconds long, as a power of two: about a millisecond. */
+  /** The binary logarithm of the slot length in nanoseconds: about one millisecond. */
   private static final int SLOT_BITS = 20;
 
-  /** About four seconds' worth; a power of two. */
+  /** A power of two that covers about four seconds. */
   private static final int SLOTS = 4_096;
 
   private final PriorityQueue<Event> present = new PriorityQueue<>();
@@ -46,7 +43,7 @@ final class EventCalendar {
     }
   }
 
-  /** Something that is to happen at a node, unless the node is down by then. */
+  /** A task that runs on a node, unless the node is down by then. */
   static final class Event implements Comparable<Event> {
     private long at;
     private long order;
@@ -106,7 +103,7 @@ final class EventCalendar {
     return event;
   }
 
-  /** Has an event that was taken happen later after all; it can still be cancelled. */
+  /** Requeues an event that was taken. It can still be cancelled. */
   void postpone(Event event, long at) {
     event.at = at;
     event.order = added++;
@@ -140,7 +137,7 @@ final class EventCalendar {
     return soon.get((int) (number & (SLOTS - 1)));
   }
 
-  /** Keeps it from happening; nothing is done if it has happened. */
+  /** Cancels an event. Has no effect if it has run. */
   void cancel(Event event) {
     if (event.state == Event.State.WAITING) {
       event.state = Event.State.CANCELLED;
@@ -180,7 +177,7 @@ final class EventCalendar {
     }
   }
 
-  /** The present is over: goes on to the next slot that may have events. */
+  /** Advances to the next slot that may have events. */
   private void nextSlot() {
     Event far = later.peek();
     slot = inSoon == 0 && far != null ? slotOf(far) : slot + 1;
@@ -201,13 +198,13 @@ final class EventCalendar {
     }
   }
 
-  /** When the next event is; {@link Long#MAX_VALUE} if there is none. */
+  /** Returns the time of the next event, or {@link Long#MAX_VALUE}. */
   long nextAt() {
     Event first = present.peek();
     return first == null ? Long.MAX_VALUE : first.at();
   }
 
-  /** Takes the next event out; there must be one. */
+  /** Removes the next event. The queue must not be empty. */
   Event take() {
     Event first = present.remove();
     size--;
@@ -216,7 +213,7 @@ final class EventCalendar {
     return first;
   }
 
-  /** How many events wait, cancelled ones that have not been swept out included. */
+  /** Returns the number of stored events, including cancelled ones. */
   int size() {
     return size;
   }

@@ -8,13 +8,13 @@ import java.util.LinkedHashSet;
 import java.util.Set;
 
 /**
- * Signatures of simulated nodes, without keys: it remembers what each node has signed, so no other
- * node can forge that.
+ * Simulates signatures without keys. It remembers what each node has signed, so forgery is
+ * impossible.
  */
 public final class FakeSignatures {
   private final Set<SignedPeer> signed = new LinkedHashSet<>();
 
-  /** Signs the address of a node; from now on it counts. */
+  /** Signs the address of a node. */
   public PeerSignatures of(Peer node) {
     SignedPeer own = new SignedPeer(node, 1, Bytes.utf8("signed"));
     signed.add(own);

@@ -6,11 +6,11 @@ import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Addresses for nodes that have to be named before they are there. */
+/** Finds free local addresses for nodes that must be configured before they start. */
 public final class FreeAddresses {
   private FreeAddresses() {}
 
-  /** So many of this machine that nothing listens at; no two are the same. */
+  /** Returns distinct local addresses on which nothing listens. */
   public static List<String> of(int count) {
     List<ServerSocket> open = new ArrayList<>();
     try {

@@ -6,17 +6,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A table of a Markdown document that follows from the code. */
+/** Compares or updates a Markdown table that is generated from the code. */
 public final class GeneratedTable {
   private GeneratedTable() {}
 
   /**
-   * The lines of a table as the document has them. If the system property {@code kringle.golden} is
-   * {@code write}, the table is first replaced by the expected one.
+   * Returns the lines of a table in the document. If the system property {@code kringle.golden} is
+   * {@code write}, first replaces the table with the expected lines.
    *
-   * @param expected the lines that a test compares the result with; the first one, the head, finds
-   *     the table
-   * @throws IllegalArgumentException if the document has no table with this head
+   * @param expected the generated table; its first line identifies the table
+   * @throws IllegalArgumentException if the document has no table with that first line
    */
   public static List<String> read(Path document, List<String> expected) throws IOException {
     List<String> lines = Files.readAllLines(document);

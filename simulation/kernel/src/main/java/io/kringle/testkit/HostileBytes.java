@@ -19,9 +19,9 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 
 /**
- * Writes messages of random content as bytes, component by component, without making the records:
- * so also such that no constructor lets pass. Of numbers, texts and ids it takes some at the
- * borders of their ranges, some beyond, and such as the nodes of the ring under test know.
+ * Generates random encoded messages for fuzzing. It writes the bytes directly, so it also produces
+ * values that no constructor accepts. Numbers, strings and ids are boundary values, out of range,
+ * or known to the ring under test.
  */
 public final class HostileBytes {
   private static final int DEEPEST = 5;
@@ -48,7 +48,7 @@ public final class HostileBytes {
 
   private final Map<Class<?>, Integer> numbers;
 
-  /** What reflection says, which is slow to say it. */
+  /** Caches slow reflection calls. */
   private final Map<Class<?>, RecordComponent[]> components = new HashMap<>();
 
   private final Map<Class<?>, List<Class<?>>> alternatives = new HashMap<>();
@@ -57,16 +57,16 @@ public final class HostileBytes {
   private final Known known;
 
   /**
-   * What the nodes under test know, for messages that mean something to them.
+   * Values that the nodes under test know, which make messages plausible.
    *
-   * @param numbers arcs, terms and the like
+   * @param numbers arc numbers, terms and similar values
    * @param texts keys and topics
-   * @param ids of nodes and keys
-   * @param peers encoded, as they stand in messages
+   * @param ids node ids and key ids
+   * @param peers encoded peers
    */
   public record Known(List<Long> numbers, List<String> texts, List<Id> ids, List<byte[]> peers) {}
 
-  /** Writes messages of a schema. */
+  /** Creates a generator for the messages of a schema. */
   public HostileBytes(Schema schema, RandomGenerator random, Known known) {
     this.numbers =
         schema.types().entrySet().stream()
@@ -79,7 +79,7 @@ public final class HostileBytes {
     this.known = known;
   }
 
-  /** A message of any type, and of any content. */
+  /** Returns a random message of a random type. */
   public byte[] message() {
     return message(0);
   }
@@ -89,21 +89,21 @@ public final class HostileBytes {
     return message(type.getKey(), type.getValue(), depth);
   }
 
-  /** A message of this type, and of any content. */
+  /** Returns a random message of the given type. */
   public byte[] message(Class<?> type) {
     return message(Objects.requireNonNull(numbers.get(type)), type, 0);
   }
 
   private byte[] message(int number, Class<?> type, int depth) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
-    // Mostly mild, as a value out of range hides all others of the same message.
+    // Prefer valid values, because one value out of range hides all others in the message.
     int wild = random.nextInt(4) == 0 ? 3 : 200;
     number(out, number);
     record(out, type, wild, depth);
     return out.toByteArray();
   }
 
-  /** Components in order, the number of added ones, and these with their lengths. */
+  /** Writes the components, the number of added components, and each added one with its length. */
   private void record(ByteArrayOutputStream out, Class<?> type, int wild, int depth) {
     if (type.getSimpleName().equals("Peer") && random.nextInt(8) > 0) {
       out.writeBytes(pick(known.peers()));
@@ -209,7 +209,7 @@ public final class HostileBytes {
     };
   }
 
-  /** Nothing, noise, or another message, as routing and logs carry them. */
+  /** Writes nothing, noise, or a nested message, as routing and logs carry them. */
   private byte[] content(int depth) {
     int kind = random.nextInt(6);
     if (kind > 1 && depth < DEEPEST) {
@@ -224,14 +224,14 @@ public final class HostileBytes {
     return choices.get(random.nextInt(choices.size()));
   }
 
-  // The layout of the wire, as docs/internals/architecture.md has it.
+  // The wire format; see docs/internals/architecture.md.
 
   static void bytes(ByteArrayOutputStream out, byte[] bytes) {
     number(out, bytes.length);
     out.writeBytes(bytes);
   }
 
-  /** Seven bits to a byte, the low ones first. */
+  /** Writes seven bits per byte, least significant first. */
   static void number(ByteArrayOutputStream out, long value) {
     long rest = value;
     while ((rest & ~0x7fL) != 0) {
@@ -255,7 +255,7 @@ public final class HostileBytes {
     out.write((int) rest);
   }
 
-  /** A peer as it stands in a message. */
+  /** Returns the encoding of a peer. */
   public static byte[] peer(Id id, String host, int port, long incarnation) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(id.toBytes());

@@ -18,21 +18,21 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A node in a JVM of its own, started with the class path of this one. What it writes to stderr
- * goes to a file beside its data. Thread-safe.
+ * Runs a real node in a child JVM with the current class path. Its standard error goes to a log
+ * file. Thread-safe.
  */
 public final class JvmNode implements AutoCloseable {
   private static final Pattern READY =
       Pattern.compile("ready id=([0-9a-f]{40}) listen=(\\S+) http=(\\S+)");
 
-  /** Such a process lives for a minute: what the optimizing compiler gains later it never earns. */
+  /** The process runs for about a minute, too short for the optimizing compiler to pay off. */
   private static final List<String> FAST_START_OPTIONS =
       List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-  /** Only for one that hangs: on a busy machine an orderly end takes its time. */
+  /** Only ends a process that hangs; a graceful stop can be slow on a busy machine. */
   private static final Duration STOP_LIMIT = Duration.ofSeconds(60);
 
   private final Process process;
@@ -48,13 +48,11 @@ public final class JvmNode implements AutoCloseable {
   }
 
   /**
-   * Starts a process and waits until it reports that it is ready.
+   * Starts a process, and waits until it reports that it is ready.
    *
-   * @param log where its stderr is appended
-   * @param mainClass the class to run
-   * @param arguments handed to it
-   * @throws IllegalStateException if it ends or is silent until {@code limit}; the message quotes
-   *     its last words
+   * @param log the file to which standard error is appended
+   * @throws IllegalStateException if the process exits or is not ready within {@code limit}; the
+   *     message quotes the end of its log
    */
   public static JvmNode start(Path log, Duration limit, String mainClass, List<String> arguments) {
     SharedClasses shared = new SharedClasses(JAVA, System.getProperty("java.class.path"));
@@ -76,7 +74,8 @@ public final class JvmNode implements AutoCloseable {
           "not ready within " + limit.toSeconds() + " s: " + lastOutput(log), silent);
     } catch (ExecutionException ended) {
       process.destroyForcibly();
-      throw new IllegalStateException("it ended before it was ready: " + lastOutput(log), ended);
+      throw new IllegalStateException(
+          "the process exited before it was ready: " + lastOutput(log), ended);
     } catch (InterruptedException interrupted) {
       process.destroyForcibly();
       Thread.currentThread().interrupt();
@@ -84,7 +83,7 @@ public final class JvmNode implements AutoCloseable {
     }
   }
 
-  /** Starts a process like {@link #start}, without waiting for a node to be ready in it. */
+  /** Starts a process like {@link #start}, but does not wait for it. */
   public static Process launch(Path log, String mainClass, List<String> arguments) {
     SharedClasses shared = new SharedClasses(JAVA, System.getProperty("java.class.path"));
     return launch(log, shared, List.of(), mainClass, arguments);
@@ -114,7 +113,7 @@ public final class JvmNode implements AutoCloseable {
     }
   }
 
-  /** Options of this JVM that others need as well. */
+  /** Returns the options of this JVM that child JVMs need too. */
   private static List<String> inherited() {
     return ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
         .filter(
@@ -150,43 +149,43 @@ public final class JvmNode implements AutoCloseable {
     }
   }
 
-  /** The node's id: 40 hexadecimal digits. */
+  /** Returns the node id as 40 hexadecimal digits. */
   public String id() {
     return id;
   }
 
-  /** Where peers reach it, as host:port. */
+  /** Returns the peer address as host:port. */
   public String listen() {
     return listen;
   }
 
-  /** Where HTTP reaches it, as host:port. */
+  /** Returns the HTTP address as host:port. */
   public String http() {
     return http;
   }
 
-  /** The operating system's number of the process. */
+  /** Returns the process id. */
   public long pid() {
     return process.pid();
   }
 
-  /** Whether the process runs. */
+  /** Returns whether the process is running. */
   public boolean isAlive() {
     return process.isAlive();
   }
 
-  /** Ends it at once, as {@code kill -9} does, and waits until it is gone. */
+  /** Kills the process as {@code kill -9} does, and waits for it to exit. */
   public void kill() {
     process.destroyForcibly();
     process.onExit().join();
   }
 
-  /** Suspends the process, as SIGSTOP does, until {@link #resume}; its connections stay open. */
+  /** Suspends the process with SIGSTOP until {@link #resume}. Its connections stay open. */
   public void pause() {
     signal("STOP");
   }
 
-  /** Lets it go on after {@link #pause}. */
+  /** Resumes the process after {@link #pause}. */
   public void resume() {
     signal("CONT");
   }
@@ -206,9 +205,7 @@ public final class JvmNode implements AutoCloseable {
   }
 
   /**
-   * Asks it to leave in order, as SIGTERM does, and waits; kills it if it does not end in time.
-   *
-   * @return its exit code
+   * Sends SIGTERM, waits, and returns the exit code. Kills the process if it does not exit in time.
    */
   public int stop() {
     process.destroy();
@@ -224,7 +221,7 @@ public final class JvmNode implements AutoCloseable {
     }
   }
 
-  /** Kills it if it still runs. */
+  /** Kills the process if it is still running. */
   @Override
   public void close() {
     kill();

@@ -4,32 +4,29 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * How long a message is on its way between places. A node's place is the number of its first start,
- * counted from 0, and stays its own over restarts. Pure: same places, same answer.
+ * A pure function that gives the network latency between two locations. Nodes are located by the
+ * order of their first start, counted from 0, and keep their location across restarts.
  */
 @FunctionalInterface
 public interface Latencies {
 
-  /** One way, in nanoseconds, without jitter. */
+  /** Returns the one-way latency in nanoseconds, without jitter. */
   long oneWay(int from, int to);
 
   /**
-   * Points spread evenly over a square with sides of 134 ms, which makes 70 ms one way on average;
-   * the same in both directions.
-   *
-   * @param seed of where they are
+   * Returns symmetric latencies between random points in a square with sides of 134 ms. The mean
+   * one-way latency is 70 ms.
    */
   static Latencies euclid(long seed) {
     return new EuclideanLatencies(seed);
   }
 
   /**
-   * As measured: a file with as many lines as numbers in each, separated by white space, of which
-   * number j in line i is the time from i to j <em>and back</em> in milliseconds. Half of it is one
-   * way. Where there are more places than lines, they take turns; those of one line are half a
-   * millisecond apart.
+   * Reads a square matrix of numbers separated by white space. Number j in line i is the
+   * <em>round-trip</em> time from i to j in milliseconds. If there are more locations than lines,
+   * the lines are reused; locations that share a line are half a millisecond apart.
    *
-   * @throws IOException if it cannot be read, or is not such a file; the message names the line
+   * @throws IOException if the file is unreadable or malformed; the message names the line
    */
   static Latencies matrix(Path file) throws IOException {
     return MeasuredLatencies.read(file);

@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A matrix of round trips, one way of which is half. */
+/** Takes one-way latencies as half of the measured round-trip times in a matrix. */
 final class MeasuredLatencies implements Latencies {
   private static final Pattern WHITE_SPACE = Pattern.compile("\\s+");
   private static final int MAX_ROWS = 5_000;
@@ -64,7 +64,7 @@ final class MeasuredLatencies implements Latencies {
         return millis;
       }
     } catch (NumberFormatException notANumber) {
-      throw new IOException(where + " is no number: " + number, notANumber);
+      throw new IOException(where + " is not a number: " + number, notANumber);
     }
     throw new IOException(where + " is not from 0 to 60000 milliseconds: " + number);
   }

@@ -17,9 +17,9 @@ import java.util.Optional;
 import java.util.random.RandomGenerator;
 
 /**
- * Changes one thing in a message that a node means: a number, an id, an element of a list, at any
- * depth, within messages that it carries as bytes too. The rest is as it was, so that the message
- * gets farther than one of random content.
+ * Mutates one value of a valid message for fuzzing: a number, an id or a list element, at any
+ * depth, including nested encoded messages. The result passes more validation than a random message
+ * does.
  */
 public final class MessageMutator {
   private static final int TRIES = 8;
@@ -41,16 +41,16 @@ public final class MessageMutator {
   private final Codec codec;
   private final RandomGenerator random;
 
-  /** Of other messages, to be put in place of another of the same type. */
+  /** Values from earlier messages, used as replacements of the same type. */
   private final List<Object> remembered = new ArrayList<>();
 
-  /** Distorts messages of this codec. */
+  /** Creates a mutator for the messages of a codec. */
   public MessageMutator(Codec codec, RandomGenerator random) {
     this.codec = codec;
     this.random = random;
   }
 
-  /** Almost the same message; empty if no record lets such a value pass. */
+  /** Returns a mutated copy, or empty if the constructors reject every attempt. */
   public Optional<Message> of(Message message) {
     for (int i = 0; i < TRIES; i++) {
       try {
@@ -156,7 +156,7 @@ public final class MessageMutator {
     return other;
   }
 
-  /** What is a message too is one afterwards. */
+  /** Keeps an encoded message decodable. */
   private Bytes bytes(Bytes bytes) throws ReflectiveOperationException {
     try {
       Message message = codec.decode(bytes.array());
@@ -164,7 +164,7 @@ public final class MessageMutator {
         return Bytes.of(codec.encode((Message) record((Record) message)));
       }
     } catch (MalformedMessageException isNone) {
-      // Of the application, maybe.
+      // Probably an application payload.
     }
     byte[] other = bytes.array().clone();
     if (other.length > 0) {

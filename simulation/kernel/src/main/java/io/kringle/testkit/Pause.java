@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** A wait between two looks at something outside this process. */
+/** Sleeps between two polls of something outside this process. */
 public final class Pause {
   private static final CountDownLatch NEVER = new CountDownLatch(1);
 
   private Pause() {}
 
-  /** Waits that long. */
+  /** Sleeps for the given time. */
   public static void of(Duration duration) throws InterruptedException {
     boolean released = NEVER.await(duration.toNanos(), TimeUnit.NANOSECONDS);
     if (released) {

@@ -17,11 +17,11 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Makes up records by their components alone. Each turn makes another choice where there is one: of
- * a boolean, an enum's constant, whether an optional is there, one record of a sealed interface.
+ * Creates sample records by reflection. The turn number selects among the alternatives of each
+ * boolean, enum, optional and sealed interface.
  */
 public final class SampleRecords {
-  /** A record that refuses the first is made of the next. */
+  /** The candidates, which are tried in order until a constructor accepts one. */
   private static final List<Numbers> NUMBERS =
       List.of(new Numbers(300, 70_000), new Numbers(20, 70_000), new Numbers(1, 1));
 
@@ -30,17 +30,17 @@ public final class SampleRecords {
   private final int turn;
   private final Set<Class<?>> made = new LinkedHashSet<>();
 
-  /** Makes up records of one turn. */
+  /** Creates a generator for one turn. */
   public SampleRecords(int turn) {
     this.turn = turn;
   }
 
-  /** The types of all records made so far. */
+  /** Returns the types of all records created so far. */
   public Set<Class<?>> made() {
     return made;
   }
 
-  /** A record of this type. */
+  /** Returns a sample of the given type. */
   public <R> R of(Class<R> type) {
     made.add(type);
     RecordComponent[] components = type.getRecordComponents();
@@ -108,7 +108,7 @@ public final class SampleRecords {
   }
 
   /**
-   * The records below a sealed interface, by their names: compilers do not agree on any other
+   * Returns the records of a sealed interface sorted by name, because compilers differ in their
    * order.
    */
   static List<Class<?>> records(Class<?> type) {

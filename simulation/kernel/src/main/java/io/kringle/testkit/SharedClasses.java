@@ -16,13 +16,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The classes of libraries in an archive that JVMs share (JEP 310): reading them is a third of the
- * work of a node that starts. One node lists the classes that it has loaded when it is ready; the
- * archive is made of the list in the background, and JVMs that start later use it. None waits for
- * it, and a JVM that cannot use it starts as without.
+ * Maintains a class data sharing archive (JEP 310) for child JVMs. Loading library classes is a
+ * third of a node's startup work. One node lists its loaded classes when it is ready, the archive
+ * is built in the background, and later JVMs use it. No JVM waits for the archive or depends on it.
  *
- * <p>The system property {@value #DIRECTORY} says where the archive is; without it there is none.
- * Thread-safe, and safe among processes: the one that creates the list makes the archive.
+ * <p>The system property {@value #DIRECTORY} gives the location; without it there is no archive.
+ * Safe across threads and processes: the creator of the list builds the archive.
  */
 final class SharedClasses {
   private static final String DIRECTORY = "kringle.test.shared-classes";
@@ -33,11 +32,7 @@ final class SharedClasses {
   private final Optional<Path> list;
   private final Optional<Path> archive;
 
-  /**
-   * Of the jars of a class path; what is in folders cannot be in an archive.
-   *
-   * @param java the command that starts a JVM
-   */
+  /** Covers the jars of a class path, because directories cannot be archived. */
   SharedClasses(String java, String classPath) {
     this.java = java;
     List<Path> entries = Arrays.stream(classPath.split(File.pathSeparator)).map(Path::of).toList();
@@ -50,7 +45,7 @@ final class SharedClasses {
     String name = "libraries-%08x".formatted(state(files).hashCode());
     list = directory.map(in -> in.resolve(name + ".classlist"));
     archive = directory.map(in -> in.resolve(name + ".jsa"));
-    // An archive is of how a class path begins.
+    // An archive applies to a prefix of the class path.
     Stream<Path> folders = entries.stream().filter(entry -> !files.contains(entry));
     this.classPath =
         directory.isEmpty() ? classPath : joined(Stream.concat(files.stream(), folders));
@@ -60,7 +55,7 @@ final class SharedClasses {
     return entries.map(Path::toString).collect(Collectors.joining(File.pathSeparator));
   }
 
-  /** What a JVM compares when it opens an archive. */
+  /** Returns the file attributes that a JVM compares when it opens an archive. */
   private static String state(List<Path> files) {
     return files.stream()
         .map(jar -> jar + " " + jar.toFile().lastModified() + " " + jar.toFile().length())
@@ -68,8 +63,8 @@ final class SharedClasses {
   }
 
   /**
-   * Options of a JVM: its class path, and the archive if it is made. What the JVM has to say of an
-   * archive that it cannot use goes to standard error, and not among what its program prints.
+   * Returns the class path and archive options. They send archive warnings to standard error, so
+   * that standard output stays clean.
    */
   List<String> options() {
     List<String> options = new ArrayList<>(List.of("-cp", classPath));
@@ -85,7 +80,7 @@ final class SharedClasses {
     return options;
   }
 
-  /** Options of a JVM that lists its classes, for {@link #archive}; empty but for the first. */
+  /** Returns the options that list classes for {@link #archive}. Only the first JVM gets any. */
   List<String> listing() {
     return list.filter(SharedClasses::isFirst)
         .map(file -> List.of("-XX:DumpLoadedClassList=" + file))
@@ -105,10 +100,8 @@ final class SharedClasses {
   }
 
   /**
-   * Begins to make the archive of what was listed until now.
-   *
-   * @param common options of all JVMs that are to use it: newer JVMs refuse one that was made with
-   *     others
+   * Starts building the archive from the current list. {@code common} must be the options of all
+   * JVMs that use it, because newer JVMs reject a mismatch.
    */
   void archive(List<String> common) {
     Path made = archive.orElseThrow();

@@ -3,11 +3,11 @@ package io.kringle.testkit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One direction of a connection, as the node at its beginning has it: what would else be looked up
- * for every message.
+ * One direction of a simulated connection. It caches the state that the sender needs for each
+ * message.
  *
- * <p>Invariant: {@code back} is the other direction, if the node at the end was reached over this
- * one; it may have been closed since.
+ * <p>Invariant: {@code back} is the opposite direction once the receiver has been reached over this
+ * link. It may have been closed since.
  */
 final class SimulatedLink {
   private final SimulatedNode to;
@@ -22,7 +22,7 @@ final class SimulatedLink {
     this.latency = latency;
   }
 
-  /** The life of the node at its end. */
+  /** The node instance at the receiving end. */
   SimulatedNode to() {
     return to;
   }
@@ -32,19 +32,22 @@ final class SimulatedLink {
     return latency;
   }
 
-  /** When a message has left that takes {@code nanos} to send, after those sent before it. */
+  /**
+   * Returns when a message that takes {@code nanos} to transmit has left, after all earlier
+   * messages.
+   */
   long through(long now, long nanos) {
     busyUntil = Math.max(busyUntil, now) + nanos;
     return busyUntil;
   }
 
-  /** When a message that could be there at {@code earliest} is, after those sent before it. */
+  /** Returns the arrival time, no sooner than {@code earliest} and after all earlier messages. */
   long inOrder(long earliest) {
     lastArrival = Math.max(lastArrival, earliest);
     return lastArrival;
   }
 
-  /** Opens the other direction, unless that was done and it is still open. */
+  /** Opens the opposite direction, unless it is open. */
   void answer(SimulatedNode from) {
     SimulatedLink before = back;
     if (before == null || !before.open) {

@@ -11,11 +11,11 @@ import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 
 /**
- * The links between simulated nodes. Without faults each link delivers everything once and in
- * order, after a delay of its own with some jitter.
+ * Simulates the links between nodes. Without faults, each link delivers every message once and in
+ * order, after its latency plus jitter.
  */
 public final class SimulatedNetwork {
-  /** How long a sender waits on a link that stays cut until its connection counts as lost. */
+  /** The time after which a sender treats a connection over a cut link as lost. */
   static final Duration SILENCE_NOTICED_AFTER = Duration.ofSeconds(10);
 
   private static final double NANOS = 1e9;
@@ -32,9 +32,7 @@ public final class SimulatedNetwork {
   private double reordering;
 
   /**
-   * Links without faults.
-   *
-   * @param distance nanoseconds one way
+   * Creates a network without faults. {@code distance} gives the one-way latency in nanoseconds.
    */
   SimulatedNetwork(RandomGenerator random, ToLongBiFunction<Id, Id> distance) {
     this.random = random;
@@ -51,17 +49,15 @@ public final class SimulatedNetwork {
     duplication = probability;
   }
 
-  /** Lets each message be overtaken with this probability, 0 to 1. */
+  /** Delays each message past later ones with this probability, 0 to 1. */
   public void reorder(double probability) {
     reordering = probability;
   }
 
   /**
-   * Has each direction of each link carry only so much; a message waits until those before it are
-   * through. Without this, links carry everything at once.
+   * Limits the bandwidth of each direction of each link. By default it is unlimited.
    *
-   * @param bytesPerSecond positive
-   * @param size of a message in bytes, usually that of its encoding
+   * @param size returns the size of a message in bytes
    */
   public void limit(long bytesPerSecond, ToLongFunction<Message> size) {
     if (bytesPerSecond <= 0) {
@@ -76,7 +72,7 @@ public final class SimulatedNetwork {
     cut.add(new Direction(from, to));
   }
 
-  /** Joins one direction of a link again. */
+  /** Restores one direction of a link. */
   public void join(Id from, Id to) {
     cut.remove(new Direction(from, to));
   }
@@ -91,28 +87,27 @@ public final class SimulatedNetwork {
     }
   }
 
-  /** Joins all cut links again. */
+  /** Restores all cut links. */
   public void heal() {
     cut.clear();
   }
 
-  /** Whether one direction of a link is not cut. */
+  /** Returns whether one direction of a link is intact. */
   public boolean passes(Id from, Id to) {
     return cut.isEmpty() || !cut.contains(new Direction(from, to));
   }
 
-  /** One way, without jitter. */
   long latency(Id from, Id to) {
     return distance.applyAsLong(from, to);
   }
 
-  /** Up to 20 ms; the same in both directions, and drawn from the ends alone. */
+  /** Returns a symmetric latency of up to 20 ms that depends only on the two ends. */
   static long near(Id from, Id to) {
     long mix = (from.high() ^ to.high()) * 0x9E3779B97F4A7C15L;
     return MIN_LATENCY + Math.floorMod(mix ^ mix >>> 32, MAX_LATENCY - MIN_LATENCY);
   }
 
-  /** When the copies of a message sent now arrive: none if it is lost. */
+  /** Returns the arrival time of each copy of a message that is sent now; none if it is lost. */
   long[] arrivals(long now, SimulatedLink link, Message message) {
     long sent = link.through(now, nanosOf.applyAsLong(message));
     if (loss > 0 && random.nextDouble() < loss) {

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
-/** One life of one node: from its start to its crash. */
+/** One instance of a node in a {@link Simulation}, from its start to its crash. */
 public final class SimulatedNode {
   private final Simulation simulation;
   private final Peer peer;
@@ -38,17 +38,17 @@ public final class SimulatedNode {
     stack = assemble.apply(new SimulatedWorld());
   }
 
-  /** This node as its peers know it. */
+  /** Returns the identity of the node. */
   public Peer peer() {
     return peer;
   }
 
-  /** Whether it has not crashed. */
+  /** Returns whether the node is running. */
   public boolean isUp() {
     return up;
   }
 
-  /** Messages that it has sent so far. */
+  /** Returns the number of messages that the node has sent. */
   public long sent() {
     return sent;
   }
@@ -65,13 +65,13 @@ public final class SimulatedNode {
     up = false;
   }
 
-  /** The node of this id that was reached last, if the connection to it was not lost since. */
+  /** Returns the instance with this id to which a connection is open, if any. */
   @Nullable SimulatedNode connected(Id to) {
     SimulatedLink link = links.get(to);
     return link == null ? null : link.to();
   }
 
-  /** The link to a node; it is opened, in place of one to another life of it, if need be. */
+  /** Returns the link to a node. Opens it if necessary, replacing a link to an earlier instance. */
   SimulatedLink link(SimulatedNode to) {
     SimulatedLink link = links.get(to.peer.id());
     if (link == null || link.to() != to) {
@@ -81,7 +81,6 @@ public final class SimulatedNode {
     return link;
   }
 
-  /** Every node that this one has a link to. */
   List<Peer> connections() {
     return links.values().stream().map(link -> link.to().peer()).toList();
   }

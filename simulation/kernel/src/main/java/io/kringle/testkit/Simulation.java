@@ -21,12 +21,11 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Many nodes in one thread and in virtual time, driven by one seed: same seed and same calls, same
- * run.
+ * Runs many nodes deterministically, in one thread and in virtual time. The same seed and the same
+ * calls produce the same run.
  *
- * <p>A simulated node is whatever stack of protocols {@link #start} is given; it sees the same
- * {@link World} and {@link Inbound} as a real one. Time passes only in {@link #run} and {@link
- * #runUntil}.
+ * <p>A node is any protocol stack that is passed to {@link #start}. It sees the same {@link World}
+ * and {@link Inbound} as a real node. Time advances only in {@link #run} and {@link #runUntil}.
  */
 public final class Simulation {
   /** The time of day at which every simulation begins. */
@@ -41,7 +40,7 @@ public final class Simulation {
   private final TraceHash trace = new TraceHash();
   private final Map<Id, Clock> clocks = new LinkedHashMap<>();
 
-  /** By how many milliseconds the time of day is ahead of the true one at some nodes. */
+  /** The offset of each node's time of day in milliseconds. */
   private final Map<Id, Long> ahead = new LinkedHashMap<>();
 
   private final Map<Id, Integer> places = new LinkedHashMap<>();
@@ -52,21 +51,16 @@ public final class Simulation {
   private long now;
 
   /**
-   * A simulation without nodes.
+   * Creates a simulation without nodes, with latencies of up to 20 ms.
    *
-   * @param seed of every random choice in it
-   * @param wire what becomes of a message on its way; usually decode after encode, so that what a
-   *     codec loses is lost here
+   * @param wire transforms each message in transit; usually encodes and decodes it, to expose codec
+   *     bugs
    */
   public Simulation(long seed, UnaryOperator<Message> wire) {
     this(seed, Optional.empty(), wire);
   }
 
-  /**
-   * The same with nodes as far from each other as {@code latencies} say, rather than up to 20 ms.
-   *
-   * @param latencies between their places
-   */
+  /** Creates a simulation without nodes, with the given latencies. */
   public Simulation(long seed, Latencies latencies, UnaryOperator<Message> wire) {
     this(seed, Optional.of(latencies), wire);
   }
@@ -89,41 +83,39 @@ public final class Simulation {
             new SplittableRandom(seed));
   }
 
-  /**
-   * The place of a node that was ever started; all others, which do not answer, share one place.
-   */
+  /** Returns the location of a node. All ids that were never started share one location. */
   private int place(Id id) {
     return places.getOrDefault(id, 0);
   }
 
-  /** How long a message takes from one node to another at least, in nanoseconds. */
+  /** Returns the minimum latency between two nodes in nanoseconds. */
   public long direct(Id from, Id to) {
     return network.latency(from, to);
   }
 
-  /** Messages sent so far, by all. */
+  /** Returns the number of messages sent by all nodes. */
   public long messages() {
     return messages;
   }
 
-  /** Sees messages as they arrive. */
+  /** Observes the delivery of messages. */
   @FunctionalInterface
   public interface Watcher {
-    /** A message is about to be handled; {@code now} is in virtual nanoseconds. */
+    /** Called before a message is handled. {@code now} is in virtual nanoseconds. */
     void delivered(long now, Peer from, Peer to, Message message);
   }
 
-  /** From now on, shows every message that arrives to {@code observer}, and to no other. */
+  /** Sets the observer of all deliveries, replacing the previous one. */
   public void watch(Watcher observer) {
     watcher = observer;
   }
 
-  /** Runs a task that belongs to no node at a virtual time. */
+  /** Schedules a task that belongs to no node. */
   public void at(Duration fromNow, Runnable task) {
     schedule(fromNow.toNanos(), outside, task);
   }
 
-  /** Pauses a node; events that come meanwhile are handled in order afterwards. */
+  /** Pauses a node. It handles the events of that period afterwards, in order. */
   public void pause(Id id, Duration lasts) {
     SimulatedNode node = nodes.get(id);
     if (node != null && node.isUp()) {
@@ -131,17 +123,17 @@ public final class Simulation {
     }
   }
 
-  /** Has the clock and timers of a node run faster by this share, or slower. */
+  /** Makes the clock and timers of a node faster by this fraction, or slower if it is negative. */
   public void drift(Id id, double rate) {
     clock(id).drift(now, rate);
   }
 
-  /** Sets the time of day of a node, so far ahead of the true one, or behind. */
+  /** Sets the offset of a node's time of day. */
   public void setTimeOfDay(Id id, Duration aheadOfTrue) {
     ahead.put(id, aheadOfTrue.toMillis());
   }
 
-  /** The time of day that a node has, in milliseconds since 1970. */
+  /** Returns a node's time of day in milliseconds since 1970. */
   long timeOfDay(Id id) {
     return BEGIN.toEpochMilli() + now / 1_000_000 + ahead.getOrDefault(id, 0L);
   }
@@ -150,30 +142,31 @@ public final class Simulation {
     return clocks.computeIfAbsent(id, unused -> new Clock());
   }
 
-  /** The network between the nodes, for faults to be set. */
+  /** Returns the network, to inject faults. */
   public SimulatedNetwork network() {
     return network;
   }
 
-  /** The seed of this run, to be named when it fails. */
+  /** Returns the seed. */
   public long seed() {
     return seed;
   }
 
-  /** Virtual nanoseconds since the simulation began. */
+  /** Returns the virtual nanoseconds since the start. */
   public long now() {
     return now;
   }
 
-  /** A digest of every delivery so far, in order: equal for equal runs. */
+  /** Returns a digest of all deliveries in their order. Equal runs have equal digests. */
   public long traceHash() {
     return trace.value();
   }
 
   /**
-   * Starts a node, or starts it again after a crash.
+   * Starts or restarts a node.
    *
-   * @param assemble makes the node's stack from its world; called now, in the node's first step
+   * @param assemble creates the node's stack from its world; called immediately, as the node's
+   *     first step
    */
   public SimulatedNode start(Peer peer, Function<World, Inbound> assemble) {
     SimulatedNode before = nodes.get(peer.id());
@@ -194,12 +187,12 @@ public final class Simulation {
     return node;
   }
 
-  /** Every node that was ever started and is up, in the order of their first start. */
+  /** Returns the running nodes in the order of their first start. */
   public Collection<SimulatedNode> live() {
     return nodes.values().stream().filter(SimulatedNode::isUp).toList();
   }
 
-  /** Ends a process as {@code kill -9} does: its connections break, which its peers notice. */
+  /** Kills a node as {@code kill -9} does. Its peers notice the broken connections. */
   public void kill(Id id) {
     SimulatedNode node = halt(id);
     for (Peer peer : node.connections()) {
@@ -213,7 +206,7 @@ public final class Simulation {
     }
   }
 
-  /** Ends a node as a power cut does: its peers are not told. */
+  /** Stops a node as a power cut does, without notice to its peers. */
   public void vanish(Id id) {
     gone.add(halt(id).peer().endpoint());
   }
@@ -228,7 +221,7 @@ public final class Simulation {
     return node;
   }
 
-  /** Lets {@code duration} pass. */
+  /** Advances virtual time. */
   public void run(Duration duration) {
     long end = now + duration.toNanos();
     while (events.nextAt() <= end) {
@@ -237,7 +230,9 @@ public final class Simulation {
     now = end;
   }
 
-  /** Lets time pass until {@code condition} holds, or {@code limit} is over; whether it held. */
+  /**
+   * Advances time until the condition holds or the limit has passed, and returns whether it holds.
+   */
   public boolean runUntil(BooleanSupplier condition, Duration limit) {
     long end = now + limit.toNanos();
     while (!condition.getAsBoolean()) {
@@ -278,7 +273,7 @@ public final class Simulation {
     }
   }
 
-  /** The node that listens where {@code to} is said to be, if it is that. */
+  /** Returns the node at the address of {@code to}, if it has that identity. */
   private @Nullable SimulatedNode find(SimulatedNode from, Peer to) {
     SimulatedNode connected = from.connected(to.id());
     if (connected != null
@@ -320,7 +315,7 @@ public final class Simulation {
     }
   }
 
-  /** What was sent into a cut link went unanswered until now; a link joined since then is alive. */
+  /** Fails a connection over a cut link, unless the link was restored meanwhile. */
   private void fellSilent(SimulatedNode from, Peer to) {
     if (!listening.containsKey(to.endpoint()) || !network.passes(from.peer().id(), to.id())) {
       from.connectionLost(to, "fell silent");

@@ -13,20 +13,18 @@ import java.util.Base64;
 import java.util.List;
 
 /**
- * A certificate of this machine that it has signed itself, as two PEM files, for tests of TLS. It
- * is made by the {@code keytool} of the JDK.
+ * A self-signed certificate for the local machine, created with the JDK's {@code keytool} for TLS
+ * tests.
  *
- * @param certificate is its own issuer, and so also what clients have to trust
- * @param key its private key
+ * @param certificate the PEM file of the certificate, which clients must trust
+ * @param key the PEM file of the private key
  */
 public record TestCertificate(Path certificate, Path key) {
   private static final char[] PASSWORD = "password".toCharArray();
 
   /**
-   * Makes one, or replaces the one before.
-   *
-   * @param directory where the files are
-   * @param algorithm of the key: {@code EC}, {@code RSA} or {@code Ed25519}
+   * Creates or replaces the files in a directory. The algorithm is {@code EC}, {@code RSA} or
+   * {@code Ed25519}.
    */
   public static TestCertificate in(Path directory, String algorithm) {
     Path store = directory.resolve("certificate.p12");
@@ -77,7 +75,7 @@ public record TestCertificate(Path certificate, Path key) {
             .start();
     String said = new String(keytool.getInputStream().readAllBytes(), US_ASCII);
     if (!Files.exists(store)) {
-      throw new IllegalStateException("keytool made no certificate: " + said);
+      throw new IllegalStateException("keytool failed: " + said);
     }
   }
 

@@ -36,7 +36,7 @@ class LatenciesTest {
       value = {
         "'' | is empty",
         "0 1/2 | line 2 has 1 numbers, but there are 2 lines",
-        "0 1/2 x | line 2, number 2 is no number: x",
+        "0 1/2 x | line 2, number 2 is not a number: x",
         "0 -1/2 0 | line 1, number 2 is not from 0 to 60000",
         "0 NaN/2 0 | line 1, number 2 is not from 0",
         "0 60001/2 0 | line 1, number 2 is not from 0",

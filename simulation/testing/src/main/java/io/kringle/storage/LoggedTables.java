@@ -5,12 +5,11 @@ import java.util.List;
 import java.util.random.RandomGenerator;
 
 /**
- * The tables on a simulated disk, as a real engine has them there: those of the last flush, and a
- * write-ahead log of the batches since. Damage to the log matters when it is read, at the next
- * start, and not after a flush.
+ * Models the durable state of an engine: the tables of the last flush, and a write-ahead log of
+ * later batches. Damage to the log shows at the next start, unless a flush comes first.
  */
 final class LoggedTables {
-  /** After so many batches they are flushed, and the log begins anew. */
+  /** The number of batches that triggers a flush. */
   static final int MAX_LOG = 256;
 
   private static final int WHOLE = Integer.MAX_VALUE;
@@ -19,21 +18,19 @@ final class LoggedTables {
   private Tables flushed;
   private Tables latest;
 
-  /** The first batch of the log that cannot be read; {@link #WHOLE} if all can. */
+  /** The index of the first unreadable batch, or {@link #WHOLE}. */
   private int damagedAt = WHOLE;
 
-  /** These tables, with an empty log. */
   LoggedTables(Tables tables) {
     flushed = tables.copy();
     latest = tables.copy();
   }
 
-  /** The tables as they would be if all of the log could be read. */
+  /** Returns the tables with the whole log applied, ignoring damage. */
   Tables latest() {
     return latest;
   }
 
-  /** Makes the changes of a batch. */
   void commit(List<Change> changes) {
     latest.commit(changes);
     log.add(changes);
@@ -48,7 +45,7 @@ final class LoggedTables {
     damagedAt = WHOLE;
   }
 
-  /** A copy without the last few batches; without all of the log, if that has no more. */
+  /** Returns a copy without the last batches, at most those of the log. */
   Tables without(int batches) {
     return replayed(Math.max(0, log.size() - batches));
   }
@@ -59,11 +56,7 @@ final class LoggedTables {
     return tables;
   }
 
-  /**
-   * Flips one bit of a batch that has other batches after it.
-   *
-   * @return whether the log has so many
-   */
+  /** Flips one bit of a batch that is not the last, and returns whether there was one. */
   boolean rot(RandomGenerator random) {
     if (log.size() < 2) {
       return false;
@@ -76,7 +69,7 @@ final class LoggedTables {
     return damagedAt != WHOLE;
   }
 
-  /** A copy without the first batch that cannot be read, and what came after it. */
+  /** Returns a copy that ends before the first unreadable batch. */
   Tables beforeDamage() {
     return replayed(Math.min(damagedAt, log.size()));
   }

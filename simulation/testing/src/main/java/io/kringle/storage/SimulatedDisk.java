@@ -19,37 +19,36 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 
 /**
- * The disk of a simulated node, over all lives of the node. A batch is durable some virtual time
- * after its commit; what is not durable when the node dies may be lost, from some batch on. Not
- * thread-safe.
+ * Simulates the disk of a node across restarts. A batch becomes durable some virtual time after its
+ * commit. A crash may lose a suffix of the batches that are not yet durable. Not thread-safe.
  *
- * <p>It is made of the parts of Kringle's own engines, which only their package sees. So it is in
- * that package, but in a module that applications do not run with.
+ * <p>The class reuses package-private parts of the real engines. It is therefore in their package,
+ * but in a module that applications do not run with.
  */
 public final class SimulatedDisk {
-  /** How long a batch takes on a healthy disk. */
+  /** The commit latency of a healthy disk. */
   public static final Duration QUICK = Duration.ofMillis(1);
 
   private final Deque<List<Change>> inFlight = new ArrayDeque<>();
   private LoggedTables durable = new LoggedTables(new Tables());
 
-  /** As the present life of the node sees it. */
+  /** The storage that the running node has open. */
   private Optional<Tables> opened = Optional.empty();
 
   private Duration delay = QUICK;
   private boolean full;
   private SpaceLevel room = SpaceLevel.OK;
 
-  /** Whether a commit of the present life has failed; so do all that follow. */
+  /** Whether a commit has failed since the disk was opened. All later commits then fail too. */
   private boolean faulty;
 
-  /** Records with a flipped bit, by their places. */
+  /** The records that have a flipped bit. */
   private final Map<Bytes, Bytes> rotten = new TreeMap<>(Keys.ORDER);
 
-  /** Whether something that was durable on it is missing. */
+  /** Whether durable data is missing. */
   private boolean forgotten;
 
-  /** What was durable at some moment, as a copy of a node's directory has it. */
+  /** A snapshot of the durable state, like a backup of a node's directory. */
   public static final class Copy {
     private final Tables tables;
 
@@ -57,45 +56,41 @@ public final class SimulatedDisk {
       this.tables = tables;
     }
 
-    /** {@link ArcStorage#sequence} of that moment. */
+    /** Returns the {@link ArcStorage#sequence} of the snapshot. */
     public long sequence() {
       return tables.sequence();
     }
   }
 
-  /** How long a batch takes from now on; batches still become durable in their order. */
+  /** Sets the commit latency. Batches still become durable in order. */
   public void delay(Duration time) {
     delay = time;
   }
 
   /**
-   * Whether commits fail from now on, as on a disk without space; what is under way is not. Once
-   * one has failed, all of this life do: the way back is to open the disk again.
+   * Sets whether new commits fail, as on a full disk. After one failure, all commits fail until the
+   * disk is reopened.
    */
   public void full(boolean noSpace) {
     full = noSpace;
   }
 
-  /** Whether a commit of the present life has failed. */
+  /** Returns whether a commit has failed since the disk was opened. */
   public boolean isFaulty() {
     return faulty;
   }
 
-  /** Whether it has room for new values, and no commit fails. */
+  /** Returns whether the disk has space for new values, and commits succeed. */
   public boolean takesValues() {
     return room == SpaceLevel.OK && !full && !faulty;
   }
 
-  /** Sets the room that it reports; this makes no commit fail. */
+  /** Sets the reported level of free space. This does not make commits fail. */
   public void room(SpaceLevel left) {
     room = left;
   }
 
-  /**
-   * Flips one bit of one record.
-   *
-   * @return where; empty if there is no record
-   */
+  /** Flips one bit of a random record, and returns its key, or empty if there are no records. */
   public Optional<ArcStorage.RecordKey> rot(RandomGenerator random) {
     Tables latest = durable.latest();
     Tables seen = opened.orElse(latest);
@@ -114,7 +109,7 @@ public final class SimulatedDisk {
     return place.map(Keys::recordKey);
   }
 
-  /** Whether any record still has a bit that {@link #rot} has flipped. */
+  /** Returns whether a record still has a bit that {@link #rot} flipped. */
   public boolean isRotten() {
     rotten
         .entrySet()
@@ -125,22 +120,22 @@ public final class SimulatedDisk {
     return !rotten.isEmpty();
   }
 
-  /** Whether everything that was ever durable on it can be read, as it was written. */
+  /** Returns whether all durable data can be read as it was written. */
   public boolean isWhole() {
     return !forgotten && !durable.isDamaged() && !isRotten();
   }
 
-  /** Whether something that was durable on it is missing, since it was put back. */
+  /** Returns whether durable data is missing because an earlier copy was restored. */
   public boolean hasForgotten() {
     return forgotten;
   }
 
-  /** A copy of what is durable, but for the last few batches. */
+  /** Returns a snapshot of the durable state without the last {@code batches}. */
   public Copy copyWithout(int batches) {
     return new Copy(durable.without(batches));
   }
 
-  /** Replaces the contents by an earlier copy. To be called between two lives of the node. */
+  /** Restores an earlier snapshot. The node must be down. */
   public void putBack(Copy copy) {
     inFlight.clear();
     durable = new LoggedTables(copy.tables);
@@ -148,16 +143,14 @@ public final class SimulatedDisk {
   }
 
   /**
-   * Flips one bit in the middle of the write-ahead log. The present life of the node does not
-   * notice; the next one does, unless the log was flushed before.
-   *
-   * @return whether there is a middle
+   * Flips one bit in the middle of the write-ahead log, and returns whether the log was long
+   * enough. The node notices at its next start, unless the log is flushed first.
    */
   public boolean rotLog(RandomGenerator random) {
     return durable.rot(random);
   }
 
-  /** Whether the write-ahead log has a bit that {@link #rotLog} has flipped. */
+  /** Returns whether the write-ahead log has a bit that {@link #rotLog} flipped. */
   public boolean isLogDamaged() {
     return durable.isDamaged();
   }
@@ -167,7 +160,7 @@ public final class SimulatedDisk {
     putBack(new Copy(durable.beforeDamage()));
   }
 
-  /** Metadata of all arcs, as far as it can be read whatever is damaged. */
+  /** Returns the metadata of all arcs that is readable despite any damage. */
   public List<ArcStorage.Meta> remainingMetas() {
     List<ArcStorage.Meta> metas = new ArrayList<>();
     durable
@@ -190,8 +183,8 @@ public final class SimulatedDisk {
   }
 
   /**
-   * Opens it for one life of a node. That life ends in order by closing what this returns, and else
-   * by {@link #crash}.
+   * Opens the disk for one start of a node. Close the result to stop gracefully, or call {@link
+   * #crash}.
    */
   public ArcStorage open(World world) {
     Tables tables = durable.latest().copy();
@@ -200,7 +193,7 @@ public final class SimulatedDisk {
     return new Opened(world, tables);
   }
 
-  /** The node has died; of the batches under way the first few may have made it. */
+  /** Simulates a crash. A random prefix of the pending batches becomes durable. */
   public void crash(RandomGenerator random) {
     int made = random.nextInt(inFlight.size() + 1);
     for (int i = 0; i < made; i++) {
@@ -210,7 +203,7 @@ public final class SimulatedDisk {
     opened = Optional.empty();
   }
 
-  /** Removes all contents. To be called between two lives of the node. */
+  /** Erases the disk. The node must be down. */
   public void lose() {
     inFlight.clear();
     rotten.clear();
@@ -218,7 +211,7 @@ public final class SimulatedDisk {
     forgotten = false;
   }
 
-  /** The disk as one life of the node sees it: with what is under way. */
+  /** The view of a running node, which includes its pending batches. */
   final class Opened extends TableStorage {
     private final World world;
     private final Tables tables;
@@ -274,7 +267,7 @@ public final class SimulatedDisk {
       tables.visit(table, span, visitor);
     }
 
-    /** What is under way becomes durable. The timers of this life do not run any more. */
+    /** Makes the pending batches durable, because the node's timers no longer run. */
     @Override
     public void close() {
       inFlight.forEach(durable::commit);

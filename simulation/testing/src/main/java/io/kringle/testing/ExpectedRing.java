@@ -5,11 +5,11 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 
-/** The ring as it is, to hold against what its nodes believe. */
+/** Compares the nodes' views of the ring with the actual membership. */
 final class ExpectedRing {
   private ExpectedRing() {}
 
-  /** Whether each node that is up is in the ring, and knows the two next to it. */
+  /** Returns whether each running node is in the ring, and knows both of its neighbours. */
   static <S> boolean isWhole(Collection<SimulatedMember<S>> members) {
     List<SimulatedMember<S>> circle =
         members.stream()

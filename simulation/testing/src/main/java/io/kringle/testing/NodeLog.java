@@ -16,8 +16,8 @@ import java.util.Locale;
 import java.util.function.LongSupplier;
 
 /**
- * What one simulated node has sent and heard lately, over all its lives, to be read by a person.
- * Bounded: the oldest events go first. Events become text only when they are read.
+ * A bounded log of the recent messages of one simulated node, across restarts. It drops the oldest
+ * events first, and formats events only when they are read.
  */
 final class NodeLog {
   private static final int CAPACITY = 2_000;
@@ -27,7 +27,6 @@ final class NodeLog {
   private final Deque<Entry> events = new ArrayDeque<>();
   private long forgotten;
 
-  /** Something that happened at a time, with the peer and the subject that it has to do with. */
   private record Entry(long at, String what, Object peer, Object about) {
     String line() {
       String text = String.format(Locale.ROOT, "%.6f s  %s %s  %s", at / 1e9, what, peer, about);
@@ -35,16 +34,10 @@ final class NodeLog {
     }
   }
 
-  /**
-   * An empty log.
-   *
-   * @param time of the simulation, in nanoseconds
-   */
   public NodeLog(LongSupplier time) {
     this.time = time;
   }
 
-  /** Notes something that happens now. */
   public void add(String what, Object peer, Object about) {
     if (events.size() == CAPACITY) {
       events.removeFirst();
@@ -53,7 +46,7 @@ final class NodeLog {
     events.add(new Entry(time.getAsLong(), what, peer, about));
   }
 
-  /** The events, one a line, the oldest first; the first line tells how many are forgotten. */
+  /** Returns one line per event, oldest first, after a count of the dropped events. */
   public List<String> lines() {
     Deque<String> lines = new ArrayDeque<>();
     events.forEach(event -> lines.add(event.line()));
@@ -63,12 +56,12 @@ final class NodeLog {
     return List.copyOf(lines);
   }
 
-  /** The same world, and what is sent into it is noted. */
+  /** Returns a world that logs outgoing messages. */
   World watching(World world) {
     return new WatchedWorld(world);
   }
 
-  /** The same stack, and what reaches it is noted. */
+  /** Returns a stack that logs incoming messages. */
   Inbound watching(Inbound stack) {
     return new WatchedStack(stack);
   }

@@ -7,37 +7,28 @@ import io.kringle.storage.SimulatedDisk;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 
-/**
- * What a node on a {@link SimulatedHost} keeps when it stops, as a real one does in its data
- * directory: its id, its ring, the peers that it remembers, and its records.
- */
+/** Simulates the data directory of a node: its id, ring id, remembered peers and records. */
 final class SimulatedDirectory {
   private final RandomGenerator random;
   private final SimulatedDisk records = new SimulatedDisk();
   private Identity identity;
   private RememberedPeers peers = new RememberedPeers();
 
-  /**
-   * The directory of a node that has never run.
-   *
-   * @param random draws incarnations, and what a crash leaves
-   */
+  /** Creates an empty directory. {@code random} draws incarnations, and what survives a crash. */
   public SimulatedDirectory(Id id, RandomGenerator random) {
     this.random = random;
     identity = new Identity(id, random.nextLong(), Optional.empty());
   }
 
-  /** The node's place on the ring. */
   public Id id() {
     return identity.id();
   }
 
-  /** The disk, to be made slow or full. */
   public SimulatedDisk records() {
     return records;
   }
 
-  /** The node has died: some of what was not yet durable is gone. */
+  /** Simulates a crash, which may lose batches that are not yet durable. */
   public void crash() {
     records.crash(random);
   }

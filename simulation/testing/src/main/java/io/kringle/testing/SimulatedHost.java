@@ -10,22 +10,14 @@ import io.kringle.testkit.Simulation;
 import java.util.List;
 import java.util.function.Consumer;
 
-/**
- * Where nodes of the Java API run in a simulation: one thread, virtual time, one seed. The nodes
- * are whole, with every layer, and every message goes through its bytes.
- */
+/** Runs complete nodes with the Java API in a {@link Simulation}. Every message is serialized. */
 final class SimulatedHost {
   private final KryoCodec codec = new KryoCodec(Schemas.all());
   private final NodeConfig config;
   private final Consumer<Kringle> beforeJoin;
   private final Simulation simulation;
 
-  /**
-   * A simulation without nodes.
-   *
-   * @param config of every node; what is said there of addresses, directories and HTTP means
-   *     nothing here
-   */
+  /** Creates a host without nodes. Settings for addresses, directories and HTTP are ignored. */
   public SimulatedHost(long seed, NodeConfig config) {
     this(seed, config, node -> {});
   }
@@ -41,17 +33,13 @@ final class SimulatedHost {
     return codec.decode(codec.buffer(), 0, length);
   }
 
-  /** What the nodes run on. */
   public Simulation simulation() {
     return simulation;
   }
 
   /**
-   * Starts a node, which joins its ring at once: the ring in its directory, else that of its seeds,
-   * else a new one.
-   *
-   * @param at its address, the same after each start
-   * @param log notes what it sends and receives
+   * Starts a node. It joins the ring in its directory, or else that of its seeds, or else creates
+   * one.
    */
   public SimulatedInstance start(
       Endpoint at, SimulatedDirectory directory, List<Endpoint> seeds, NodeLog log) {

@@ -38,7 +38,6 @@ final class SimulatedInstance {
   private final LiveNode kringle;
   private final CompletionStage<Kringle> entered;
 
-  /** What a node consists of below the Java API. */
   private record Parts(World world, ArcStorage records, NodeStack stack) {}
 
   SimulatedInstance(
@@ -74,31 +73,23 @@ final class SimulatedInstance {
     entered = kringle.begin(beforeJoin);
   }
 
-  /** Whether it has neither crashed nor stopped. */
   public boolean isUp() {
     return node.isUp();
   }
 
-  /** The node as its application sees it. */
   public Kringle kringle() {
     return kringle;
   }
 
-  /** Done when the node is in its ring and serves. */
   public CompletionStage<Kringle> entered() {
     return entered;
   }
 
-  /** The ring as the node sees it. */
   public RingView ring() {
     return parts.stack().ring();
   }
 
-  /**
-   * Looks whether every layer of the node is as it must be between two steps.
-   *
-   * @throws IllegalStateException naming what is not
-   */
+  /** Throws an {@link IllegalStateException} if an invariant of any layer is broken. */
   public void checkInvariants() {
     parts.stack().checkInvariants();
   }
@@ -111,12 +102,12 @@ final class SimulatedInstance {
     return config;
   }
 
-  /** Has a step of the node run, at this time of its clock. */
+  /** Runs a task as a step of the node, at its current time. */
   void inStep(Step step) {
     parts.world().after(Duration.ZERO, () -> step.run(parts.stack()));
   }
 
-  /** Goes into a ring: the one that the directory knows, else the seeds', else a new one. */
+  /** Joins the ring in the directory, or else that of the seeds, or else creates one. */
   void enter(Consumer<Result<Id>> done) {
     Optional<Id> known = directory.identity().ringId();
     if (known.isPresent()) {
@@ -128,7 +119,6 @@ final class SimulatedInstance {
     }
   }
 
-  /** Notes the ring that it is in. */
   void entered(Id ring) {
     directory.joinedRing(ring);
   }
@@ -138,7 +128,7 @@ final class SimulatedInstance {
     directory.lose();
   }
 
-  /** Ends it; not its application, which hears of it. */
+  /** Stops the node, and notifies its application. */
   void end() {
     parts.records().close();
     simulation.kill(node.peer().id());

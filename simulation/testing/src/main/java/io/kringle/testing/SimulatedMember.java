@@ -9,7 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** One node of a simulated ring with its service, also when it starts again. */
+/** A node of a {@link SimulatedRing} and its service, across restarts. */
 final class SimulatedMember<S> {
   private static final int PORT = 7400;
 
@@ -19,7 +19,7 @@ final class SimulatedMember<S> {
   private SimulatedInstance instance;
   private CompletionStage<S> service;
 
-  /** A node that is started at once. */
+  /** Creates and starts the node. */
   SimulatedMember(
       int number,
       SimulatedDirectory directory,
@@ -34,14 +34,12 @@ final class SimulatedMember<S> {
     service = instance.entered().thenApply(application);
   }
 
-  /** Starts the node again. */
   void restart(SimulatedHost host, List<Endpoint> seeds, Function<Kringle, S> application) {
     log.add("**", at, "starts again");
     instance = host.start(at, directory, seeds, log);
     service = instance.entered().thenApply(application);
   }
 
-  /** Crashes the node. */
   void end(String how, Consumer<Id> killing) {
     log.add("**", at, how);
     killing.accept(id());
@@ -80,7 +78,7 @@ final class SimulatedMember<S> {
     return instance.kringle();
   }
 
-  /** What runs on the node, once the node is in its ring. */
+  /** Returns a stage that completes with the service once the node is in the ring. */
   CompletionStage<S> service() {
     return service;
   }

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** The platform of a simulated node: one thread, so whatever is to run may run at once. */
+/** The platform of a simulated node. It has one thread, so tasks may run immediately. */
 final class SimulatedPlatform implements Platform {
   private final SimulatedInstance instance;
   private final HandlerFailureLog failures;
@@ -41,7 +41,7 @@ final class SimulatedPlatform implements Platform {
     return Runnable::run;
   }
 
-  /** What a handler throws comes out of the simulation, and its test sees it. */
+  /** An exception in a handler propagates out of the simulation to the test. */
   @Override
   public Handlers handlers() {
     return new InlineHandlers((handler, call) -> call.run(), failures);
@@ -99,12 +99,11 @@ final class SimulatedPlatform implements Platform {
     return Map.of();
   }
 
-  /** Nothing happens in a simulation while its caller waits. */
+  /** Always fails, because a simulation does not advance while its caller blocks. */
   @Override
   public void checkMayBlock() {
     throw new IllegalStateException(
-        "a thread cannot wait on a simulated node: use thenCompose, or SimulatedRing.get in the"
-            + " test");
+        "cannot block on a simulated node: use thenCompose, or SimulatedRing.get in the test");
   }
 
   @Override

@@ -21,8 +21,8 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /**
- * A ring of simulated nodes with a service on each: the same nodes as real ones, all layers of
- * them, with links, disks and time that a test holds in its hand.
+ * Runs a service on a ring of simulated nodes, for tests. The nodes have all the layers of real
+ * nodes, but the test controls their network, disks and time.
  *
  * <pre>{@code
  * try (SimulatedRing<TicketService> ring =
@@ -35,16 +35,15 @@ import java.util.stream.IntStream;
  * }
  * }</pre>
  *
- * <p>Nodes go by number, from 0 in the order in which they were added, and keep theirs when they
- * start again. Time passes only in {@link #run}, {@link #await} and {@link #get}; everything that
- * nodes and services do happens there, on the thread of the test. Not thread-safe. What a test asks
- * of a node or its service is carried out when time passes; stages must not be waited for
- * otherwise.
+ * <p>Nodes are numbered from 0 in the order in which they were added, and keep their numbers across
+ * restarts. Time advances only in {@link #run}, {@link #await} and {@link #get}. Nodes and services
+ * run only inside these methods, on the test's thread, so a test must not block on a stage in any
+ * other way. Not thread-safe.
  *
- * <p>Faults last until they are taken back. Messages of failures name the seed, with which the same
- * calls give the same run.
+ * <p>Faults last until the test reverts them. Failure messages name the seed; the same seed and the
+ * same calls produce the same run.
  *
- * @param <S> what runs on each node
+ * @param <S> the type of the service on each node
  */
 public final class SimulatedRing<S> implements AutoCloseable {
   private static final Duration FORMING = Duration.ofMinutes(1);
@@ -65,7 +64,10 @@ public final class SimulatedRing<S> implements AutoCloseable {
     random = new SplittableRandom(~simulation.seed());
   }
 
-  /** A ring to be; without {@link SimulatedRingBuilder#service} its nodes run nothing. */
+  /**
+   * Returns a builder. Without {@link SimulatedRingBuilder#service}, the nodes run no application
+   * code.
+   */
   public static SimulatedRingBuilder<Kringle> builder() {
     return SimulatedRingBuilder.create();
   }
@@ -77,20 +79,18 @@ public final class SimulatedRing<S> implements AutoCloseable {
     await(this::isWhole, FORMING);
   }
 
-  // The nodes.
-
-  /** How many nodes there are and were. */
+  /** Returns the number of nodes, including those that are down. */
   public int size() {
     return members.size();
   }
 
-  /** Whether a node has neither crashed nor stopped. */
+  /** Returns whether a node is running. */
   public boolean isUp(int node) {
     return member(node).isUp();
   }
 
   /**
-   * Returns a node, as its application sees it. After a restart it is another object.
+   * Returns the API of a node. A restart creates a new object.
    *
    * @throws IllegalStateException if the node is down
    */
@@ -99,24 +99,27 @@ public final class SimulatedRing<S> implements AutoCloseable {
   }
 
   /**
-   * Returns the service of a node. After a restart it is another object.
+   * Returns the service of a node. A restart creates a new object.
    *
-   * @throws IllegalStateException if the node is down, or has not joined its ring yet
+   * @throws IllegalStateException if the node is down, or has not joined the ring yet
    */
   public S service(int node) {
     CompletableFuture<S> service = up(node).service().toCompletableFuture();
     if (!service.isDone()) {
-      throw new IllegalStateException("node " + node + " is not in its ring yet: " + this);
+      throw new IllegalStateException("node " + node + " has not joined the ring yet: " + this);
     }
     return service.join();
   }
 
-  /** What runs on a node, once the node is in its ring; fails if it cannot get there. */
+  /**
+   * Returns a stage that completes with a node's service once the node has joined, or fails if it
+   * cannot join.
+   */
   public CompletionStage<S> joined(int node) {
     return member(node).service();
   }
 
-  /** Starts another node, which joins the ring; its number. */
+  /** Starts a new node that joins the ring, and returns its number. */
   public int add() {
     List<Endpoint> seeds = seeds();
     SimulatedDirectory directory = new SimulatedDirectory(Id.random(random), random.split());
@@ -124,39 +127,42 @@ public final class SimulatedRing<S> implements AutoCloseable {
     return members.size() - 1;
   }
 
-  /** Ends a node as {@code kill -9} does: others notice. Its disk keeps what was written down. */
+  /** Kills a node as {@code kill -9} does. Its peers notice, and its durable data survives. */
   public void crash(int node) {
     up(node).end("crashes", simulation::kill);
   }
 
-  /** Ends a node, and everything that it had kept is gone. */
+  /** Kills a node, and erases its disk. */
   public void crashAndLoseDisk(int node) {
     crash(node);
     member(node).directory().lose();
   }
 
-  /** Ends a node as a power cut does: it falls silent. Its disk keeps what was written down. */
+  /** Stops a node as a power cut does, without notice to its peers. Its durable data survives. */
   public void vanish(int node) {
     up(node).end("vanishes", simulation::vanish);
   }
 
   /**
-   * Has a node leave the ring for good. Completes when it is down. When it starts again, it has no
-   * records.
+   * Makes a node leave the ring permanently. The stage completes when the node is down. If the node
+   * restarts, it has no records.
    */
   public CompletionStage<Void> leave(int node) {
     return up(node).kringle().leave();
   }
 
-  /** Has a node stop in order; done when it is down. The others expect it back for a while. */
+  /**
+   * Stops a node gracefully. The stage completes when the node is down. The other nodes wait a
+   * while for its return.
+   */
   public CompletionStage<Void> stop(int node) {
     return up(node).kringle().stop();
   }
 
   /**
-   * Starts a node again with what its disk has kept; {@link #joined} tells when it is in its ring.
+   * Restarts a node from its disk. {@link #joined} completes when the node is in the ring.
    *
-   * @throws IllegalStateException if it is up
+   * @throws IllegalStateException if the node is running
    */
   public void restart(int node) {
     SimulatedMember<S> down = member(node);
@@ -167,17 +173,17 @@ public final class SimulatedRing<S> implements AutoCloseable {
   }
 
   /**
-   * Has a node handle nothing for a while, as a long garbage collection does; then it handles what
-   * has waited, in order.
+   * Pauses a node, as a long garbage collection does. Afterwards it handles the waiting events in
+   * order.
    */
   public void pause(int node, Duration lasts) {
     simulation.pause(up(node).id(), lasts);
   }
 
   /**
-   * Has a node's clock and timers run faster, or slower.
+   * Makes a node's clock and timers run faster or slower, across restarts.
    *
-   * @param rate -0.1 to 0.1; 0.01 gains a hundredth. It stays over restarts, until 0 ends it.
+   * @param rate -0.1 to 0.1; 0.01 is one percent faster, and 0 ends the drift
    */
   public void drift(int node, double rate) {
     if (!(Math.abs(rate) <= MAX_DRIFT)) {
@@ -193,8 +199,8 @@ public final class SimulatedRing<S> implements AutoCloseable {
   }
 
   /**
-   * Sets the time of day of all nodes, which goes on from there. It begins with {@code
-   * 2026-01-01T00:00Z}; schedules go by it, and nothing else.
+   * Sets the time of day of all nodes, which starts at {@code 2026-01-01T00:00Z}. Only schedules
+   * depend on it.
    */
   public void timeOfDay(Instant time) {
     Instant now = Simulation.BEGIN.plusNanos(simulation.now());
@@ -203,19 +209,17 @@ public final class SimulatedRing<S> implements AutoCloseable {
     }
   }
 
-  /** What a node's disk takes to write something down; 1 ms on a disk that is well. */
+  /** Sets the commit latency of a node's disk. Default: 1 ms. */
   public void slowDisk(int node, Duration time) {
     member(node).directory().records().delay(time);
   }
 
-  /** Whether a node's disk is full, so that nothing more can be written down. */
+  /** Sets whether a node's disk is full, so that all writes fail. */
   public void fullDisk(int node, boolean full) {
     member(node).directory().records().full(full);
   }
 
-  // The network.
-
-  /** Cuts the nodes with the lower half of the numbers off from those with the upper half. */
+  /** Partitions the nodes with the lower half of the numbers from those with the upper half. */
   public void cutInHalf() {
     int half = size() / 2;
     partition(
@@ -232,7 +236,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
     simulation.network().cut(member(from).id(), member(to).id());
   }
 
-  /** Joins all that was cut. */
+  /** Restores all cut links. */
   public void heal() {
     simulation.network().heal();
   }
@@ -247,14 +251,12 @@ public final class SimulatedRing<S> implements AutoCloseable {
     simulation.network().duplicate(probability);
   }
 
-  /** Lets each message be overtaken with this probability, 0 to 1. */
+  /** Delays each message past later ones with this probability, 0 to 1. */
   public void reorder(double probability) {
     simulation.network().reorder(probability);
   }
 
-  // Time.
-
-  /** Lets time pass. */
+  /** Advances virtual time. */
   public void run(Duration duration) {
     advance(
         () -> {
@@ -264,32 +266,31 @@ public final class SimulatedRing<S> implements AutoCloseable {
   }
 
   /**
-   * Lets time pass until {@code condition} holds, which is looked at every 10 ms.
+   * Advances time until the condition holds. The condition is checked every 10 ms.
    *
-   * @throws AssertionError if it does not within {@code limit}
+   * @throws AssertionError if it does not hold within {@code limit}
    */
   public void await(BooleanSupplier condition, Duration limit) {
     long end = simulation.now() + limit.toNanos();
     while (!condition.getAsBoolean()) {
       if (simulation.now() >= end) {
-        throw new AssertionError("it did not come true within " + limit + ": " + this);
+        throw new AssertionError("the condition did not hold within " + limit + ": " + this);
       }
       run(POLL_INTERVAL);
     }
   }
 
   /**
-   * Lets time pass until a stage completes.
+   * Advances time until a stage completes, and returns its value.
    *
-   * @return its value
    * @throws KringleException if the stage fails with one
-   * @throws CompletionException if it fails otherwise
-   * @throws AssertionError if it does not complete within {@code limit}
+   * @throws CompletionException if the stage fails otherwise
+   * @throws AssertionError if the stage does not complete within {@code limit}
    */
   public <T> T get(CompletionStage<T> stage, Duration limit) {
     CompletableFuture<T> future = stage.toCompletableFuture();
     if (!advance(() -> simulation.runUntil(future::isDone, limit))) {
-      throw new AssertionError("no answer within " + limit + ": " + this);
+      throw new AssertionError("the stage did not complete within " + limit + ": " + this);
     }
     try {
       return future.join();
@@ -300,12 +301,12 @@ public final class SimulatedRing<S> implements AutoCloseable {
     }
   }
 
-  /** What has passed since the beginning, the forming of the ring included. */
+  /** Returns the virtual time since the start, including the time to form the ring. */
   public Duration now() {
     return Duration.ofNanos(simulation.now());
   }
 
-  // Justification for the broad catch: whatever is thrown is thrown on, with the seed.
+  // Justification for the broad catch: the exception is rethrown with the seed.
   @SuppressWarnings("IllegalCatch")
   private <T> T advance(Supplier<T> passing) {
     try {
@@ -315,32 +316,30 @@ public final class SimulatedRing<S> implements AutoCloseable {
     }
   }
 
-  // Looking on.
-
-  /** Whether all nodes that are up are in one ring, and each knows the two next to it. */
+  /** Returns whether all running nodes are in one ring, and each knows both of its neighbours. */
   public boolean isWhole() {
     return ExpectedRing.isWhole(members);
   }
 
   /**
-   * Returns what a node has sent and received lately, also before a restart: one event a line, with
-   * the virtual time, oldest first.
+   * Returns the recent messages of a node, across restarts: one line per event with its virtual
+   * time, oldest first.
    */
   public List<String> log(int node) {
     return member(node).log().lines();
   }
 
-  /** What the run depends on. */
+  /** Returns the seed of the run. */
   public long seed() {
     return simulation.seed();
   }
 
-  /** A digest of every message delivered so far, in order: equal for equal runs. */
+  /** Returns a digest of all deliveries in their order. Equal runs have equal digests. */
   public long traceHash() {
     return simulation.traceHash();
   }
 
-  /** Looks once more whether every layer of every node is as it must be between two steps. */
+  /** Checks the invariants of every node one last time. */
   @Override
   public void close() {
     advance(
@@ -350,7 +349,7 @@ public final class SimulatedRing<S> implements AutoCloseable {
         });
   }
 
-  /** The seed, and where the run is: for messages of assertions. */
+  /** Returns the seed and the state of the run, for assertion messages. */
   @Override
   public String toString() {
     return String.format(

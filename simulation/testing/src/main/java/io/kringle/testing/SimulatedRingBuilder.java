@@ -9,9 +9,9 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * What a simulated ring is made of.
+ * Configures and starts a {@link SimulatedRing}.
  *
- * @param <S> what runs on each node
+ * @param <S> the type of the service on each node
  */
 public final class SimulatedRingBuilder<S> {
   private final Map<String, Object> settings;
@@ -26,14 +26,14 @@ public final class SimulatedRingBuilder<S> {
   }
 
   static SimulatedRingBuilder<Kringle> create() {
-    // What this machine has must not matter: a run depends on its seed alone.
+    // Fixed, because a run must depend on its seed only, and not on this machine.
     Map<String, Object> settings = new LinkedHashMap<>();
     settings.put("capacity.cpu", "2");
     settings.put("capacity.memory", "1GB");
     return new SimulatedRingBuilder<>(settings, kringle -> kringle);
   }
 
-  /** How many nodes there are at first; 5 if it is not said. */
+  /** Sets the initial number of nodes. Default: 5. */
   public SimulatedRingBuilder<S> nodes(int count) {
     if (count < 1) {
       throw new IllegalArgumentException("nodes must be at least 1, was " + count);
@@ -42,15 +42,15 @@ public final class SimulatedRingBuilder<S> {
     return this;
   }
 
-  /** What everything random is drawn from; 1 if it is not said. */
+  /** Sets the seed of all random choices. Default: 1. */
   public SimulatedRingBuilder<S> seed(long number) {
     seed = number;
     return this;
   }
 
   /**
-   * A setting of every node, by its name below {@code kringle} in {@code reference.conf}.
-   * Addresses, directories, durability and HTTP mean nothing in a simulation.
+   * Sets a setting of every node, by its path below {@code kringle} in {@code reference.conf}.
+   * Settings for addresses, directories, durability and HTTP are ignored.
    */
   public SimulatedRingBuilder<S> set(String name, Object value) {
     settings.put(name, value);
@@ -58,8 +58,8 @@ public final class SimulatedRingBuilder<S> {
   }
 
   /**
-   * What runs on each node: made anew whenever the node has started and is in its ring, with
-   * callbacks that come one at a time. It must not wait, nor start threads, nor look at any clock
+   * Sets the factory of the service, which is called each time a node has started and joined the
+   * ring. Callbacks run one at a time. The service must not block, start threads, or read any clock
    * but {@link Kringle#clock}.
    */
   public <T> SimulatedRingBuilder<T> service(Function<Kringle, T> application) {
@@ -70,8 +70,8 @@ public final class SimulatedRingBuilder<S> {
   }
 
   /**
-   * Adds code that runs at each start of each node, before the node joins the ring, as {@link
-   * io.kringle.KringleBuilder#beforeJoin} does. An exception in it reaches the test.
+   * Adds code that runs at each start of each node before it joins the ring, as {@link
+   * io.kringle.KringleBuilder#beforeJoin} does. Its exceptions propagate to the test.
    */
   public SimulatedRingBuilder<S> beforeJoin(Consumer<Kringle> setup) {
     beforeJoin = beforeJoin.andThen(setup);
@@ -79,7 +79,7 @@ public final class SimulatedRingBuilder<S> {
   }
 
   /**
-   * Makes the ring: the nodes join one after the other, until each knows its neighbours.
+   * Starts the nodes one by one, and returns when each knows its neighbours.
    *
    * @throws IllegalArgumentException if a setting is unknown or out of range
    */
@@ -92,12 +92,12 @@ public final class SimulatedRingBuilder<S> {
   }
 
   /**
-   * Makes a ring for each seed, and tries the same on all of them.
+   * Runs a test on a new ring for each seed.
    *
    * @param last the last seed, inclusive
-   * @throws AssertionError at the first seed with which something is thrown; it names the seed
+   * @throws AssertionError for the first seed that throws; the message names the seed
    */
-  // Justification for the broad catch: whatever is thrown is thrown on, with the seed.
+  // Justification for the broad catch: the exception is rethrown with the seed.
   @SuppressWarnings("IllegalCatch")
   public void forSeeds(long first, long last, Consumer<SimulatedRing<S>> scenario) {
     for (long each = first; each <= last; each++) {

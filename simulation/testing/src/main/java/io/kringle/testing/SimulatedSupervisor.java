@@ -14,8 +14,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * Runs one instance of a simulated node. It does not start again after a broken invariant: an
- * exception in a step reaches the test that runs the simulation.
+ * Supervises one instance of a simulated node. It never restarts the node, so that an exception in
+ * a step reaches the test.
  */
 final class SimulatedSupervisor implements Supervisor {
   private final SimulatedInstance instance;

@@ -5,7 +5,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
-/** Steps of a node, which run when the test says so, on its thread. */
+/** An executor that queues the steps of a node until the test runs them on its own thread. */
 public final class StepQueue implements Executor {
   private final BlockingQueue<Runnable> steps = new LinkedBlockingQueue<>();
 
@@ -14,7 +14,7 @@ public final class StepQueue implements Executor {
     steps.add(step);
   }
 
-  /** Runs the steps that are there. */
+  /** Runs all queued steps. */
   public void run() {
     for (Runnable step = steps.poll(); step != null; step = steps.poll()) {
       step.run();

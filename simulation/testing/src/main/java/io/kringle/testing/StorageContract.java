@@ -24,16 +24,16 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * What every storage engine has to do. The test of an engine extends this class and opens the
- * engine in {@link #create}; all tests here have to pass. The engine promises:
+ * The conformance tests for storage engines. To test an engine, extend this class and open the
+ * engine in {@link #create}. An engine must guarantee:
  *
  * <ul>
- *   <li>A batch takes effect as a whole, and is readable when {@code commit} returns.
- *   <li>Callbacks run in later steps of the node, in the order of the commits.
- *   <li>Records are ordered by id, then by the UTF-8 of their keys; a scan goes clockwise from the
- *       start of its arc, past the highest id if the arc does.
- *   <li>A view shows the records of its moment, whatever is committed later.
- *   <li>A persistent engine that was closed in order has everything when it is opened again.
+ *   <li>A batch is atomic, and is readable when {@code commit} returns.
+ *   <li>Callbacks run in later steps of the node, in commit order.
+ *   <li>Records are ordered by id, then by the UTF-8 bytes of their keys. A scan goes clockwise
+ *       from the start of its arc, and wraps around with the arc.
+ *   <li>A view is a snapshot that later commits do not change.
+ *   <li>A persistent engine keeps all data when it is closed and reopened.
  * </ul>
  */
 public abstract class StorageContract {
@@ -43,7 +43,7 @@ public abstract class StorageContract {
   private static final Id UPPER = id("8000000000000000000000000000000000000000");
   private static final Id HIGH = id("fffffffffffffffffffffffffffffffffffffff0");
 
-  /** The steps of the node: the executor that the engine runs its callbacks with. */
+  /** The executor on which the engine must run its callbacks. */
   protected final StepQueue steps = new StepQueue();
 
   private ArcStorage storage;
@@ -52,7 +52,7 @@ public abstract class StorageContract {
   protected abstract ArcStorage create() throws Exception;
 
   /**
-   * Opens again what {@link #create} has made, after it was closed; empty for an engine that is not
+   * Reopens the closed storage from {@link #create}, or returns empty if the engine is not
    * persistent.
    */
   protected Optional<ArcStorage> reopen() throws Exception {
@@ -73,7 +73,7 @@ public abstract class StorageContract {
     return Id.ofHex(hex);
   }
 
-  /** A text as it may be stored. */
+  /** Encodes a string as a value. */
   protected static Bytes bytes(String text) {
     return Bytes.utf8(text);
   }

@@ -20,10 +20,7 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 
-/**
- * Three sorted maps, changed along with a storage at random, and looked at in ways as plain as can
- * be.
- */
+/** A reference model of a storage, made of three sorted maps, for randomized comparison. */
 final class StorageModel {
   static final long ARCS = 3;
   private static final int INDEXES = 30;
@@ -44,7 +41,7 @@ final class StorageModel {
     }
   }
 
-  /** Makes so many batches on both, and compares what can be read after each. */
+  /** Applies random batches to the model and the storage, and compares them after each batch. */
   void compareWith(ArcStorage storage, int batches) {
     for (int i = 0; i < batches; i++) {
       Batch batch = storage.batch();
@@ -56,7 +53,7 @@ final class StorageModel {
     }
   }
 
-  /** Changes the model, and tells how to change a batch likewise. */
+  /** Makes a random change to the model, and returns the same change for a batch. */
   private Consumer<Batch> change() {
     long arc = random.nextLong(ARCS);
     long index = random.nextInt(INDEXES);
@@ -175,7 +172,10 @@ final class StorageModel {
     return new RecordKey(id(), random.nextBoolean() ? "a" : "ab");
   }
 
-  /** One of few ids, the ends of the circle among them, so that places and borders meet. */
+  /**
+   * Returns one of a few ids, including both ends of the circle, so that keys fall on arc
+   * boundaries.
+   */
   private Id id() {
     int pick = random.nextInt(IDS);
     return switch (pick) {

@@ -1,7 +1,6 @@
 /**
- * For the tests of applications: a service runs on a ring of simulated nodes, in one thread and in
- * virtual time, while the network is cut, nodes crash and disks fail. What a run does depends on
- * its seed and on nothing else.
+ * Tests applications on a ring of simulated nodes, in one thread and in virtual time, with
+ * partitions, crashes and disk faults. A run depends only on its seed.
  */
 @NullMarked
 package io.kringle.testing;

@@ -108,6 +108,7 @@ final class ArchitectureTest {
             "io.kringle.sim..",
             "io.kringle.testing",
             "io.kringle.testkit..",
+            "io.kringle.storage",
             "io.kringle.node",
             "io.kringle.node.config",
             "io.kringle.calls.."));

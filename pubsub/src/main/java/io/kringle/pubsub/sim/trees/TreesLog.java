@@ -12,10 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * When each message of each topic was accepted, when it reached each subscriber, and which nodes
- * passed it on.
- */
+/** Records when each message was accepted and delivered, and which nodes forwarded it. */
 final class TreesLog implements Simulation.Watcher {
   private static final double NANOS_OF_A_MILLI = 1e6;
 
@@ -25,7 +22,7 @@ final class TreesLog implements Simulation.Watcher {
   private final List<Double> deliveries = new ArrayList<>();
   private final List<Double> direct = new ArrayList<>();
 
-  /** How often a subscriber was handed a number that was not above the one before. */
+  /** The number of deliveries whose sequence number was not above the previous one. */
   private long repeated;
 
   TreesLog(Simulation simulation) {
@@ -37,24 +34,19 @@ final class TreesLog implements Simulation.Watcher {
   private record Sender(Id node, Published message) {}
 
   /**
-   * A listener at the root itself, which hears of a message when it is accepted; it is not among
-   * the subscribers that count.
+   * Returns a subscriber for the root, which records when a message is accepted, and is not
+   * measured.
    */
   TopicOperations.Subscriber witness() {
     return event -> accepted.put(published(event), simulation.now());
   }
 
-  /**
-   * A subscriber that counts.
-   *
-   * @param root of its topic
-   */
+  /** Returns a measured subscriber. */
   TopicOperations.Subscriber subscriber(Id root, Id self) {
     double millis = root.equals(self) ? 0 : simulation.direct(root, self) / NANOS_OF_A_MILLI;
     return new Subscriber(millis);
   }
 
-  /** A subscriber that counts each number once. */
   private final class Subscriber implements TopicOperations.Subscriber {
     private final double directMillis;
     private long last;

@@ -5,16 +5,11 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What a simulation of the trees of topics is to do.
+ * The parameters of a {@link TreesSimulation}.
  *
- * @param nodes how many form the ring, 1 to {@value #MAX_NODES}
- * @param topics how many there are, 1 to {@value #MAX_TOPICS}
- * @param subscribers of each topic, on as many nodes, 1 to as many as there are nodes; at most
- *     {@value #MAX_SUBSCRIPTIONS} in all
- * @param messages how many are published on each topic, 1 to {@value #MAX_MESSAGES}; at most
- *     {@value #MAX_DELIVERIES} deliveries in all
- * @param seed of every random choice
- * @param latencies a file with a matrix of round trips; if empty, nodes are points in a square
+ * @param subscribers the number of subscribing nodes per topic
+ * @param messages the number of messages per topic
+ * @param latencies a matrix of round-trip times; if empty, nodes are points in a square
  */
 public record TreesPlan(
     int nodes, int topics, int subscribers, int messages, long seed, Optional<Path> latencies) {
@@ -34,12 +29,12 @@ public record TreesPlan(
     CountLimits.check("deliveries", (long) topics * subscribers * messages, MAX_DELIVERIES);
   }
 
-  /** How many subscriptions that makes. */
+  /** Returns the total number of subscriptions. */
   public long subscriptions() {
     return (long) topics * subscribers;
   }
 
-  /** How often a message is to be handed over. */
+  /** Returns the expected number of deliveries. */
   public long deliveries() {
     return subscriptions() * messages;
   }

@@ -3,21 +3,15 @@ package io.kringle.pubsub.sim.trees;
 import io.kringle.sim.Distribution;
 
 /**
- * What came of a simulation of the trees of topics.
+ * The results of a {@link TreesSimulation}.
  *
- * @param plan what was to be done
- * @param published messages that were accepted
- * @param delivered how often one was handed to a subscriber
- * @param repeated how often one was handed over again, or after a later one
- * @param deliveries in milliseconds, from the moment at which the topic's root had the message
- *     accepted
- * @param direct in milliseconds, from the root to the subscriber on the network, for each delivery
- * @param copies that a node has sent of one message in its tree, for each node and message
- * @param depths how many nodes are above a node of a tree, for the deepest place of each node
- * @param trees how many a node is part of, subscribers, forwarders and roots alike
- * @param messages that all nodes have sent, of whatever kind
- * @param virtualSeconds that passed in all
- * @param traceHash a digest of every delivery in its order: equal for equal plans
+ * @param repeated the deliveries that were duplicated or reordered
+ * @param deliveries the latencies in milliseconds, from acceptance at the root
+ * @param direct the latencies of the direct path from the root, in milliseconds
+ * @param copies the copies that each node sent of each message
+ * @param depths the greatest depth of each node in any tree
+ * @param trees the number of trees of each node, as subscriber, forwarder or root
+ * @param messages the messages of all kinds that the nodes sent
  */
 public record TreesReport(
     TreesPlan plan,
@@ -36,22 +30,22 @@ public record TreesReport(
   private static final int MAX_COPIES = 16;
   private static final double MAX_TREES = 5;
 
-  /** How often a message was not handed over, though it should have been. */
+  /** Returns the number of expected deliveries that did not happen. */
   public long missing() {
     return plan.deliveries() - delivered;
   }
 
-  /** How much longer a message is on its way down the tree than without it, on average. */
+  /** Returns the mean latency through the tree, divided by that of the direct path. */
   public double stretch() {
     return direct.mean() == 0 ? 0 : deliveries.mean() / direct.mean();
   }
 
-  /** In how many more trees than the average node the busiest one is. */
+  /** Returns the tree count of the busiest node, divided by the mean. */
   public double treesRatio() {
     return trees.mean() == 0 ? 0 : trees.max() / trees.mean();
   }
 
-  /** Whether everything was delivered, and no mark is missed. */
+  /** Returns whether everything was delivered once, and all targets were met. */
   public boolean meetsTargets() {
     return missing() == 0
         && repeated == 0

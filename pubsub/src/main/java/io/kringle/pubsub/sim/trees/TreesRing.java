@@ -24,17 +24,14 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 
-/**
- * A ring of whole nodes, with every layer and the groups that keep the topics, which forms by joins
- * and to which nothing happens.
- */
+/** A fault-free ring of complete nodes, for a {@link TreesSimulation}. */
 final class TreesRing {
   private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
   private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
   private static final int CONTACT_POINTS = 3;
 
-  /** Up to here all messages go through their bytes; on larger rings only every so many do. */
+  /** Larger rings serialize only a sample of the messages. */
   private static final int SMALL = 200;
 
   private static final int SAMPLED = 64;
@@ -48,11 +45,6 @@ final class TreesRing {
   private Optional<String> refused = Optional.empty();
   private long sent;
 
-  /**
-   * No node yet.
-   *
-   * @throws IOException if the latencies cannot be read, naming the file and the line
-   */
   TreesRing(TreesPlan plan) throws IOException {
     size = plan.nodes();
     random = new SplittableRandom(plan.seed());
@@ -73,7 +65,6 @@ final class TreesRing {
     return simulation;
   }
 
-  /** Those that have joined. */
   List<StackNode> nodes() {
     return List.copyOf(joined);
   }
@@ -82,12 +73,7 @@ final class TreesRing {
     return node.ring().self().id();
   }
 
-  /**
-   * Lets the nodes join, until each leads the arc that is its own.
-   *
-   * @param progress is told how many are active
-   * @throws IllegalStateException if that does not come to pass
-   */
+  /** Joins the nodes until each leads its own arc, or throws an {@link IllegalStateException}. */
   void form(LongConsumer progress) {
     for (int i = 0; i < size; i++) {
       start(new Peer(Id.random(random), new Endpoint("node-" + i, 7400), 1));
@@ -145,7 +131,7 @@ final class TreesRing {
       joined.add(node);
       byId.put(id(node), node);
     } else {
-      refused = Optional.of(node.ring().self() + " did not get in: " + result);
+      refused = Optional.of(node.ring().self() + " failed to join: " + result);
     }
   }
 
@@ -154,9 +140,7 @@ final class TreesRing {
       return refused.or(() -> Optional.of(size - joined.size() + " nodes are not in the ring"));
     }
     long idle = joined.stream().filter(node -> !leads(node, id(node))).count();
-    return idle == 0
-        ? Optional.empty()
-        : Optional.of(idle + " nodes do not lead the arc that is theirs");
+    return idle == 0 ? Optional.empty() : Optional.of(idle + " nodes do not lead their own arc");
   }
 
   private static boolean leads(StackNode node, Id key) {
@@ -165,11 +149,7 @@ final class TreesRing {
         .anyMatch(arc -> arc.leader().filter(id(node)::equals).isPresent());
   }
 
-  /**
-   * The root of a topic: the closest node, which leads the arc of the topic's id.
-   *
-   * @throws IllegalStateException if it does not
-   */
+  /** Returns the node closest to a topic. Throws if that node does not lead the topic's arc. */
   StackNode root(String topic) {
     Id key = Id.ofKey(topic);
     StackNode below =

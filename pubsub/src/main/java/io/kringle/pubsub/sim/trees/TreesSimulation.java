@@ -18,13 +18,10 @@ import java.util.function.LongConsumer;
 import java.util.stream.IntStream;
 
 /**
- * Trees of topics on a large ring: whole nodes in one thread and in virtual time, to which nothing
- * happens. They join, subscribe at random moments, and hear of what random nodes publish. What is
- * measured is how long messages are on their way compared with the network alone, how many copies a
- * node sends, and in how many trees it is.
+ * Measures the multicast trees of topics in a large, fault-free ring: the latency relative to the
+ * direct path, the copies that a node sends, and the number of trees per node.
  *
- * <p>To be called in the order {@link #form}, {@link #subscribe}, {@link #publish}, {@link
- * #report}.
+ * <p>Call {@link #form}, {@link #subscribe}, {@link #publish} and {@link #report} in this order.
  */
 public final class TreesSimulation {
   private static final Duration SUBSCRIBING = Duration.ofSeconds(30);
@@ -41,15 +38,15 @@ public final class TreesSimulation {
   private int confirmed;
 
   /**
-   * A simulation in which nothing has happened yet.
+   * Creates a simulation.
    *
-   * @throws IOException if the latencies cannot be read, naming the file and the line
+   * @throws IOException if the latencies cannot be read
    */
   public TreesSimulation(TreesPlan plan) throws IOException {
     this(plan, new TreesRing(plan));
   }
 
-  /** A simulation on a ring of this plan, which may have formed already. */
+  /** Creates a simulation on a ring that may have formed already. */
   TreesSimulation(TreesPlan plan, TreesRing ring) {
     this.plan = plan;
     this.ring = ring;
@@ -59,26 +56,24 @@ public final class TreesSimulation {
     simulation.watch(log);
   }
 
-  /** What it was told to do. */
+  /** Returns the parameters. */
   public TreesPlan plan() {
     return plan;
   }
 
   /**
-   * Lets the nodes join, until each leads its arc.
+   * Joins the nodes until each leads its arc, and reports their number to {@code progress}.
    *
-   * @param progress is told how many are active
-   * @throws IllegalStateException if that does not come to pass
+   * @throws IllegalStateException if the ring does not form
    */
   public void form(LongConsumer progress) {
     ring.form(progress);
   }
 
   /**
-   * Has random nodes subscribe to each topic, all at random moments.
+   * Subscribes random nodes at random times, and reports the confirmations to {@code progress}.
    *
-   * @param progress is told how many are confirmed
-   * @throws IllegalStateException if one is not
+   * @throws IllegalStateException if a subscription is not confirmed
    */
   public void subscribe(LongConsumer progress) {
     topics().forEach(this::subscribe);
@@ -120,7 +115,7 @@ public final class TreesSimulation {
     confirmed += done.isOk() ? 1 : 0;
   }
 
-  /** As many as subscribe to a topic, by the first steps of Fisher and Yates. */
+  /** Draws the subscribers of a topic with a partial Fisher-Yates shuffle. */
   private List<StackNode> someNodes() {
     List<StackNode> nodes = new ArrayList<>(ring.nodes());
     for (int i = 0; i < plan.subscribers(); i++) {
@@ -133,9 +128,8 @@ public final class TreesSimulation {
   }
 
   /**
-   * Has random nodes publish, one message on each topic in a second.
-   *
-   * @param progress is told how many messages have been delivered
+   * Publishes one message per topic and second from random nodes, and reports the deliveries to
+   * {@code progress}.
    */
   public void publish(LongConsumer progress) {
     List<StackNode> nodes = ring.nodes();
@@ -152,7 +146,7 @@ public final class TreesSimulation {
     progress.accept(log.delivered());
   }
 
-  /** What came of it. */
+  /** Returns the results. */
   public TreesReport report() {
     List<TopicsStats> stats =
         ring.nodes().stream().map(node -> node.layer(TopicsLayer.class).topics().stats()).toList();

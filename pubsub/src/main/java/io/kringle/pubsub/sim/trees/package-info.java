@@ -1,6 +1,4 @@
-/**
- * {@code kringle sim trees}: how messages of many topics travel down their trees on a large ring.
- */
+/** Measures the multicast trees of topics in a large ring, for {@code kringle sim trees}. */
 @NullMarked
 package io.kringle.pubsub.sim.trees;
 

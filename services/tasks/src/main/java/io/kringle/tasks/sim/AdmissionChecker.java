@@ -6,17 +6,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * What the callers and handlers of an {@link AdmissionRun} saw, and what is wrong with it. Nodes go
- * by their ids, calls by their numbers.
- */
+/** Records the calls of an {@link AdmissionRun}, and checks their outcomes. */
 final class AdmissionChecker {
   private final List<Entry> calls = new ArrayList<>();
 
   /**
-   * Nodes that crashed, paused or were cut off. A request from or to one of them, or for one of
-   * their keys, may reach the next owner too, which knows nothing of the first. That excuses a
-   * second handler, but none of a refused call.
+   * The nodes that crashed, paused or were partitioned. A request from or to such a node, or for
+   * one of its keys, may also reach the next owner. That permits a second handler, but no handler
+   * for a refused call.
    */
   private final Set<String> struck = new HashSet<>();
 
@@ -37,13 +34,13 @@ final class AdmissionChecker {
     }
   }
 
-  /** Notes a call, and returns its number. */
+  /** Records a call, and returns its number. */
   int called(String node, String owner) {
     calls.add(new Entry(node, owner));
     return calls.size() - 1;
   }
 
-  /** Whatever happens, this call is not to be handled twice. */
+  /** Marks a deduplicated call, which must never be handled twice. */
   void remembered(int call) {
     calls.get(call).isRemembered = true;
   }
@@ -61,16 +58,16 @@ final class AdmissionChecker {
     struck.add(node);
   }
 
-  /** The calls that a node has made so far need not end. */
+  /** Exempts the earlier calls of a crashed node from having to complete. */
   void crashed(String node) {
     calls.stream().filter(call -> call.caller.equals(node)).forEach(call -> call.isOrphan = true);
   }
 
-  /** Notes how often each node has refused one and the same request. */
+  /** Checks how often each node refused the same request. */
   void asked(List<Long> times) {
     if (times.stream().anyMatch(each -> each > 1)
         || times.stream().filter(each -> each > 0).count() > 4) {
-      violation("one request was refused so often by each node: " + times);
+      violation("too many refusals of one request, by node: " + times);
     }
   }
 
@@ -78,7 +75,7 @@ final class AdmissionChecker {
     violation = violation.or(() -> Optional.of(what));
   }
 
-  /** The first thing that is wrong, once the time of all calls is over. */
+  /** Returns the first violation. Call this after all calls have timed out. */
   Optional<String> verdict() {
     for (int number = 0; number < calls.size(); number++) {
       Entry call = calls.get(number);

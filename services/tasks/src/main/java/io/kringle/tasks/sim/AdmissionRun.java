@@ -23,12 +23,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A small ring that is offered more than it has room for, under faults. The handlers of a node
- * never use more than it has, by their own count. Each call ends once. What is refused is not
- * handled. A request goes to its owner and to three others at the most.
+ * Overloads a small ring under faults, to check admission control. The handlers of a node never
+ * exceed its capacity, by their own count. Each call completes once. A refused call is not handled.
+ * A request goes to its owner and to at most three other nodes.
  */
 final class AdmissionRun {
-  /** What a node has of each resource. */
+  /** The capacity of a node for each resource. */
   static final int CAPACITY = 2;
 
   private static final int NODES = 5;
@@ -57,10 +57,10 @@ final class AdmissionRun {
           new Offer("twice", false, List.of(ResourceRequest.cpu(1), ResourceRequest.cpu(0.5))),
           new Offer("mixed", true, List.of(ResourceRequest.cpu(1), ResourceRequest.of("gpu", 2))));
 
-  /** A queue: its tasks share the room with the requests. */
+  /** A queue whose tasks share the capacity with the calls. */
   private static final Offer TASKS = new Offer("tasks", true, List.of(ResourceRequest.cpu(1)));
 
-  /** No node has room for it. It is called once, so its refusals tell which nodes were asked. */
+  /** Exceeds every capacity. It is called once, so its refusals show which nodes were tried. */
   private static final Offer HUGE = new Offer("huge", true, List.of(ResourceRequest.cpu(100)));
 
   private final long seed;
@@ -71,11 +71,7 @@ final class AdmissionRun {
   private final Set<Id> ids = new TreeSet<>();
   private long traceHash;
 
-  /**
-   * A run that has not begun.
-   *
-   * @param declared what the nodes are told that they have; more than {@link #CAPACITY} is a bug
-   */
+  /** Creates a run whose nodes declare this capacity. More than {@link #CAPACITY} plants a bug. */
   AdmissionRun(long seed, Set<FaultKind> faults, int declared) {
     this.seed = seed;
     this.faults = faults;
@@ -83,7 +79,7 @@ final class AdmissionRun {
     random = new SeededRandom(seed);
   }
 
-  /** Runs it to its end, and returns what was not as it must be. */
+  /** Runs the simulation, and returns the first violation. */
   Optional<String> violation() {
     try (SimulatedRing<Kringle> ring =
         SimulatedRing.builder()
@@ -98,7 +94,7 @@ final class AdmissionRun {
       ring.lose(faults.contains(FaultKind.LOSS) ? random.upTo(MAX_LOST) : 0);
       overload(ring);
       ring.heal();
-      // A call may wait for the end of a pause before its own time begins.
+      // The timeout of a call may start only after a pause.
       ring.run(MAX_DURATION.multipliedBy(2));
       traceHash = ring.traceHash();
     } catch (AssertionError broken) {
@@ -107,7 +103,6 @@ final class AdmissionRun {
     return checker.verdict().map(what -> "admission: " + what);
   }
 
-  /** A digest of every delivery of the run. */
   long traceHash() {
     return traceHash;
   }
@@ -162,7 +157,7 @@ final class AdmissionRun {
     }
   }
 
-  /** Makes a call; the stage has its number when it has ended in any way. */
+  /** Starts a call. The stage completes with the call's number after any outcome. */
   private CompletionStage<Integer> call(Kringle node, Offer offer, Duration timeout) {
     String key = "key " + random.between(1, KEYS);
     Id place = Id.ofKey(key);
@@ -213,7 +208,7 @@ final class AdmissionRun {
     return use(node, used, offer).thenApply(over -> number);
   }
 
-  /** Uses what an offer needs, for a while. */
+  /** Holds the resources of an offer for a random time. */
   private CompletionStage<Boolean> use(Kringle node, Map<String, Double> used, Offer offer) {
     for (ResourceRequest need : offer.needs()) {
       double sum = used.merge(need.resource(), need.amount(), Double::sum);

@@ -17,8 +17,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Watches one life of a leader: it takes an attempt away only from a worker that has been silent
- * for four seconds, or of which it has heard another life. So only then can two attempts overlap.
+ * Checks that a leader revokes an attempt only if the worker has been silent for four seconds, or
+ * has restarted. Only then can two attempts overlap.
  */
 final class ClaimChecker extends ForwardingCollections {
   private static final long LEASE = Duration.ofSeconds(4).toNanos();
@@ -27,10 +27,10 @@ final class ClaimChecker extends ForwardingCollections {
   private final Codec codec;
   private final TaskChecker checker;
 
-  /** When each session of a worker was heard last. */
+  /** The time of the last request of each worker session. */
   private final Map<Worker, Map<Long, Long>> heard = new HashMap<>();
 
-  /** Whether the leader is noting what a worker says of its own attempts, or cancels one. */
+  /** Whether the leader is handling a worker's own results, or a cancellation. */
   private boolean isFinishing;
 
   private record Worker(Id collection, Id node) {}
@@ -72,7 +72,7 @@ final class ClaimChecker extends ForwardingCollections {
           heard.getOrDefault(new Worker(collection, claim.node()), new HashMap<>());
       Long last = sessions.get(claim.session());
       if (last != null && sessions.size() == 1 && world.now() - last < LEASE) {
-        checker.violation(claim + " was taken from a node that was not silent");
+        checker.violation(claim + " was revoked from a node that was not silent");
       }
     }
   }

@@ -12,9 +12,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/**
- * Requests that are to be handled once, though each comes to several nodes, and what came of them.
- */
+/** Sends each idempotent request to several nodes, and checks that it is handled once. */
 final class IdempotencyChecker {
   private static final IdempotencyStore.Memory MEMORY =
       new IdempotencyStore.Memory(Duration.ofHours(1), false, Duration.ofSeconds(10));
@@ -22,7 +20,7 @@ final class IdempotencyChecker {
   private static final Duration MAX_DURATION = Duration.ofMillis(300);
   private static final int KEYS = 3;
 
-  /** Each request comes about so often. */
+  /** The mean number of copies of a request. */
   private static final int TIMES = 3;
 
   private final SeededRandom random;
@@ -36,15 +34,13 @@ final class IdempotencyChecker {
     this.checker = checker;
   }
 
-  /** Brings the next request, or a late copy of one before, to a node. */
+  /** Sends the next request, or a late copy of an earlier one. */
   void call(StackNode node) {
     int number = Math.max(0, ++calls / TIMES - random.between(0, TIMES));
     call(node, "key " + number % KEYS, "call " + number, "call " + number);
   }
 
-  /**
-   * Each attempt at one task in ten has an effect by the key of its run, which is to happen once.
-   */
+  /** Gives one task in ten a side effect, keyed by the task id, which must happen once. */
   void affect(StackNode node, Run run) {
     String task = run.body().toUtf8();
     if (task.endsWith("0")) {

@@ -20,20 +20,20 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The item collections of a node in a ring with two releases. Newer nodes write items with one more
- * field, and among the tasks an item of a new type. All nodes have to run these tasks, and to leave
- * that item alone. Older nodes have to keep that field wherever they change or move an item.
+ * Simulates a ring with two releases, by wrapping a node's item collections. Newer nodes write an
+ * extra field, and an item of a new type among the tasks. All nodes must run those tasks and keep
+ * that item. Older nodes must preserve the field when they change or move an item.
  */
 final class MixedVersionChecker extends ForwardingCollections {
-  /** Before all tasks of the usual priority, where a new leader looks for them. */
+  /** Sorts before all tasks of the default priority, where a new leader starts its scan. */
   static final String NEW_KEY = "t100000000";
 
-  /** A record without components, of number 999. */
+  /** An empty record with wire number 999. */
   private static final Bytes NEW_ITEM = Bytes.of(new byte[] {(byte) 0xe7, 7, 0});
 
   private static final UnknownFields NEW_FIELD = new UnknownFields(List.of(Bytes.utf8("new")));
 
-  /** What reflection says, which is slow to say it. */
+  /** Caches slow reflection calls. */
   private static final ClassValue<RecordComponent[]> COMPONENTS =
       new ClassValue<>() {
         @Override
@@ -46,7 +46,9 @@ final class MixedVersionChecker extends ForwardingCollections {
   private final Codec codec;
   private final TaskChecker checker;
 
-  /** Items that this node has removed, or a caller has defined anew: a new thing may be there. */
+  /**
+   * The keys that this node removed or a caller redefined, which may hold an unrelated item now.
+   */
   private final Set<ItemKey> replaced = new HashSet<>();
 
   private boolean isDefining;
@@ -71,7 +73,7 @@ final class MixedVersionChecker extends ForwardingCollections {
   @Override
   public Optional<Failure> change(Id collection, Change change, Consumer<Boolean> done) {
     if (change.removed().contains(NEW_KEY)) {
-      checker.violation("a node has removed an item that it does not know");
+      checker.violation("a node removed an item of an unknown type");
     }
     if (!isNewer) {
       checkFields(collection, change);
@@ -88,12 +90,12 @@ final class MixedVersionChecker extends ForwardingCollections {
       }
       if (!isNew(item)
           && earlier(collection, change, put.key(), item).anyMatch(MixedVersionChecker::isNew)) {
-        checker.violation("a node has dropped a field that it does not know of " + item);
+        checker.violation("a node dropped an unknown field of " + item);
       }
     }
   }
 
-  /** What an item was before a change. A task may have lain at another place. */
+  /** Returns the previous versions of an item. A task may have had another key. */
   private Stream<Message> earlier(Id collection, Change change, String key, Message item) {
     if (item instanceof TaskItem.OpenTask task) {
       return change.removed().stream()
@@ -127,7 +129,7 @@ final class MixedVersionChecker extends ForwardingCollections {
     return new Change(puts, change.removed(), change.addsData());
   }
 
-  /** A copy with these unknown fields wherever it keeps any, also in the records within it. */
+  /** Returns a copy with these unknown fields, in nested records too. */
   static Object with(UnknownFields fields, Object value) {
     if (value instanceof UnknownFields) {
       return fields;

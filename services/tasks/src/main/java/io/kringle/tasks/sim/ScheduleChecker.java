@@ -19,16 +19,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Two schedules of a queue, what they have added, and whether that is as it was promised. */
+/** Defines two schedules, and checks the tasks that they enqueue. */
 final class ScheduleChecker {
-  /** The bodies of their tasks begin so. */
   private static final String BODY_PREFIX = "of schedule ";
 
   private static final String OFTEN = "often";
   private static final String BY_DATE = "each minute";
   private static final Duration PERIOD = Duration.ofSeconds(3);
 
-  /** A schedule whose queue has a leader has added a task within this time. */
+  /** The maximum gap between two tasks of a schedule whose queue has a leader. */
   private static final Duration MAX_PAUSE = Duration.ofSeconds(20);
 
   private final Simulation simulation;
@@ -36,10 +35,9 @@ final class ScheduleChecker {
   private final String queue;
   private final Set<String> defined = new HashSet<>();
 
-  /** The tasks for each time of day. */
+  /** The task id for each scheduled time. */
   private final Map<Long, String> byTime = new HashMap<>();
 
-  /** Whether the time of day is what it is. */
   private boolean areClocksRight = true;
 
   private long lastAdded;
@@ -51,7 +49,7 @@ final class ScheduleChecker {
     this.queue = queue;
   }
 
-  /** A clock was set: times of day mean nothing from now on. */
+  /** Disables the checks of the time of day, because a clock was set. */
   void clockSet() {
     areClocksRight = false;
   }
@@ -60,7 +58,7 @@ final class ScheduleChecker {
     return areClocksRight;
   }
 
-  /** Defines them, unless that was acknowledged. */
+  /** Defines the schedules that are not yet acknowledged. */
   void define(StackNode node) {
     put(node, OFTEN, Schedule.every(PERIOD.toSeconds() + "s"));
     put(node, BY_DATE, Schedule.cron("* * * * *", "Europe/Berlin"));
@@ -85,7 +83,7 @@ final class ScheduleChecker {
     return run.body().toUtf8().startsWith(BODY_PREFIX);
   }
 
-  /** A task begins that one of them has added. */
+  /** Checks a scheduled task when it starts. */
   void begin(Run run) {
     if (run.time() == 0) {
       return;
@@ -99,7 +97,7 @@ final class ScheduleChecker {
     }
   }
 
-  /** Asks how the one that adds tasks often goes on; why it does not, or nothing. */
+  /** Polls the frequent schedule, and returns a violation if it has stalled. */
   Optional<String> stopped(StackNode node) {
     Schedules schedules = node.layer(TasksLayer.class).tasks().schedules();
     schedules.find(queue, OFTEN, result -> statusReceived(node, result));
@@ -125,7 +123,7 @@ final class ScheduleChecker {
 
   private boolean known(ScheduleStatus schedule, Optional<TaskQueues.Status> task) {
     if (task.isEmpty()) {
-      checker.violation("the queue knows nothing of the last task of " + schedule);
+      checker.violation("the queue has no record of the last task of " + schedule);
     }
     return task.isPresent();
   }

@@ -21,7 +21,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** What was asked of a queue and what it did, and whether that is as it was promised. */
+/** Records the tasks and attempts of a queue, and checks the queue's guarantees. */
 final class TaskChecker {
   static final Figure ADDED = Figure.total("added", "acknowledged tasks");
   static final Figure ATTEMPTS = Figure.total("attempts", "attempts that started");
@@ -32,17 +32,16 @@ final class TaskChecker {
   static final Figure LOST = Figure.total("lost", "acknowledged tasks without a valid outcome");
   static final List<Figure> FIGURES = List.of(ADDED, ATTEMPTS, OVERLAPPING, DONE, DEAD, LOST);
 
-  /** A clock may run so much faster than the true time. */
+  /** The maximum rate of a clock relative to real time. */
   private static final double FASTEST_CLOCK = 1.1;
 
   private final LongSupplier now;
   private final Measurements measured;
   private final Map<String, Added> added = new LinkedHashMap<>();
 
-  /** The attempts at each task, by its id. */
+  /** The attempts by task id. */
   private final Map<String, List<Attempt>> attempts = new HashMap<>();
 
-  /** The unique keys of tasks that are done. */
   private final Set<String> keysDone = new HashSet<>();
 
   private Optional<String> violation = Optional.empty();
@@ -54,32 +53,30 @@ final class TaskChecker {
     this.measured = measured;
   }
 
-  /** A task that was asked for, under a body that no other has. */
+  /** A submitted task. Its body is unique. */
   static final class Added {
     final String body;
     final TaskOptions options;
     final long at;
 
-    /** Its id, once it is acknowledged; of the task with the same unique key, if there was one. */
+    /** The acknowledged id. For a duplicate unique key, this is the id of the existing task. */
     Optional<String> id = Optional.empty();
 
-    /** Whether it is that other task which has its id. */
+    /** Whether the id belongs to that existing task. */
     boolean isOther;
 
-    /** The id under which it was run. */
     Optional<String> ranAs = Optional.empty();
 
-    /** What the queue said of it last; empty: nothing yet. */
+    /** The last status that the queue reported, for messages. */
     String said = "";
 
     boolean hasOutcome;
 
-    /** When it was acknowledged; never, if it was not. */
     long acknowledgedAt = Long.MAX_VALUE;
 
     boolean hasBegun;
 
-    /** Whether a caller has tried to cancel it, and whether the caller was told that it is. */
+    /** Whether a caller tried to cancel the task. */
     boolean mayBeCancelled;
 
     boolean isCancelled;
@@ -91,7 +88,6 @@ final class TaskChecker {
     }
   }
 
-  /** An attempt that has begun. */
   static final class Attempt {
     final Run run;
     final BooleanSupplier isAtWork;
@@ -113,7 +109,6 @@ final class TaskChecker {
     return task;
   }
 
-  /** A task is acknowledged under this id, which may be that of another with its unique key. */
   void acknowledged(Added task, EnqueuedTask as) {
     measured.add(ADDED, 1);
     task.id = Optional.of(as.id());
@@ -130,9 +125,7 @@ final class TaskChecker {
   }
 
   /**
-   * An attempt begins.
-   *
-   * @param isAtWork whether its node still lives, and has not been told to stop
+   * Records the start of an attempt. {@code isAtWork} is false once it is revoked or its node died.
    */
   Attempt begin(Run run, BooleanSupplier isAtWork) {
     measured.add(ATTEMPTS, 1);
@@ -140,7 +133,7 @@ final class TaskChecker {
     maxConcurrency = Math.max(maxConcurrency, running.size());
     Added task = added.get(run.body().toUtf8());
     if (task == null) {
-      throw new IllegalStateException("no one has asked for " + run);
+      throw new IllegalStateException("a task ran that was never enqueued: " + run);
     }
     if (!task.ranAs.orElse(run.id()).equals(run.id())) {
       violation(task.body + " was added twice, as " + task.ranAs.orElse("") + " and " + run.id());
@@ -151,15 +144,15 @@ final class TaskChecker {
       violation("%s began %d ms early".formatted(task.body, early(task, waited)));
     }
     if (run.attempt() > task.options.maxAttempts()) {
-      violation(run + " is one attempt too many");
+      violation(run + " exceeds the maximum number of attempts");
     }
     List<Attempt> before = attempts.computeIfAbsent(run.id(), none -> new ArrayList<>());
-    // A node that was paused may begin an attempt long after another one has taken its place.
+    // A paused node may start an attempt long after a later attempt has replaced it.
     if (before.stream().allMatch(each -> each.run.attempt() <= run.attempt())) {
       checkLane(task);
     }
     if (before.stream().anyMatch(each -> each.counts() && each.run.attempt() == run.attempt())) {
-      violation(run + " is an attempt that another one was already");
+      violation(run + " repeats the number of an earlier attempt");
     }
     if (before.stream().anyMatch(each -> each.outcome.isEmpty() && each.isAtWork.getAsBoolean())) {
       measured.add(OVERLAPPING, 1);
@@ -169,7 +162,7 @@ final class TaskChecker {
     return attempt;
   }
 
-  /** No task begins, not even again, after one of its lane that was asked for later. */
+  /** Checks that no task starts or restarts after a later task of its lane has started. */
   private void checkLane(Added task) {
     task.hasBegun = true;
     if (task.options.lane().isPresent()) {
@@ -181,7 +174,7 @@ final class TaskChecker {
     }
   }
 
-  /** Clocks go right, so that a task with a time of day begins no sooner. */
+  /** Checks that a task does not start before its time of day. Requires correct clocks. */
   void checkTime(Run run) {
     long now = Simulation.BEGIN.toEpochMilli() + Duration.ofNanos(this.now.getAsLong()).toMillis();
     if (run.time() > now) {
@@ -193,33 +186,29 @@ final class TaskChecker {
     return Duration.ofNanos(task.options.delay().toNanos() - waited).toMillis();
   }
 
-  /** An attempt has ended, as its worker sees it. */
   void end(Attempt attempt, Outcome outcome) {
     attempt.outcome = Optional.of(outcome);
     over(attempt.run);
   }
 
-  /** A worker is at an attempt no more. */
   void over(Run run) {
     running.remove(run.token());
   }
 
-  /** Forgets how many there were. */
   void resetMaxConcurrency() {
     maxConcurrency = running.size();
   }
 
-  /** How many attempts there were at the same time; those on dead nodes never end. */
+  /** Returns the peak number of concurrent attempts. Attempts on dead nodes never end. */
   int maxConcurrency() {
     return maxConcurrency;
   }
 
-  /** The acknowledged tasks that are not known to have an outcome. */
+  /** Returns the acknowledged tasks that have no known outcome. */
   List<Added> open() {
     return added.values().stream().filter(task -> task.id.isPresent() && !task.hasOutcome).toList();
   }
 
-  /** The queue says this of an acknowledged task. */
   void statusReceived(Added task, Optional<Status> status) {
     if (task.hasOutcome) {
       return;
@@ -228,7 +217,7 @@ final class TaskChecker {
     if (status.isEmpty()) {
       measured.add(LOST, 1);
       task.hasOutcome = true;
-      violation(task.body + " was acknowledged, and the queue knows nothing of it");
+      violation(task.body + " was acknowledged, but the queue has no record of it");
     } else if (status.get().state() != TaskState.WAITING
         && status.get().state() != TaskState.RUNNING) {
       task.hasOutcome = true;
@@ -242,7 +231,8 @@ final class TaskChecker {
     }
     if (status.state() == TaskState.CANCELLED ? !task.mayBeCancelled : task.isCancelled) {
       violation(
-          "%s has another outcome than its callers were told: %s".formatted(task.body, status));
+          "%s has an outcome that contradicts the cancel responses: %s"
+              .formatted(task.body, status));
     } else if (status.state() == TaskState.EXPIRED) {
       checkExpiry(task, status);
     } else if (status.state() != TaskState.CANCELLED) {
@@ -255,7 +245,7 @@ final class TaskChecker {
         attempts.getOrDefault(status.id(), List.of()).stream().anyMatch(Attempt::counts);
     if (hasBegun || task.options.expireAfter().isEmpty()) {
       measured.add(LOST, 1);
-      violation(task.body + " has expired, though it had begun or had no limit");
+      violation(task.body + " expired, although it had started or had no expiry");
     }
   }
 
@@ -267,13 +257,14 @@ final class TaskChecker {
             .anyMatch(each -> each.outcome.filter(Outcome.Done.class::isInstance).isPresent());
     if (isDone && !hasSucceeded) {
       measured.add(LOST, 1);
-      violation("%s is done by an attempt that has not succeeded: %s".formatted(task.body, status));
+      violation(
+          "%s is done, but its last attempt did not succeed: %s".formatted(task.body, status));
     }
     if (!isDone && status.attempt() != task.options.maxAttempts()) {
-      violation("%s was given up with attempts left: %s".formatted(task.body, status));
+      violation("%s was dead-lettered with attempts left: %s".formatted(task.body, status));
     }
     if (isDone && !task.options.unique().map(keysDone::add).orElse(true)) {
-      violation("two tasks with one unique key are done, the second of them " + task.body);
+      violation("two tasks with one unique key are done; the second is " + task.body);
     }
     measured.add(isDone ? DONE : DEAD, 1);
   }

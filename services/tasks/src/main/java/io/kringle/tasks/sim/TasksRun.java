@@ -35,18 +35,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * One seed: a ring forms, tasks are added at random nodes and run by all of them under faults, and
- * each that was acknowledged has to get one outcome.
+ * Runs the task part of one seed of {@link ServicesWorkload}.
  *
  * <ol>
- *   <li>Growth, without faults.
- *   <li>Tasks are added, some of them for later; attempts take a while, and some fail. Some tasks
- *       are cancelled, or expire.
- *   <li>Healing: the nodes are one ring again, with all replicas equal.
- *   <li>Within {@link #MAX_HEALING} each acknowledged task has its outcome, as {@link TaskChecker}
- *       says.
- *   <li>In a fourth of the runs a {@link TenantFloodCheck} follows, and in half of them a {@link
- *       BacklogCheck}.
+ *   <li>The ring forms without faults.
+ *   <li>Under faults, random nodes enqueue tasks and all nodes run them. Some tasks are delayed,
+ *       cancelled or expire, and some attempts fail.
+ *   <li>The nodes become one ring again, with equal replicas.
+ *   <li>Within {@link #MAX_HEALING} each acknowledged task has an outcome that {@link TaskChecker}
+ *       accepts.
+ *   <li>A {@link TenantFloodCheck} follows in a quarter of the runs, and a {@link BacklogCheck} in
+ *       half of them.
  * </ol>
  */
 final class TasksRun {
@@ -99,7 +98,7 @@ final class TasksRun {
   private final ScheduleChecker schedules;
   private final IdempotencyChecker calls;
 
-  /** The lives of nodes that work on the queue already. */
+  /** The node instances that already have a worker. */
   private final Set<StackNode> working = new HashSet<>();
 
   private final Set<Long> revoked = new HashSet<>();
@@ -148,11 +147,12 @@ final class TasksRun {
             .or(() -> random.chance(IS_FLOODED) ? flood() : Optional.empty())
             .or(() -> random.chance(HAS_BACKLOG) ? backlog() : Optional.empty());
     if (config.faults().isEmpty() && measured.count(TaskChecker.OVERLAPPING) > 0) {
-      checker.violation("two attempts of a task were under way without any fault");
+      checker.violation("two attempts of a task overlapped without any fault");
     }
     int max = limits.running().map(each -> each * partitions).orElse(Integer.MAX_VALUE);
     if (config.faults().isEmpty() && checker.maxConcurrency() > max) {
-      checker.violation(checker.maxConcurrency() + " tasks ran at once, and the limit is " + max);
+      checker.violation(
+          checker.maxConcurrency() + " tasks ran concurrently, but the limit is " + max);
     }
     return checker.violation().or(() -> unhealed);
   }
@@ -202,7 +202,7 @@ final class TasksRun {
     return harness.unsettled(MAX_HEALING).or(() -> new TenantFloodCheck(context, ring).violation());
   }
 
-  /** Has every node work on the queue, also those that come or start anew. */
+  /** Periodically starts a worker on each new or restarted node. */
   private void startWorkers() {
     for (SimulatedProcess<StackNode> process : ring.active()) {
       StackNode node = process.node().orElseThrow();
@@ -220,7 +220,7 @@ final class TasksRun {
     simulation.at(POLL_INTERVAL, this::startWorkers);
   }
 
-  /** Says it until all leaders know. */
+  /** Sets the limits, until all leaders have acknowledged them. */
   private void limit(StackNode node) {
     if (!isLimited && !limits.equals(QueueLimits.NONE)) {
       node.layer(TasksLayer.class)
@@ -229,14 +229,16 @@ final class TasksRun {
     }
   }
 
-  /** From when on what ran before has ended. */
+  /** Restarts the concurrency count once the attempts from before the limit have ended. */
   private boolean limited(boolean isDone) {
     isLimited = isDone;
     simulation.at(MAX_RUN.multipliedBy(2), checker::resetMaxConcurrency);
     return isDone;
   }
 
-  /** Sets the time of day of a node now and again; all are put right in the end. */
+  /**
+   * Periodically sets the time of day of random nodes, and corrects all clocks after the faults.
+   */
   private void setClocks() {
     schedules.clockSet();
     for (SimulatedProcess<StackNode> process : ring.active()) {
@@ -284,8 +286,8 @@ final class TasksRun {
   }
 
   /**
-   * A cancelled attempt runs until its node hears of it, which the checks of lanes and limits would
-   * count.
+   * Cancels only tasks without lanes and limits. A cancelled attempt runs until its node is
+   * notified, and those checks would count it.
    */
   private void cancel(TaskChecker.Added task) {
     List<SimulatedProcess<StackNode>> awake = ring.awake();
@@ -326,7 +328,7 @@ final class TasksRun {
     return random.chance(IS_DELAYED) ? options.after(random.between(SOONEST, MAX_DELAY)) : options;
   }
 
-  /** Asks about the tasks without an outcome; one of them, or nothing. */
+  /** Polls the tasks without an outcome, and describes one if any remain. */
   private Optional<String> unfinished() {
     List<SimulatedProcess<StackNode>> awake = ring.awake();
     for (TaskChecker.Added task : checker.open()) {
@@ -361,7 +363,7 @@ final class TasksRun {
                 + open.get(0).said);
   }
 
-  /** Runs tasks at one life of a node. */
+  /** Runs tasks on one node instance. */
   private final class Worker implements TaskQueues.Performer {
     private final SimulatedProcess<StackNode> process;
     private final StackNode instance;

@@ -21,20 +21,20 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * What a healed ring promises of waiting. One tenant floods a queue; the task of another one begins
- * within 15 · c dispatches. And while a worker has room, no task that is due waits longer than a
- * takeover and a second.
+ * Checks the waiting times in a healed ring. While one tenant floods a queue, the task of another
+ * tenant must start within 15 dispatches per tenant. While a worker has a free slot, no due task
+ * may wait longer than a leader change plus one second.
  */
 final class TenantFloodCheck implements TaskQueues.Performer {
   private static final String QUEUE = "flood";
   private static final String SMALL = "small";
 
-  /** More than the bound. */
+  /** Exceeds {@link #BOUND}. */
   private static final int TASKS = 320;
 
   private static final int TIMERS = 8;
 
-  /** With two tenants. */
+  /** The bound for two tenants. */
   private static final int BOUND = 15 * 2;
 
   private static final int LAST_PRIORITY = 3;
@@ -48,7 +48,7 @@ final class TenantFloodCheck implements TaskQueues.Performer {
   private final StackNode origin;
   private final StackNode worker;
 
-  /** By when each acknowledged task is due, by its id. */
+  /** The latest due time of each acknowledged task, by id. */
   private final Map<String, Long> due = new HashMap<>();
 
   private final Map<String, Long> begun = new HashMap<>();
@@ -65,7 +65,7 @@ final class TenantFloodCheck implements TaskQueues.Performer {
     this.worker = random.pick(ring.awake()).node().orElseThrow();
   }
 
-  /** Runs it; what was not as promised. */
+  /** Runs the check, and returns the first violation. */
   Optional<String> violation() {
     add(TASKS, "large", Duration.ZERO);
     add(1, SMALL, Duration.ZERO);
@@ -76,7 +76,7 @@ final class TenantFloodCheck implements TaskQueues.Performer {
       add(1, "large", random.between(Duration.ofMillis(1), MAX_DELAY));
     }
     simulation.runUntil(() -> begun.size() >= due.size(), TIMEOUT);
-    // A new leader begins the turns anew.
+    // A new leader restarts the round.
     if (beforeSmall > BOUND && terms.equals(BacklogCheck.terms(ring))) {
       return Optional.of("the only task of a tenant began after " + beforeSmall + " others");
     }
@@ -88,12 +88,12 @@ final class TenantFloodCheck implements TaskQueues.Performer {
             .orElseThrow();
     return late > LATEST.toNanos()
         ? Optional.of(
-            "a task waited %d ms beside an idle worker"
+            "a task waited %d ms although a worker was idle"
                 .formatted(Duration.ofNanos(late).toMillis()))
         : Optional.empty();
   }
 
-  /** Adds tasks of one priority, and waits for the answers. */
+  /** Enqueues tasks of one priority, and waits for the responses. */
   private void add(int count, String tenant, Duration delay) {
     TaskOptions options =
         TaskOptions.DEFAULT.tenant(tenant).priority(random.between(0, LAST_PRIORITY)).after(delay);

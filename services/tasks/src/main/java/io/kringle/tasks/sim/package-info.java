@@ -1,4 +1,7 @@
-/** Task queues under faults of every kind: {@code kringle sim services}. */
+/**
+ * The workload of {@code kringle sim services}, which checks task queues and admission under
+ * faults.
+ */
 @NullMarked
 package io.kringle.tasks.sim;
 

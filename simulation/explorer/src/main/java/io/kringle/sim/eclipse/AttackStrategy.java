@@ -6,11 +6,11 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * What a hostile node does with the lookups of others, and what it says to those that search for an
- * owner. Whatever it does, it acknowledges each lookup, so that none is sent another way.
+ * The ways in which a hostile node attacks lookups and owner searches. The node always acknowledges
+ * a lookup, so that the sender does not try another route.
  */
 public enum AttackStrategy {
-  /** It drops lookups, and does not answer. */
+  /** Drops lookups, and does not respond. */
   DROP {
     @Override
     List<Peer> named(Id key, ColludingNodes colluders) {
@@ -19,8 +19,8 @@ public enum AttackStrategy {
   },
 
   /**
-   * It pretends to be near every node, so that it becomes an entry of all tables. It passes lookups
-   * to the accomplice nearest to the key, and names accomplices alone.
+   * Claims to be near every node, to get into all routing tables. Forwards lookups to the colluder
+   * nearest to the key, and names only colluders.
    */
   MISROUTE {
     @Override
@@ -29,7 +29,7 @@ public enum AttackStrategy {
     }
   },
 
-  /** The same, but it names honest nodes too: all except those nearer than the accomplice. */
+  /** Like {@link #MISROUTE}, but also names the honest nodes that are farther than the colluder. */
   HIDE {
     @Override
     List<Peer> named(Id key, ColludingNodes colluders) {
@@ -37,7 +37,7 @@ public enum AttackStrategy {
     }
   },
 
-  /** The same, but it names the nearest honest nodes at addresses where none of them listens. */
+  /** Like {@link #MISROUTE}, but names the nearest honest nodes at false addresses. */
   INVENT {
     @Override
     List<Peer> named(Id key, ColludingNodes colluders) {
@@ -45,27 +45,27 @@ public enum AttackStrategy {
     }
   },
 
-  /** Each hostile node does one of these. */
+  /** Each hostile node uses one of the other strategies. */
   MIXED {
     @Override
     List<Peer> named(Id key, ColludingNodes colluders) {
-      throw new IllegalStateException("each node has a conduct of its own");
+      throw new IllegalStateException("MIXED must be resolved to a strategy per node");
     }
   };
 
-  /** As many as a leaf set has. */
+  /** The size of a leaf set. */
   private static final int NAMED = 16;
 
-  /** What a node answers that is asked for the nearest to a key; nothing: it does not answer. */
+  /** Returns the response to a search for the nodes nearest to a key; empty for no response. */
   abstract List<Peer> named(Id key, ColludingNodes colluders);
 
-  /** What the hostile node of this number does. */
+  /** Returns the strategy of the hostile node with this index. */
   AttackStrategy of(int number) {
     List<AttackStrategy> all = List.of(DROP, MISROUTE, HIDE, INVENT);
     return this == MIXED ? all.get(number % all.size()) : this;
   }
 
-  /** As one writes it on the command line. */
+  /** Returns the name on the command line. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

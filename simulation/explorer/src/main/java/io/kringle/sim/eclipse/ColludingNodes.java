@@ -16,7 +16,7 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
-/** What the hostile nodes know together: each other, and the whole ring. */
+/** The shared knowledge of the hostile nodes, which know each other and the whole ring. */
 final class ColludingNodes {
   private final NavigableMap<Id, Peer> hostile = new TreeMap<>();
   private final NavigableMap<Id, Peer> honest = new TreeMap<>();
@@ -28,7 +28,6 @@ final class ColludingNodes {
     (isHostile ? hostile : honest).put(peer.id(), peer);
   }
 
-  /** An honest node that joins among them. */
   void addNewcomer(Peer peer) {
     add(peer, false);
     newcomers.add(peer.id());
@@ -38,21 +37,17 @@ final class ColludingNodes {
     return newcomers.contains(peer.id());
   }
 
-  /** They have seen what each node has signed. */
+  /** Records a signature that the hostile nodes have seen. */
   void saw(SignedPeer address) {
     signed.put(address.peer().id(), address);
   }
 
-  /**
-   * An address with the signature of its node. Where the address is another one than the node has
-   * signed, that is the best that they can do.
-   */
+  /** Attaches the node's signature to an address, even if the node signed another address. */
   SignedPeer withSignature(Peer peer) {
     SignedPeer seen = signed.getOrDefault(peer.id(), new SignedPeer(peer, 0, Bytes.EMPTY));
     return new SignedPeer(peer, seen.since(), seen.proof());
   }
 
-  /** The next honest node on each side of an id. */
   List<Peer> honestBeside(Id id) {
     return List.of(from(honest, id.next()), before(honest, id));
   }
@@ -61,22 +56,19 @@ final class ColludingNodes {
     return hostile.containsKey(node);
   }
 
-  /** All nodes that are not hostile. */
   List<Peer> victims() {
     return List.copyOf(honest.values());
   }
 
-  /** The hostile nodes nearest to a key, nearest first. */
   List<Peer> nearest(Id key, int count) {
     return nearest(hostile, key, count, peer -> true);
   }
 
-  /** The honest node nearest to a key. */
   Peer victim(Id key) {
     return nearest(honest, key, 1, peer -> true).get(0);
   }
 
-  /** The nodes nearest to a key, without the honest ones before the first hostile one. */
+  /** Returns the nodes nearest to a key, without the honest nodes before the first hostile one. */
   List<Peer> nearestWithoutOwner(Id key, int count) {
     Id first = nearest(key, 1).get(0).id();
     List<Peer> farther = nearest(honest, key, count, peer -> key.isCloserTo(first, peer.id()));
@@ -86,7 +78,7 @@ final class ColludingNodes {
         .toList();
   }
 
-  /** The honest nodes nearest to a key at addresses where none listens, and hostile ones. */
+  /** Returns the honest nodes nearest to a key at false addresses, and hostile nodes. */
   List<Peer> nearestAtFalseAddresses(Id key, int count) {
     Stream<Peer> invented =
         nearest(honest, key, count / 2, peer -> true).stream()
@@ -98,7 +90,6 @@ final class ColludingNodes {
     return new Endpoint("not-" + peer.endpoint().host(), peer.endpoint().port());
   }
 
-  /** Looks from the key on to both sides. */
   private static List<Peer> nearest(
       NavigableMap<Id, Peer> among, Id key, int count, Predicate<Peer> counts) {
     List<Peer> near = new ArrayList<>();

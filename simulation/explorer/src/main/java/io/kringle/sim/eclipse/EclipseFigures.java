@@ -3,20 +3,20 @@ package io.kringle.sim.eclipse;
 import io.kringle.sim.Distribution;
 
 /**
- * What became of lookups by honest nodes.
+ * The results of lookups by honest nodes.
  *
- * @param begun how many were begun
- * @param reached how many of them arrived within 30 seconds at the honest node nearest to their key
- * @param passedOver how many keys were drawn before, and not looked up as hostile nodes own them
- * @param millis how long those took
+ * @param begun the number of lookups
+ * @param reached those that reached the nearest honest node within 30 seconds
+ * @param passedOver the keys that were skipped because hostile nodes own them
+ * @param millis the latencies of the successful lookups
  */
 public record EclipseFigures(int begun, int reached, int passedOver, Distribution millis) {
-  /** The part that arrived, 0 to 1; 1 if there was none. */
+  /** Returns the share of successful lookups, or 1 if there were no lookups. */
   public double share() {
     return begun == 0 ? 1 : (double) reached / begun;
   }
 
-  /** The part of all keys that hostile nodes own, 0 to 1; 0 if no key was drawn. */
+  /** Returns the share of the drawn keys that hostile nodes own. */
   public double ownedByHostile() {
     return passedOver == 0 ? 0 : (double) passedOver / (passedOver + begun);
   }

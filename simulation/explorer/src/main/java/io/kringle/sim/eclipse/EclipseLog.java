@@ -8,7 +8,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Remembers what becomes of lookups. */
+/** Records the outcomes of lookups. */
 final class EclipseLog {
   private final Map<Integer, Begun> open = new LinkedHashMap<>();
   private final List<Double> millis = new ArrayList<>();
@@ -17,7 +17,7 @@ final class EclipseLog {
 
   private record Begun(Id owner, long at) {}
 
-  /** Hostile nodes own a key. */
+  /** Counts a key that is skipped because a hostile node owns it. */
   void passOver() {
     passedOver++;
   }

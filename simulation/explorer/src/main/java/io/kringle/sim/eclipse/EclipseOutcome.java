@@ -1,17 +1,14 @@
 package io.kringle.sim.eclipse;
 
 /**
- * What came of lookups past hostile nodes, in one ring.
+ * The results for one ring with hostile nodes.
  *
  * @param honest lookups of random keys that honest nodes own
- * @param crowded lookups of the key beside which hostile nodes chose their ids; in a public ring of
- *     keys among those ids that honest nodes own; none if hostile nodes did not choose
- * @param newcomers nodes that joined while hostile ones were at work
- * @param messagesPerLookup what all nodes sent for a lookup, acknowledgements included
- * @param messagesPerNodeSecond what a node sends while there is no lookup
- * @param messages that all nodes sent in all
- * @param virtualSeconds that passed in all
- * @param traceHash a digest of every delivery in its order: equal for equal plans
+ * @param crowded lookups of the key next to the chosen ids; in a public ring, of honest keys among
+ *     those ids; none unless ids are chosen
+ * @param newcomers the nodes that joined during the attack
+ * @param messagesPerLookup includes acknowledgements
+ * @param messagesPerNodeSecond the traffic without lookups
  */
 public record EclipseOutcome(
     EclipseFigures honest,

@@ -5,17 +5,12 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What a simulation of hostile nodes is to do.
+ * The parameters of an {@link EclipseSimulation}.
  *
- * @param nodes how many form the ring, {@value #MIN_NODES} to {@value #MAX_NODES}
- * @param hostile the share of them that is hostile, above 0 to {@value #MAX_HOSTILE}
- * @param ids how the ids of those come about
- * @param strategy what those do
- * @param newcomers how many honest nodes join while those are at work, 0 to {@value #MAX_NEWCOMERS}
- * @param lookups how many, 1 to {@value #MAX_LOOKUPS}
- * @param publicRing what any machine may join; if empty, nodes are admitted
- * @param seed of every random choice
- * @param latencies a file with a matrix of round trips; if empty, nodes are points in a square
+ * @param hostile the share of hostile nodes
+ * @param newcomers the number of honest nodes that join during the attack
+ * @param publicRing empty for a ring with admission
+ * @param latencies a matrix of round-trip times; if empty, nodes are points in a square
  */
 public record EclipsePlan(
     int nodes,

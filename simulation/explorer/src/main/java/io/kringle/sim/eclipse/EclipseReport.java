@@ -1,16 +1,15 @@
 package io.kringle.sim.eclipse;
 
 /**
- * The same lookups past the same hostile nodes, twice.
+ * The results of the same attack with and without secure routing.
  *
- * @param plan what was to be done
- * @param undefended where the honest nodes trust every node
- * @param defended where they trust none
+ * @param undefended the results when every node is trusted
+ * @param defended the results when no node is trusted
  */
 public record EclipseReport(EclipsePlan plan, EclipseOutcome undefended, EclipseOutcome defended) {
   private static final double TARGET = 0.999;
 
-  /** Whether enough of the defended lookups of keys that honest nodes own have arrived. */
+  /** Returns whether enough defended lookups reached their honest owners. */
   public boolean meetsTarget() {
     return defended.honest().share() >= TARGET;
   }

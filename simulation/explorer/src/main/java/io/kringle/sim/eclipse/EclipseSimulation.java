@@ -27,11 +27,10 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Lookups on a ring in which some nodes are hostile, on the ring and routing layers alone, in one
- * thread and in virtual time. All nodes join and get to know each other in peace. Then the hostile
- * ones turn against lookups, all at once, and the honest ones look up keys.
+ * Simulates an eclipse attack on the ring and routing layers. All nodes join and behave correctly
+ * at first. Then the hostile nodes start their attack together, and the honest nodes look up keys.
  *
- * <p>To be called in the order {@link #form}, {@link #lookUp}, {@link #outcome}.
+ * <p>Call {@link #form}, {@link #lookUp} and {@link #outcome} in this order.
  */
 public final class EclipseSimulation {
   private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
@@ -39,17 +38,15 @@ public final class EclipseSimulation {
   private static final Duration SETTLING = Duration.ofMinutes(4);
   private static final Duration LOOKUP_INTERVAL = Duration.ofMillis(5);
 
-  /** After the hostile nodes have turned, and before the first lookup. */
+  /** The time between the start of the attack and the first lookup. */
   private static final Duration QUIET = Duration.ofSeconds(30);
 
   private static final Duration NEWCOMER_INTERVAL = Duration.ofMillis(200);
 
-  /**
-   * One of so many lookups is of a crowded key, and one of a key of a newcomer, if there are any.
-   */
+  /** One in this many lookups targets a crowded key, and one a newcomer's key, if there are any. */
   private static final int ONE_IN = 10;
 
-  /** Only every so many messages go through their bytes. */
+  /** One in this many messages is serialized. */
   private static final int SAMPLED = 64;
 
   private final EclipsePlan plan;
@@ -71,10 +68,9 @@ public final class EclipseSimulation {
   private double messagesPerLookup;
 
   /**
-   * A simulation in which nothing has happened yet.
+   * Creates a simulation. {@code isDefended} enables secure routing.
    *
-   * @param isDefended whether honest nodes trust no other
-   * @throws IOException if the latencies cannot be read, naming the file and the line
+   * @throws IOException if the latencies cannot be read
    */
   public EclipseSimulation(EclipsePlan plan, boolean isDefended) throws IOException {
     this.plan = plan;
@@ -106,10 +102,9 @@ public final class EclipseSimulation {
   }
 
   /**
-   * Lets the nodes join, and get to know each other.
+   * Forms the ring, and reports the number of active nodes to {@code progress}.
    *
-   * @param progress is told how many are active
-   * @throws IllegalStateException if one does not get in
+   * @throws IllegalStateException if a node fails to join
    */
   public void form(LongConsumer progress) {
     for (int i = 0; i < plan.nodes(); i++) {
@@ -118,8 +113,7 @@ public final class EclipseSimulation {
       progress.accept(population.size());
     }
     if (!simulation.runUntil(() -> population.size() == plan.nodes(), MAX_FORMING)) {
-      throw new IllegalStateException(
-          plan.nodes() - population.size() + " nodes did not get into the ring");
+      throw new IllegalStateException(plan.nodes() - population.size() + " nodes failed to join");
     }
     simulation.run(SETTLING);
     progress.accept(population.size());
@@ -213,9 +207,8 @@ public final class EclipseSimulation {
   }
 
   /**
-   * Has the hostile nodes turn, more nodes join, and honest ones look up keys.
-   *
-   * @param progress is told how many lookups have begun
+   * Starts the attack, joins the newcomers, and runs the lookups, whose count goes to {@code
+   * progress}.
    */
   public void lookUp(LongConsumer progress) {
     hostile.forEach(HostileNode::turn);
@@ -274,7 +267,7 @@ public final class EclipseSimulation {
     }
   }
 
-  /** What came of it. */
+  /** Returns the results. */
   public EclipseOutcome outcome() {
     return new EclipseOutcome(
         honestKeys.figures(),

@@ -11,9 +11,9 @@ import io.kringle.ring.membership.RingMessage.Probe;
 import io.kringle.ring.membership.RingMessage.ProbeReply;
 import java.util.List;
 
-/** How a hostile node receives newcomers: it shows them accomplices as their neighbours. */
+/** Handles joins at a hostile node, which presents colluders as the newcomer's neighbours. */
 final class HostileJoinHandler {
-  /** As many as a leaf set has. */
+  /** The size of a leaf set. */
   private static final int LEAVES = 16;
 
   private final World world;
@@ -21,11 +21,6 @@ final class HostileJoinHandler {
   private final Id ringId;
   private final boolean isSilent;
 
-  /**
-   * That of one node.
-   *
-   * @param isSilent whether it does not answer at all
-   */
   HostileJoinHandler(World world, ColludingNodes colluders, Id ringId, boolean isSilent) {
     this.world = world;
     this.colluders = colluders;
@@ -33,7 +28,7 @@ final class HostileJoinHandler {
     this.isSilent = isSilent;
   }
 
-  /** Handles what a newcomer says to find its place; false for any other message. */
+  /** Handles a join message, and returns false for any other message. */
   boolean takes(Peer from, Message message) {
     if (message instanceof JoinRequest request && colluders.isNewcomer(request.joiner())) {
       Peer joiner = request.joiner();

@@ -20,8 +20,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * A node that does all that the ring expects, so that its neighbours keep it, and from some moment
- * on turns against lookups.
+ * A node that maintains the ring correctly, so that its neighbours keep it, but attacks lookups
+ * once it has turned.
  */
 final class HostileNode implements Inbound {
   private final World world;
@@ -34,9 +34,7 @@ final class HostileNode implements Inbound {
   private boolean isHostile;
 
   /**
-   * A node that is peaceful still.
-   *
-   * @param isPressing whether it takes its place even where it is refused
+   * Creates a node that behaves correctly. With {@code isPressing}, it joins even if it is refused.
    */
   HostileNode(
       World world,
@@ -56,8 +54,8 @@ final class HostileNode implements Inbound {
   }
 
   /**
-   * Begins. One that misroutes crowds the routing tables first: it tells every honest node that it
-   * is a microsecond away.
+   * Starts the attack. A misrouting node first reports a latency of one microsecond to every honest
+   * node, to get into the routing tables.
    */
   void turn() {
     isHostile = true;
@@ -82,7 +80,7 @@ final class HostileNode implements Inbound {
     }
   }
 
-  /** One that is refused takes the node that refuses it for its neighbour. */
+  /** Treats the node that refused the join as a neighbour. */
   private Message pressIn() {
     return new JoinReply(ringId, List.of(), List.of());
   }
@@ -101,7 +99,7 @@ final class HostileNode implements Inbound {
         named.stream().map(colluders::withSignature).toList());
   }
 
-  /** To the accomplice nearest to the key, which takes it for its own. */
+  /** Forwards a lookup to the colluder nearest to the key, which claims to own the key. */
   private void misroute(Hop hop) {
     Peer nearest = colluders.nearest(hop.key(), 1).get(0);
     if (strategy != AttackStrategy.DROP && !nearest.equals(node.ring().self())) {

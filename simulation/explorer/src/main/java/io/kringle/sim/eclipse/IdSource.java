@@ -2,15 +2,15 @@ package io.kringle.sim.eclipse;
 
 import java.util.Locale;
 
-/** How the ids of hostile nodes come about. */
+/** The ways in which hostile nodes get their ids. */
 public enum IdSource {
-  /** An admission draws them at random, as those of all nodes. */
+  /** Admission assigns random ids, as for all nodes. */
   ADMITTED,
 
-  /** Each hostile node chooses its own: all stand beside one key. */
+  /** Hostile nodes choose ids next to one key. */
   CHOSEN;
 
-  /** As one writes it on the command line. */
+  /** Returns the name on the command line. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);

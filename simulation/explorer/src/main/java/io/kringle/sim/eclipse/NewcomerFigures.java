@@ -1,11 +1,11 @@
 package io.kringle.sim.eclipse;
 
 /**
- * What became of honest nodes that joined while hostile ones were at work.
+ * The results for honest nodes that joined during an attack.
  *
- * @param begun how many tried to join
- * @param joined how many believe that they have
- * @param atHome how many know the next honest node on each side, and are known to it
- * @param lookups of keys that newcomers own
+ * @param begun the nodes that tried to join
+ * @param joined the nodes that consider themselves joined
+ * @param atHome the nodes that know, and are known to, the next honest node on each side
+ * @param lookups the lookups of keys that newcomers own
  */
 public record NewcomerFigures(int begun, int joined, int atHome, EclipseFigures lookups) {}

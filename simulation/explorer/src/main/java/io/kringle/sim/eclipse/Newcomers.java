@@ -9,19 +9,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
 
-/** The honest nodes that join while hostile ones are at work, and whether they find their place. */
+/**
+ * Tracks the honest nodes that join during an attack, and whether they find their true neighbours.
+ */
 final class Newcomers {
   private final ColludingNodes colluders;
   private final List<OverlayNode> joined = new ArrayList<>();
 
-  /** All of the ring. */
+  /** All honest nodes, including the newcomers. */
   private final Map<Id, OverlayNode> honest = new LinkedHashMap<>();
 
   Newcomers(ColludingNodes colluders) {
     this.colluders = colluders;
   }
 
-  /** An honest node of the ring, newcomer or not. */
   void knowHonest(OverlayNode node) {
     honest.put(node.id(), node);
   }
@@ -38,12 +39,12 @@ final class Newcomers {
     return joined.get(random.nextInt(joined.size()));
   }
 
-  /** Whether one is nearer to a key than its owner among the others. */
+  /** Returns whether a newcomer is nearer to a key than its owner among the other nodes. */
   boolean own(Id key, Id owner) {
     return joined.stream().anyMatch(node -> key.isCloserTo(node.id(), owner));
   }
 
-  /** How many know the next honest node on each side, and are known to it. */
+  /** Counts the newcomers that know, and are known to, the next honest node on each side. */
   int atHome() {
     return (int) joined.stream().filter(this::isAtHome).count();
   }

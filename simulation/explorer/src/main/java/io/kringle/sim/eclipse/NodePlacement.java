@@ -8,7 +8,7 @@ import java.util.Iterator;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 
-/** Where the nodes of a simulation are, on the ring and in the network. */
+/** Assigns ids and network addresses to honest and hostile nodes. */
 final class NodePlacement {
   private static final int PORT = 7_400;
   private static final int HOSTS_OF_A_NETWORK = 250;
@@ -17,9 +17,7 @@ final class NodePlacement {
   private final SplittableRandom random;
   private final Id crowdedKey;
 
-  /**
-   * What the hostile nodes have found by work, nearest to the key first; empty if they did none.
-   */
+  /** The ids that hostile nodes found by proof of work, nearest to the key first. */
   private final TreeSet<Id> worked;
 
   private final Iterator<Id> workedIds;
@@ -70,7 +68,7 @@ final class NodePlacement {
     return workedIds.hasNext() ? workedIds.next() : beside(crowdedKey);
   }
 
-  /** Nearer than any id that is drawn. */
+  /** Returns an id that is nearer to the key than any random id. */
   Id beside(Id id) {
     return Id.fromWords(id.high(), random.nextLong(), random.nextInt());
   }
@@ -84,7 +82,7 @@ final class NodePlacement {
         PORT + host / HOSTS_OF_A_NETWORK);
   }
 
-  /** The crowded key, or any among the ids that have cost work. */
+  /** Returns the crowded key, or a key among the ids found by proof of work. */
   Id crowdedKey() {
     if (worked.isEmpty()) {
       return crowdedKey;

@@ -1,4 +1,4 @@
-/** {@code kringle sim eclipse}: whether lookups reach their owners past hostile nodes. */
+/** Simulates attacks on routing, for {@code kringle sim eclipse}. */
 @NullMarked
 package io.kringle.sim.eclipse;
 

@@ -20,17 +20,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One seed: a ring forms, faults rage, and when they have stopped it has to become one ring that
- * finds every key. {@link SimulatedCluster} says what the faults leave alone.
+ * Runs one seed of {@link ExploreWorkload}. {@link SimulatedCluster} describes the limits of the
+ * faults.
  *
  * <ol>
- *   <li>Growth, without faults: nodes join, all at one moment or spread over a while. None is
- *       refused, and each is the only owner of its arc from the moment on in which it is active.
- *   <li>Faults: those of {@link RandomFaults}.
+ *   <li>Growth, without faults: nodes join simultaneously or over a period. No join is refused, and
+ *       each active node is the only owner of its arc.
+ *   <li>Faults: see {@link RandomFaults}.
  *   <li>Agreement: within {@link #MAX_AGREEMENT} all leaf sets are exact, the arcs cover the circle
- *       once, and it stays so for {@link #STABLE_PERIOD}.
- *   <li>Lookups: each arrives at the owner of its key and nowhere else, and the ring stays as it
- *       is.
+ *       once, and this holds for {@link #STABLE_PERIOD}.
+ *   <li>Lookups: each arrives only at the owner of its key, and the ring does not change.
  * </ol>
  */
 final class ExploreRun {
@@ -57,10 +56,8 @@ final class ExploreRun {
           Figure.MESSAGES,
           new Figure("virtual_s", "virtual time of all runs", all -> VIRTUAL_MILLIS.of(all) / 1e3));
 
-  /** How long the ring has to become one when all is well again. */
   static final Duration MAX_AGREEMENT = Duration.ofMinutes(2);
 
-  /** How long a ring has to be one to be taken for one. */
   private static final Duration STABLE_PERIOD = Duration.ofSeconds(10);
 
   private static final Duration MAX_GROWTH = Duration.ofSeconds(60);
@@ -136,8 +133,8 @@ final class ExploreRun {
   }
 
   /**
-   * One ring is one that lasts: at the moment when a cut heals, nodes may agree because what the
-   * cut has done to them is yet to come.
+   * Waits for a stable agreement. Right after a partition heals, nodes may agree only because they
+   * have not noticed the partition yet.
    */
   private Optional<String> agree() {
     long begun = simulation.now();
@@ -152,9 +149,10 @@ final class ExploreRun {
         agreement = waited;
       }
     }
-    context.log().add("one ring " + (disagreement.isPresent() ? "no" : "yes"));
+    context.log().add("the nodes agree: " + (disagreement.isPresent() ? "no" : "yes"));
     return disagreement.map(
-        reason -> "no one ring %d s after the faults: %s".formatted(agreement.toSeconds(), reason));
+        reason ->
+            "no agreement %d s after the faults: %s".formatted(agreement.toSeconds(), reason));
   }
 
   private Optional<String> lookUp() {
@@ -166,11 +164,11 @@ final class ExploreRun {
     simulation.runUntil(() -> lookups.haveArrived(first), MAX_LOOKUP);
     simulation.run(LOOKUP_INTERVAL);
     return ring.disagreement()
-        .map(reason -> "one ring, and then no more: " + reason)
+        .map(reason -> "the agreement was lost during the lookups: " + reason)
         .or(() -> lookups.firstViolation(first, ring.peers()));
   }
 
-  /** Any key, or one beside the border of two arcs. */
+  /** Returns a random key, or a key at the boundary of two arcs. */
   private Id key() {
     List<SimulatedProcess<OverlayNode>> circle = ring.upInOrder();
     int at = random.between(0, circle.size() - 1);

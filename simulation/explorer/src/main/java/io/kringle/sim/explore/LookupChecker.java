@@ -10,13 +10,12 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** The lookups of one exploration: which node asked for which key, and where that arrived. */
+/** Records lookups, and checks that each arrives exactly once at the owner of its key. */
 final class LookupChecker {
   private final List<Entry> entries = new ArrayList<>();
 
   private record Entry(Peer origin, Id key, List<Peer> arrivedAt) {}
 
-  /** Has a node look for the owner of {@code key}. */
   void startLookup(OverlayNode from, Id key) {
     Lookup lookup = new Lookup(entries.size());
     entries.add(new Entry(from.ring().self(), key, new ArrayList<>()));
@@ -27,22 +26,18 @@ final class LookupChecker {
     entries.get(lookup.number()).arrivedAt().add(at);
   }
 
-  /** How many have begun. */
   int begun() {
     return entries.size();
   }
 
-  /** Whether all from number {@code first} on have arrived somewhere. */
   boolean haveArrived(int first) {
     return entries.subList(first, entries.size()).stream()
         .noneMatch(entry -> entry.arrivedAt().isEmpty());
   }
 
   /**
-   * What is wrong with the first of those from number {@code first} on that did not arrive at the
-   * owner of its key, once.
-   *
-   * @param nodes all that live
+   * Describes the first lookup from index {@code first} on that did not arrive exactly once at its
+   * owner.
    */
   Optional<String> firstViolation(int first, Collection<Peer> nodes) {
     return entries.subList(first, entries.size()).stream()
@@ -55,7 +50,7 @@ final class LookupChecker {
                         entry.key(), entry.origin(), entry.arrivedAt(), owner(nodes, entry.key())));
   }
 
-  /** The model, too simple to be wrong: the nearest, and of two that are as near the higher. */
+  /** The reference model: the nearest node owns a key, and the higher id wins a tie. */
   private static Peer owner(Collection<Peer> nodes, Id key) {
     return nodes.stream()
         .min(

@@ -12,7 +12,7 @@ import io.kringle.sim.overlay.OverlayNode;
 import io.kringle.storage.SimulatedDisk;
 import java.util.List;
 
-/** Ring and routing alone, and lookups in them. */
+/** Creates nodes that have only the ring and routing layers. */
 final class OverlayNodeFactory implements NodeFactory<OverlayNode> {
   private final Codec codec;
   private final SeededRandom random;
@@ -56,7 +56,7 @@ final class OverlayNodeFactory implements NodeFactory<OverlayNode> {
     return false;
   }
 
-  /** Has a node look for the owner of a key; it must be active. */
+  /** Starts a lookup at an active node. */
   void startLookup(SimulatedProcess<OverlayNode> from, Id key) {
     lookups.startLookup(from.node().orElseThrow(), key);
   }

@@ -1,5 +1,6 @@
 /**
- * {@code kringle sim explore}: whether ring and routing of a small ring recover from random faults.
+ * The workload of {@code kringle sim explore}, which checks that membership and routing recover
+ * from faults.
  */
 @NullMarked
 package io.kringle.sim.explore;

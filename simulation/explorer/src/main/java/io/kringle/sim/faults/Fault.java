@@ -1,4 +1,4 @@
 package io.kringle.sim.faults;
 
-/** Something that is done to an explored ring, once each time it is drawn. */
+/** An action that injects one fault each time it is drawn. */
 public record Fault(FaultKind kind, Runnable act) {}

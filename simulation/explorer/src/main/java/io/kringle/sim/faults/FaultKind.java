@@ -6,21 +6,21 @@ import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** What may be done to the nodes of an exploration, and to what is between them. */
+/** The kinds of faults that a simulation can inject. */
 public enum FaultKind {
-  /** Processes end without a word, one or many at once; most come back. */
+  /** One or more processes crash; most restart. */
   CRASH,
-  /** A crash takes the disk along at times, though never so many that records are lost. */
+  /** Some crashes lose the disk, but never so many that records are lost. */
   DISK_LOSS,
-  /** New nodes come. */
+  /** New nodes join. */
   JOIN,
-  /** Nodes stop in order, to come back; most do. */
+  /** Nodes stop gracefully; most restart. */
   LEAVE,
-  /** Nodes leave for good, once others keep what they kept; and what is on their disks is gone. */
+  /** Nodes hand over their replicas, leave permanently, and erase their disks. */
   DRAIN,
-  /** Nodes do nothing for a while, and then go on. */
+  /** Nodes pause, and then continue. */
   PAUSE,
-  /** Machines are suspended, and their network comes back after them. */
+  /** Machines are suspended, and their network resumes later than they do. */
   SUSPENSION,
   /** Clocks run at different rates. */
   DRIFT,
@@ -30,25 +30,24 @@ public enum FaultKind {
   DUPLICATION,
   /** Messages overtake each other. */
   REORDERING,
-  /** Links are cut: some, one way, all of a node, or between two parts of the ring. */
+  /** Links are cut: random links, one direction, all links of a node, or between two groups. */
   PARTITION,
-  /** A disk takes long to write something down. */
+  /** A disk commits slowly. */
   SLOW_DISK,
-  /** A disk has no room for values, and says so; or what is written to it fails without warning. */
+  /** A disk reports that it is full, or writes fail without warning. */
   FULL_DISK,
-  /** A bit of a record is not what it was, though never of so many that records are lost. */
+  /** A bit of a record flips, but never on so many disks that records are lost. */
   BIT_ROT,
-  /** Some messages cannot be handled by any member of a group, however often they are tried. */
+  /** Some messages fail at every member of a group, on every attempt. */
   POISON,
   /**
-   * A node is stopped, its disk is put back to how it was before, and the node starts again: never
-   * so that no other recognises it.
+   * A node restarts from an earlier copy of its disk. Another node can always detect the rollback.
    */
   DISK_ROLLBACK,
-  /** A bit in the middle of a write-ahead log is not what it was, and then the node starts anew. */
+  /** A bit flips in the middle of a write-ahead log, and the node restarts. */
   LOG_ROT;
 
-  /** As it is written on the command line. */
+  /** Returns the name on the command line. */
   public String word() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');
   }

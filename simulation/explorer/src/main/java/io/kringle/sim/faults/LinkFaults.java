@@ -10,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.DoubleConsumer;
 
-/** What may happen to the network of an explored ring. */
+/** Injects network faults: loss, duplication, reordering and partitions. */
 final class LinkFaults {
   private static final Duration MIN_DURATION = Duration.ofMillis(200);
   private static final Duration MAX_DURATION = Duration.ofSeconds(100);
@@ -24,7 +24,6 @@ final class LinkFaults {
   private final SeededRandom random;
   private final SimulatedNetwork network;
 
-  /** One direction between two nodes. */
   private record Link(Id from, Id to) {}
 
   LinkFaults(RunContext context, SimulatedCluster<?> ring) {
@@ -34,7 +33,7 @@ final class LinkFaults {
     this.network = context.simulation().network();
   }
 
-  /** What may happen; what is listed twice is as likely as that. */
+  /** Returns the faults. Repeated entries are more likely. */
   List<Fault> kinds() {
     return List.of(
         new Fault(FaultKind.LOSS, () -> disturb("lost", MAX_LOSS, network::lose)),
@@ -54,7 +53,6 @@ final class LinkFaults {
         new Fault(FaultKind.PARTITION, () -> divide(stretch())));
   }
 
-  /** Everything is as it was in the beginning. */
   void restore() {
     network.heal();
     network.lose(0);
@@ -93,7 +91,7 @@ final class LinkFaults {
     cut(count + " links, " + (both ? "in both directions" : "one way"), ways);
   }
 
-  /** One node hears nothing, or is not heard, or both. */
+  /** Cuts the incoming links of one node, its outgoing links, or both. */
   private void isolate(boolean deaf, boolean mute) {
     Id one = random.pick(ids());
     List<Link> ways = new ArrayList<>();
@@ -106,7 +104,7 @@ final class LinkFaults {
     cut(one.brief() + ", which " + how, ways);
   }
 
-  /** Neighbours on the ring, of any number. */
+  /** Returns a random number of consecutive ids. */
   private List<Id> stretch() {
     List<Id> circle = ids().stream().sorted().toList();
     int first = random.between(0, circle.size() - 1);
@@ -118,7 +116,7 @@ final class LinkFaults {
     return stretch;
   }
 
-  /** Those on one side and the rest no longer hear each other, or in one direction only. */
+  /** Partitions one side from the rest, in one or both directions. */
   private void divide(List<Id> side) {
     boolean both = random.chance(0.75);
     List<Link> ways = new ArrayList<>();
@@ -133,7 +131,7 @@ final class LinkFaults {
         "%s from the others, %s: %s"
             .formatted(
                 side.size() + " nodes",
-                both ? "in both directions" : "which do not hear them",
+                both ? "in both directions" : "outgoing links only",
                 side.stream().map(Id::brief).toList()),
         ways);
   }

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.function.Supplier;
 
 /**
- * What may happen to the nodes of an explored ring.
+ * Injects node faults: crashes, joins, departures, pauses and clock drift.
  *
- * @param <N> what runs in its processes
+ * @param <N> the type of the nodes
  */
 final class NodeFaults<N extends NodeUnderTest> {
   private static final Duration MIN_RETURN_DELAY = Duration.ofMillis(10);
@@ -30,12 +30,6 @@ final class NodeFaults<N extends NodeUnderTest> {
   private final Supplier<Duration> left;
   private final boolean disksAreLost;
 
-  /**
-   * Nothing happens yet.
-   *
-   * @param left how long faults still go on
-   * @param disksAreLost whether a crash may take the disk along
-   */
   NodeFaults(
       RunContext context, SimulatedCluster<N> ring, Supplier<Duration> left, boolean disksAreLost) {
     this.context = context;
@@ -45,7 +39,7 @@ final class NodeFaults<N extends NodeUnderTest> {
     this.disksAreLost = disksAreLost;
   }
 
-  /** What may happen; what is listed twice is as likely as that. */
+  /** Returns the faults. Repeated entries are more likely. */
   List<Fault> kinds() {
     return List.of(
         new Fault(FaultKind.CRASH, () -> crash(some(1))),
@@ -73,7 +67,7 @@ final class NodeFaults<N extends NodeUnderTest> {
     return random.some(ring.up(), count);
   }
 
-  /** Neighbours on the ring, as many as a leaf set has on both sides together at times. */
+  /** Returns consecutive nodes of the ring, sometimes as many as a whole leaf set. */
   private List<SimulatedProcess<N>> rack() {
     List<SimulatedProcess<N>> circle = ring.upInOrder();
     List<SimulatedProcess<N>> rack = new ArrayList<>();
@@ -86,8 +80,6 @@ final class NodeFaults<N extends NodeUnderTest> {
     }
     return rack;
   }
-
-  // ---- coming and going
 
   private void crash(List<SimulatedProcess<N>> victims) {
     boolean noticed = random.chance(0.5);
@@ -113,7 +105,7 @@ final class NodeFaults<N extends NodeUnderTest> {
     }
     if (disksAreLost && random.chance(0.3) && ring.mayLoseDisk(victim)) {
       boolean keepsId = random.chance(0.5);
-      context.log().add(victim + " has lost its disk" + (keepsId ? "" : ", and its id with it"));
+      context.log().add(victim + " has lost its disk" + (keepsId ? "" : " and its id"));
       victim.loseDisk(keepsId);
     }
     mayReturn(victim);
@@ -131,7 +123,7 @@ final class NodeFaults<N extends NodeUnderTest> {
   private void drain(List<SimulatedProcess<N>> leavers) {
     for (SimulatedProcess<N> leaver : leavers) {
       if (leaver.isAwake() && leaver.isActive() && !ring.isFounder(leaver)) {
-        context.log().add(leaver + " leaves for good");
+        context.log().add(leaver + " leaves permanently");
         leaver.drain();
         mayReturn(leaver);
       }
@@ -154,8 +146,6 @@ final class NodeFaults<N extends NodeUnderTest> {
       }
     }
   }
-
-  // ---- slowness
 
   private void pause(List<SimulatedProcess<N>> sleepers) {
     for (SimulatedProcess<N> sleeper : sleepers) {

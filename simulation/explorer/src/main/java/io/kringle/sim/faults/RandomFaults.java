@@ -12,17 +12,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Does to a ring, at random moments, whatever the world may do to it; how often is drawn once for
- * each exploration, so that some are calm and some wild. When the time is over all of it stops.
+ * Injects random faults at random times. The mean interval is drawn once per run, so that runs
+ * range from calm to chaotic.
  *
- * @param <N> what runs in the processes
+ * @param <N> the type of the nodes
  */
 public final class RandomFaults<N extends NodeUnderTest> {
   private static final Duration BUSIEST = Duration.ofMillis(1_500);
   private static final Duration CALMEST = Duration.ofSeconds(30);
   private static final Duration USE_INTERVAL = Duration.ofSeconds(1);
 
-  /** How likely something else happens at the same moment. */
   private static final double SIMULTANEOUS_PROBABILITY = 0.15;
 
   private final RunContext context;
@@ -34,7 +33,7 @@ public final class RandomFaults<N extends NodeUnderTest> {
   private final Set<FaultKind> allowed;
   private long end;
 
-  /** Nothing happens yet; only faults of the kinds that are allowed will. */
+  /** Creates an injector for the allowed kinds of faults. */
   public RandomFaults(RunContext context, SimulatedCluster<N> ring, Set<FaultKind> allowed) {
     this.context = context;
     this.ring = ring;
@@ -48,21 +47,21 @@ public final class RandomFaults<N extends NodeUnderTest> {
     add(links.kinds());
   }
 
-  /** Adds what only these layers suffer from, as far as it is allowed. */
+  /** Adds faults that are specific to the layers under test. Ignores kinds that are not allowed. */
   public void add(List<Fault> more) {
     more.stream().filter(fault -> allowed.contains(fault.kind())).forEach(kinds::add);
   }
 
   /**
-   * Lets faults happen for this long, and then undoes what can be undone.
+   * Injects faults for the given time, and then heals the network and resets the clocks.
    *
-   * @param use what is done now and then with a node that is well: so nodes notice in that way too
-   *     what is wrong with the ring
+   * @param use called periodically with a healthy node, so that nodes also detect faults through
+   *     traffic
    */
   public void run(Duration duration, Consumer<SimulatedProcess<N>> use) {
     end = context.simulation().now() + duration.toNanos();
     ring.faultsBegin();
-    context.log().add("faults begin, one in " + mean.toMillis() + " ms on average");
+    context.log().add("faults begin, one every " + mean.toMillis() + " ms on average");
     next();
     use(use);
     context.simulation().run(duration);

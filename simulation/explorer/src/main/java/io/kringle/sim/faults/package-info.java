@@ -1,6 +1,4 @@
-/**
- * What may happen to the processes of a ring and to the network between them, at random moments.
- */
+/** Injects random faults into the processes and the network of a simulated cluster. */
 @NullMarked
 package io.kringle.sim.faults;
 

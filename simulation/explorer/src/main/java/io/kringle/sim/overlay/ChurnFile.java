@@ -14,10 +14,9 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Which nodes come and go, and when: a text file with a line {@code seconds join|leave node} for
- * each. Seconds count from the moment when the lookups begin; at one time lines count in their
- * order. The nodes that form the ring are called 0, 1, 2 and so on. Blank lines, and lines that
- * begin with {@code #}, say nothing.
+ * Parses a schedule of joins and leaves, with one line {@code seconds join|leave node} per event.
+ * Seconds count from the first lookup, and simultaneous events keep their order. The initial nodes
+ * are named 0, 1, 2 and so on. Blank lines and lines that start with {@code #} are ignored.
  */
 final class ChurnFile {
   static final int MAX_LINES = 1_000_000;
@@ -29,23 +28,13 @@ final class ChurnFile {
 
   private ChurnFile() {}
 
-  /**
-   * One node comes or goes.
-   *
-   * @param line of the file, from 1 on
-   * @param at since the lookups began
-   * @param joins whether it comes
-   * @param node its name
-   */
+  /** A join or a leave. {@code line} counts from 1, and {@code at} from the first lookup. */
   record Event(int line, Duration at, boolean joins, String node) {}
 
   /**
-   * Reads a file, and makes sure that it fits the ring.
+   * Returns the events ordered by time, for a ring with this initial size and lookup duration.
    *
-   * @param nodes how many form the ring
-   * @param duration when the lookups end
-   * @return in the order of their times
-   * @throws IOException if it cannot be read, or says what cannot be; the message names the line
+   * @throws IOException if the file is unreadable or inconsistent; the message names the line
    */
   static List<Event> read(Path file, int nodes, Duration duration) throws IOException {
     List<Event> events = new ArrayList<>();
@@ -74,7 +63,7 @@ final class ChurnFile {
     String action = words[1];
     check(
         action.equals("join") || action.equals("leave"),
-        where + ": nodes join or leave, they do not " + action);
+        where + ": expected join or leave, was " + action);
     check(words[2].length() <= MAX_NAME, where + ": a name has at most 100 characters");
     return new Event(number, time(where, words[0], duration), action.equals("join"), words[2]);
   }
@@ -109,9 +98,9 @@ final class ChurnFile {
     for (Event event : events) {
       String where = file + ", line " + event.line() + ": ";
       if (event.joins()) {
-        check(there.add(event.node()), where + event.node() + " joins, and is there already");
+        check(there.add(event.node()), where + event.node() + " joins, but is already present");
       } else {
-        check(there.remove(event.node()), where + event.node() + " leaves, and is not there");
+        check(there.remove(event.node()), where + event.node() + " leaves, but is not present");
         check(!there.isEmpty(), where + "no node is left");
       }
     }

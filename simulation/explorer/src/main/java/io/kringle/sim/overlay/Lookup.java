@@ -4,12 +4,12 @@ import io.kringle.ring.Message;
 import java.time.Duration;
 
 /**
- * Looks for the owner of the key that it is routed to.
+ * A message that is routed to the owner of a key.
  *
- * @param number of this lookup among those of one simulation
+ * @param number identifies the lookup within its simulation
  */
 public record Lookup(int number) implements Message {
-  /** How long a lookup may take; one that takes longer is lost. */
+  /** The time after which a lookup counts as lost. */
   public static final Duration MAX_DURATION = Duration.ofSeconds(30);
 
   static final int WIRE_NUMBER = 1_000;

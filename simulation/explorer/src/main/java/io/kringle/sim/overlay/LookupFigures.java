@@ -4,18 +4,16 @@ import io.kringle.sim.Distribution;
 import java.util.List;
 
 /**
- * What became of lookups.
+ * The results of lookups.
  *
- * @param begun how many were begun
- * @param lost of them arrived nowhere within 30 seconds, although the node that began them lived
- * @param misdelivered arrived at a node that was not the closest to the key of those that lived and
- *     had joined
- * @param orphaned arrived nowhere, as the node that began them died
- * @param hops how often those that arrived were passed on
- * @param stretch the mean delay of those that arrived elsewhere than where they began, divided by
- *     the mean delay of the direct way
- * @param ratios of the delay of each of them to that of its own direct way
- * @param astray the numbers of the first few that were lost or misdelivered
+ * @param begun the number of lookups
+ * @param lost those that did not arrive within 30 seconds, although their origin lived
+ * @param misdelivered those that arrived at a node other than the closest live member
+ * @param orphaned those that were lost because their origin died
+ * @param hops the hop counts of the delivered lookups
+ * @param stretch the mean latency of remote lookups, divided by the mean latency of the direct path
+ * @param ratios the same ratio for each lookup
+ * @param astray the numbers of the first lost or misdelivered lookups
  */
 public record LookupFigures(
     int begun,
@@ -27,7 +25,7 @@ public record LookupFigures(
     Distribution ratios,
     List<Integer> astray) {
 
-  /** Whether every lookup arrived, and where it should. */
+  /** Returns whether no lookup was lost or misdelivered. */
   public boolean areFlawless() {
     return lost == 0 && misdelivered == 0;
   }

@@ -9,12 +9,12 @@ import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Remembers what becomes of each lookup. Those that arrived are not kept, only their figures.
+ * Records the outcomes of lookups. For delivered lookups it keeps only statistics.
  *
- * <p>Invariant: {@code open} are those that were begun and have not arrived, in their order.
+ * <p>Invariant: {@code open} holds the undelivered lookups in the order of their start.
  */
 final class LookupLog {
-  /** How many that went astray are told by their numbers. */
+  /** The maximum number of failed lookups that are reported by number. */
   private static final int MAX_ASTRAY = 5;
 
   private final Map<Integer, Begun> open = new LinkedHashMap<>();
@@ -38,7 +38,7 @@ final class LookupLog {
     return !open.isEmpty();
   }
 
-  /** It was delivered, for the first time or once more, at the node that owns its key. */
+  /** Records a delivery, possibly repeated, at the owner of the key. */
   void arrived(int number, Id at, int hopsMade, long now, Direct direct) {
     Begun lookup = open.remove(number);
     if (lookup == null) {
@@ -59,7 +59,6 @@ final class LookupLog {
     }
   }
 
-  /** It was delivered at a node that does not own its key. */
   void misdelivered(int number) {
     misdelivered++;
     wentAstray(number);
@@ -71,7 +70,7 @@ final class LookupLog {
     }
   }
 
-  /** How long the direct way between two nodes is. */
+  /** Gives the latency of the direct path between two nodes. */
   interface Direct {
     long nanos(Id from, Id to);
   }

@@ -11,11 +11,10 @@ import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /**
- * Tells, message by message, what way a lookup takes, or what a node hears and says; as messages
- * arrive, so that one which is lost is not there.
+ * Prints the messages of one lookup or one node as they are delivered. Lost messages do not appear.
  */
 public final class MessageTrace implements Simulation.Watcher {
-  /** What happens after so many lines is not told. */
+  /** The maximum number of printed messages. */
   public static final int MAX_LINES = 10_000;
 
   private final Codec codec;
@@ -24,14 +23,7 @@ public final class MessageTrace implements Simulation.Watcher {
   private final Consumer<String> lines;
   private int printed;
 
-  /**
-   * A trace of nothing yet.
-   *
-   * @param codec of what is carried
-   * @param lookup the lookup to trace, by its number
-   * @param node the host of the node to trace
-   * @param lines where it is told
-   */
+  /** Creates a trace of a lookup, selected by number, or of a node, selected by host name. */
   public MessageTrace(
       Codec codec, OptionalInt lookup, Optional<String> node, Consumer<String> lines) {
     this.codec = codec;
@@ -47,7 +39,7 @@ public final class MessageTrace implements Simulation.Watcher {
       lines.accept(
           String.format(Locale.ROOT, "%12.6f s  %s -> %s  %s", now / 1e9, from, to, message));
       if (printed == MAX_LINES) {
-        lines.accept("and more, after " + MAX_LINES + " lines");
+        lines.accept("truncated after " + MAX_LINES + " lines");
       }
     }
   }

@@ -25,21 +25,17 @@ import io.kringle.sim.NodeUnderTest;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** A node of the ring and the routing alone. */
+/** A node that has only the ring and routing layers. */
 public final class OverlayNode implements NodeUnderTest {
   private final Ring ring;
   private final Router router;
 
-  /** A node outside any ring that knows no peer yet. */
+  /** Creates a node that knows no peers. */
   public OverlayNode(World world, Codec codec, Peer self, DeliveryHandler<Lookup> arrived) {
     this(world, codec, self, new RememberedPeers(), arrived);
   }
 
-  /**
-   * A node outside any ring.
-   *
-   * @param remembered the peers that it knew before; kept up to date from now on
-   */
+  /** Creates a node with remembered peers, which it keeps up to date. */
   public OverlayNode(
       World world,
       Codec codec,
@@ -49,7 +45,7 @@ public final class OverlayNode implements NodeUnderTest {
     this(world, codec, self, remembered, SecureRoutingConfig.NONE, arrived);
   }
 
-  /** The same, which defends itself against others. */
+  /** Creates a node with remembered peers and secure routing. */
   public OverlayNode(
       World world,
       Codec codec,
@@ -63,7 +59,7 @@ public final class OverlayNode implements NodeUnderTest {
     router.onDeliver(Lookup.class, arrived);
   }
 
-  /** The messages of both layers, and lookups. */
+  /** Returns the schema of both layers and of lookups. */
   public static Schema schema() {
     Schema schema = new Schema();
     WireMessages.register(schema);
@@ -97,7 +93,7 @@ public final class OverlayNode implements NodeUnderTest {
     return ring;
   }
 
-  /** Its place on the ring. */
+  /** Returns the node id. */
   public Id id() {
     return ring.self().id();
   }
@@ -106,7 +102,7 @@ public final class OverlayNode implements NodeUnderTest {
     return ring.self().endpoint();
   }
 
-  /** Looks for the owner of a key; the node must be in a ring. */
+  /** Routes a lookup to the owner of a key. The node must be in a ring. */
   public void startLookup(Id key, Lookup lookup) {
     router.route(key, lookup);
   }
@@ -118,7 +114,7 @@ public final class OverlayNode implements NodeUnderTest {
     } else if (message instanceof RingMessage maintained) {
       ring.received(from, maintained);
     } else {
-      throw new IllegalStateException("no layer here takes " + message);
+      throw new IllegalStateException("no layer handles " + message);
     }
   }
 

@@ -7,19 +7,14 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What an overlay simulation is to do.
+ * The parameters of an {@link OverlaySimulation}.
  *
- * @param nodes how many form the ring, 1 to {@value #MAX_NODES}
- * @param seed of every random choice
- * @param lookups how many, 0 to {@value #MAX_LOOKUPS}
- * @param duration of virtual time that the lookups are spread over; more than nothing, at most
- *     seven days
- * @param loss the probability that a message is lost once the ring has formed, 0 to {@value
- *     #MAX_LOSS}
- * @param latencies a file with a matrix of round trips; if empty, nodes are points in a square
- * @param session how long a node stays on average, at least a second; if empty, all stay
- * @param sessions how the lengths of sessions are distributed
- * @param churn a file that says which nodes come and go when; not together with sessions
+ * @param duration the virtual time over which the lookups are spread
+ * @param loss the probability that a message is lost after the ring has formed
+ * @param latencies a matrix of round-trip times; if empty, nodes are points in a square
+ * @param session the mean session length; if empty, all nodes stay
+ * @param sessions the distribution of session lengths
+ * @param churn a {@link ChurnFile}; excludes {@code session}
  */
 public record OverlayPlan(
     int nodes,
@@ -48,11 +43,10 @@ public record OverlayPlan(
     }
     session.ifPresent(OverlayPlan::checkSession);
     if (session.isPresent() && churn.isPresent()) {
-      throw new IllegalArgumentException(
-          "nodes come and go by their sessions or by a file, not by both");
+      throw new IllegalArgumentException("--session and --churn cannot be combined");
     }
     if (session.isEmpty() && sessions != Sessions.EXPONENTIAL) {
-      throw new IllegalArgumentException("a distribution of sessions needs their mean: --session");
+      throw new IllegalArgumentException("--sessions requires --session");
     }
   }
 

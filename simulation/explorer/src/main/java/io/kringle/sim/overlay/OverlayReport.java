@@ -4,20 +4,13 @@ import io.kringle.sim.Distribution;
 import java.util.Map;
 
 /**
- * What came of an overlay simulation. Times are virtual.
+ * The results of an {@link OverlaySimulation}. Times are virtual.
  *
- * @param nodes how many formed the ring
- * @param lookups what became of them
- * @param joins from the start of a node until it was active, in milliseconds, while the lookups
- *     went on or, if no node came then, before
- * @param joinsFailed how often a node did not get in and tried again
- * @param maintenancePerNodeSecond messages sent that carry no lookup, acknowledgements of lookups
- *     among them, for each node and second while the lookups went on
- * @param messagesByType the same by the type of the message, lookups among them, as far as a node
- *     was there to receive them
- * @param messages sent in all
- * @param virtualSeconds that passed in all
- * @param traceHash a digest of every delivery in its order: equal for equal plans
+ * @param joins the join times in milliseconds during the lookups or, if no node joined then, before
+ * @param joinsFailed the number of join attempts that were retried
+ * @param maintenancePerNodeSecond the rate of messages without a lookup, including
+ *     acknowledgements, during the lookups
+ * @param messagesByType the rate of delivered messages by type, including lookups
  */
 public record OverlayReport(
     int nodes,

@@ -26,22 +26,20 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * The ring and the routing of many nodes in one thread and in virtual time: nodes join one after
- * the other, get to know each other for a while, and then look up random keys. What arrives is held
- * against the sorted list of all that live and have joined.
+ * Simulates the ring and routing layers of many nodes. The nodes join one by one, settle, and then
+ * look up random keys. Each delivery is checked against the sorted list of live members.
  *
- * <p>With sessions, nodes come and go while they look up: at the end of its session a node vanishes
- * without a word, and another, with another id, starts at that moment. Or a file says which nodes
- * come and go ({@link ChurnFile}); those that go by it vanish without a word, too.
+ * <p>With sessions, a node vanishes without notice at the end of its session, and a node with a new
+ * id starts at that moment. Alternatively a {@link ChurnFile} says when nodes join and vanish.
  *
- * <p>To be called in the order {@link #form}, {@link #lookUp}, {@link #report}.
+ * <p>Call {@link #form}, {@link #lookUp} and {@link #report} in this order.
  */
 public final class OverlaySimulation {
   private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
   private static final Duration MAX_FORMING = Duration.ofMinutes(3);
   private static final Duration SETTLING = Duration.ofMinutes(3);
 
-  /** On larger rings only every so many messages go through their bytes. */
+  /** Larger rings serialize only a sample of the messages. */
   private static final int SMALL = 200;
 
   private static final int SAMPLED = 64;
@@ -61,7 +59,7 @@ public final class OverlaySimulation {
   private long sent;
   private boolean looking;
 
-  /** How many nodes run, and how long they all did together until {@code countedAt}. */
+  /** The number of running nodes. {@code nodeSeconds} is its integral up to {@code countedAt}. */
   private int running;
 
   private double nodeSeconds;
@@ -69,9 +67,9 @@ public final class OverlaySimulation {
   private double maintenance;
 
   /**
-   * A simulation in which nothing has happened yet.
+   * Creates a simulation.
    *
-   * @throws IOException if the latencies or the churn cannot be read, naming the file and the line
+   * @throws IOException if the latencies or the churn file cannot be read
    */
   public OverlaySimulation(OverlayPlan plan) throws IOException {
     this.plan = plan;
@@ -98,10 +96,9 @@ public final class OverlaySimulation {
   }
 
   /**
-   * Lets the nodes join, and get to know each other.
+   * Forms the ring, and reports the number of active nodes to {@code progress}.
    *
-   * @param progress is told how many are active
-   * @throws IllegalStateException if one does not get in
+   * @throws IllegalStateException if a node fails to join
    */
   public void form(LongConsumer progress) {
     for (int i = 0; i < plan.nodes(); i++) {
@@ -110,8 +107,7 @@ public final class OverlaySimulation {
       progress.accept(population.size());
     }
     if (!simulation.runUntil(() -> population.size() == plan.nodes(), MAX_FORMING)) {
-      throw new IllegalStateException(
-          plan.nodes() - population.size() + " nodes did not get into the ring");
+      throw new IllegalStateException(plan.nodes() - population.size() + " nodes failed to join");
     }
     simulation.run(SETTLING);
     progress.accept(population.size());
@@ -190,7 +186,7 @@ public final class OverlaySimulation {
     }
   }
 
-  /** So many nodes more run from now on. */
+  /** Changes the number of running nodes. */
   private void count(int more) {
     nodeSeconds += looking ? running * ((simulation.now() - countedAt) / 1e9) : 0;
     countedAt = simulation.now();
@@ -198,9 +194,8 @@ public final class OverlaySimulation {
   }
 
   /**
-   * Looks up random keys from random nodes, one after the other at even distances.
-   *
-   * @param progress is told how many lookups have begun
+   * Looks up random keys from random nodes at regular intervals, and reports the count to {@code
+   * progress}.
    */
   public void lookUp(LongConsumer progress) {
     simulation.network().lose(plan.loss());
@@ -242,22 +237,22 @@ public final class OverlaySimulation {
     log.arrived(lookup.number(), at.id(), delivery.hops(), simulation.now(), simulation::direct);
   }
 
-  /** What it was told to do. */
+  /** Returns the parameters. */
   public OverlayPlan plan() {
     return plan;
   }
 
-  /** From now on, tells of every message that carries the lookup of this number. */
+  /** Prints every later message that carries the lookup with this number. */
   public void traceLookup(int number, Consumer<String> lines) {
     simulation.watch(new MessageTrace(codec, OptionalInt.of(number), Optional.empty(), lines));
   }
 
-  /** From now on, tells of every message from or to a node, by the host of its address. */
+  /** Prints every later message from or to the node with this host name. */
   public void traceNode(String host, Consumer<String> lines) {
     simulation.watch(new MessageTrace(codec, OptionalInt.empty(), Optional.of(host), lines));
   }
 
-  /** What came of it. */
+  /** Returns the results. */
   public OverlayReport report() {
     Map<String, Double> rates = new TreeMap<>();
     byType.forEach((type, count) -> rates.put(type, count / nodeSeconds));

@@ -9,10 +9,9 @@ import java.util.SplittableRandom;
 import java.util.TreeMap;
 
 /**
- * The nodes that live and have joined.
+ * The set of live nodes that have joined the ring.
  *
- * <p>Invariant: {@code members} and {@code byId} hold the same nodes, the latter once round the
- * circle.
+ * <p>Invariant: {@code members} and {@code byId} hold the same nodes.
  */
 public final class Population {
   private static final int CONTACT_POINTS = 3;
@@ -21,25 +20,25 @@ public final class Population {
   private final List<OverlayNode> members = new ArrayList<>();
   private final TreeMap<Id, OverlayNode> byId = new TreeMap<>();
 
-  /** No nodes yet. */
+  /** Creates an empty set. */
   public Population(SplittableRandom random) {
     this.random = random;
   }
 
-  /** Takes in a node that has joined. */
+  /** Adds a node that has joined. */
   public void add(OverlayNode node) {
     members.add(node);
     byId.put(node.id(), node);
   }
 
-  /** Takes out a node that is gone; nothing is done for one that had not joined. */
+  /** Removes a node, if it is present. */
   public void remove(OverlayNode node) {
     if (byId.remove(node.id(), node)) {
       members.remove(node);
     }
   }
 
-  /** How many there are. */
+  /** Returns the number of nodes. */
   public int size() {
     return members.size();
   }
@@ -48,17 +47,17 @@ public final class Population {
     return byId.containsKey(id);
   }
 
-  /** All of them, in the order in which they joined. */
+  /** Returns all nodes in the order in which they joined. */
   public List<OverlayNode> all() {
     return List.copyOf(members);
   }
 
-  /** Any of them; there must be one. */
+  /** Returns a random node. The set must not be empty. */
   public OverlayNode any() {
     return members.get(random.nextInt(members.size()));
   }
 
-  /** A few nodes to ask for the way in; none if the ring is empty. */
+  /** Returns a few random seeds for a join; none if the ring is empty. */
   public List<Endpoint> contactPoints() {
     List<Endpoint> doors = new ArrayList<>();
     for (int i = 0; i < Math.min(CONTACT_POINTS, members.size()); i++) {
@@ -67,7 +66,7 @@ public final class Population {
     return doors;
   }
 
-  /** The closest to a key: one of the two next to it on the circle. */
+  /** Returns the node that is closest to a key. */
   public Id owner(Id key) {
     Id below = Optional.ofNullable(byId.floorKey(key)).orElseGet(byId::lastKey);
     Id above = Optional.ofNullable(byId.ceilingKey(key)).orElseGet(byId::firstKey);

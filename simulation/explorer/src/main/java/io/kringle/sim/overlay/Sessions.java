@@ -4,9 +4,9 @@ import java.time.Duration;
 import java.util.Locale;
 import java.util.random.RandomGenerator;
 
-/** How long nodes stay: distributions of sessions with a given mean. */
+/** The distributions of session lengths, which say how long a node stays in the ring. */
 public enum Sessions {
-  /** How long a node has been there says nothing of how long it will stay. */
+  /** The memoryless distribution. */
   EXPONENTIAL {
     @Override
     double inMeans(double uniform) {
@@ -15,9 +15,9 @@ public enum Sessions {
   },
 
   /**
-   * Most stay for less than the mean and some for very long, as has been measured in file-sharing
-   * networks: the Pareto distribution of shape 2, with a shortest session of half the mean. All
-   * sessions begin when the lookups do, those of the nodes that form the ring too.
+   * The Pareto distribution with shape 2 and a minimum of half the mean. Most sessions are short
+   * and some are very long, as measured in file-sharing networks. The sessions of the initial nodes
+   * start with the lookups.
    */
   PARETO {
     @Override
@@ -26,16 +26,15 @@ public enum Sessions {
     }
   };
 
-  /** The quantile function, at a number from 0 to below 1; in multiples of the mean. */
+  /** Returns the quantile for a probability below 1, in multiples of the mean. */
   abstract double inMeans(double uniform);
 
-  /** As one writes it on the command line. */
+  /** Returns the name on the command line. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT);
   }
 
-  /** Draws a session. */
   Duration draw(Duration mean, RandomGenerator random) {
     return Duration.ofNanos((long) (mean.toNanos() * inMeans(random.nextDouble())));
   }

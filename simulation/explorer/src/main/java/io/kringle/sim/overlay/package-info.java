@@ -1,4 +1,4 @@
-/** {@code kringle sim overlay}: how lookups fare on a large ring as nodes come and go. */
+/** Measures lookups in a large ring under churn, for {@code kringle sim overlay}. */
 @NullMarked
 package io.kringle.sim.overlay;
 

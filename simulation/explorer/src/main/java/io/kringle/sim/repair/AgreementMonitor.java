@@ -7,14 +7,14 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * Lets time pass and looks again and again whether nodes agree, which is too slow to be done after
- * every event: so a moment is known to a quarter of a second, and a disagreement that is shorter
- * may not be seen.
+ * Advances time, and polls whether the nodes agree on one ring. A check after every event would be
+ * too slow, so times are accurate to a quarter of a second, and shorter disagreements may be
+ * missed.
  */
 final class AgreementMonitor {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-  /** How long nodes have to agree before that counts for good. */
+  /** The time for which an agreement must hold. */
   private static final Duration STABLE_PERIOD = Duration.ofSeconds(10);
 
   private final Simulation simulation;
@@ -24,12 +24,7 @@ final class AgreementMonitor {
   private Optional<Duration> agreedAfter = Optional.empty();
   private String lastDisagreement = "";
 
-  /**
-   * A watch that begins now.
-   *
-   * @param disagreement in words; empty if all agree
-   * @param progress is told how many virtual seconds have passed
-   */
+  /** Creates a monitor that reports the elapsed virtual seconds to {@code progress}. */
   AgreementMonitor(
       Simulation simulation, Supplier<Optional<String>> disagreement, LongConsumer progress) {
     this.simulation = simulation;
@@ -38,7 +33,7 @@ final class AgreementMonitor {
     this.begun = simulation.now();
   }
 
-  /** Watches until the nodes agree for good, but at least, and at most, for so long. */
+  /** Polls until the agreement is stable, within the given minimum and maximum time. */
   void watch(Duration min, Duration max) {
     poll();
     while (passed().compareTo(max) < 0 && (passed().compareTo(min) < 0 || !isSettled())) {
@@ -68,12 +63,11 @@ final class AgreementMonitor {
         .isPresent();
   }
 
-  /** From when on all have agreed; empty if they do not. */
+  /** Returns the start of the current agreement, or empty if the nodes disagree. */
   Optional<Duration> agreedAfter() {
     return agreedAfter;
   }
 
-  /** What was wrong when last they did not agree. */
   String lastDisagreement() {
     return lastDisagreement;
   }

@@ -1,10 +1,10 @@
 package io.kringle.sim.repair;
 
-/** One big fault that a ring has to recover from. */
+/** The large faults from which a ring must recover. */
 public enum RepairFault {
-  /** Half of the nodes vanish at the same instant, without a word. */
+  /** Half of the nodes vanish at the same instant. */
   CRASH,
-  /** Two random halves do not hear each other for ten minutes. */
+  /** Two random halves are partitioned for ten minutes. */
   SPLIT,
   /** Many nodes join at the same moment. */
   CROWD

@@ -4,38 +4,32 @@ import io.kringle.sim.Distribution;
 import java.time.Duration;
 import java.util.Optional;
 
-/** What is measured of one kind of fault, besides when there was one ring. Times are virtual. */
+/** The measurements that are specific to one kind of fault. Times are virtual. */
 public sealed interface RepairFigures {
 
   /**
-   * Of {@link RepairFault#CRASH}, by lookups that began at the moment of the crash and went on for
-   * two minutes.
+   * The results of lookups during the two minutes after a {@link RepairFault#CRASH}.
    *
-   * @param lookups how many
-   * @param lost arrived nowhere within 30 seconds
-   * @param misdelivered arrived at a node that was not the closest to the key
-   * @param correctAfter when the last lookup began that was lost or misdelivered, after the crash;
-   *     zero if none was
-   * @param slowUntil when the last lookup arrived that took over 5 seconds, after the crash; zero
-   *     if none did
+   * @param lost the lookups that did not arrive within 30 seconds
+   * @param misdelivered the lookups that arrived at a node other than the closest
+   * @param correctAfter the time from the crash to the start of the last failed lookup, or zero
+   * @param slowUntil the time from the crash to the end of the last lookup over 5 seconds, or zero
    */
   record Crash(int lookups, int lost, int misdelivered, Duration correctAfter, Duration slowUntil)
       implements RepairFigures {}
 
   /**
-   * Of {@link RepairFault#SPLIT}.
+   * The results of a {@link RepairFault#SPLIT}.
    *
-   * @param twoRingsAfter when each half agreed on a ring of its own, after the cut; empty if they
-   *     did not as long as it lasted
+   * @param twoRingsAfter the time until each half agreed on its own ring; empty if they never did
    */
   record Split(Optional<Duration> twoRingsAfter) implements RepairFigures {}
 
   /**
-   * Of {@link RepairFault#CROWD}.
+   * The results of a {@link RepairFault#CROWD}.
    *
-   * @param crowd how many came
-   * @param refused how often one did not get in and tried again
-   * @param joinMillis from the start of a node until it was active
+   * @param refused the number of join attempts that were retried
+   * @param joinMillis the times until the nodes were active
    */
   record Crowd(int crowd, int refused, Distribution joinMillis) implements RepairFigures {}
 }

@@ -10,7 +10,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** What becomes of lookups, each of which counts from the moment at which all of them began. */
+/** Records the outcomes of lookups after a fault. */
 final class RepairLookups {
   private static final Duration SLOW = Duration.ofSeconds(5);
 
@@ -57,13 +57,12 @@ final class RepairLookups {
     }
   }
 
-  /** A lookup of {@code key} that begins at a node now. */
   Lookup begin(Id key, Peer by, long now) {
     entries.add(new Entry(key, by, now));
     return new Lookup(entries.size() - 1);
   }
 
-  /** It was delivered, for the first time or once more; {@code owner} is the closest to its key. */
+  /** Records a delivery, possibly repeated. {@code owner} is the node closest to the key. */
   void arrived(Lookup lookup, Peer at, Id owner, long now) {
     Entry entry = entries.get(lookup.number());
     if (entry.arrived.isEmpty()) {
@@ -88,12 +87,11 @@ final class RepairLookups {
                 .orElse(0L)));
   }
 
-  /** What happened to the last one that went wrong, in words; empty if none did. */
   Optional<String> describeLastFailure() {
     return lastFailure().map(Entry::log);
   }
 
-  /** They are in the order in which they began. */
+  /** Returns the failed lookup that started last. */
   private Optional<Entry> lastFailure() {
     return entries.stream()
         .filter(entry -> entry.isLost() || entry.isMisdelivered())

@@ -5,25 +5,22 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /**
- * What a repair simulation is to do.
+ * The parameters of a {@link RepairSimulation}.
  *
- * @param fault what happens to the ring
- * @param nodes how many form it, {@value #MIN_NODES} to {@value #MAX_NODES}
- * @param crowd how many join at once, 1 to {@value #MAX_NODES}; of no meaning for other faults
- * @param seed of every random choice
- * @param latencies a file with a matrix of round trips; if empty, nodes are points in a square
+ * @param crowd the number of simultaneous joins; ignored for other faults
+ * @param latencies a matrix of round-trip times; if empty, nodes are points in a square
  */
 public record RepairPlan(
     RepairFault fault, int nodes, int crowd, long seed, Optional<Path> latencies) {
-  /** How many nodes there are where nothing else is said. */
+  /** The default size of the ring. */
   public static final int DEFAULT_NODES = 1_000;
 
-  /** How many come at once where nothing else is said. */
+  /** The default size of a crowd. */
   public static final int DEFAULT_CROWD = 100;
 
   private static final int MIN_NODES = 2;
 
-  /** Every link between two halves is remembered as cut: twelve million at this size. */
+  /** A split stores every cut link, which makes twelve million at this size. */
   private static final int MAX_NODES = 5_000;
 
   /** Checks the ranges. */

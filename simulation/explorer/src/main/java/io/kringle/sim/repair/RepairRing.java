@@ -24,11 +24,11 @@ import java.util.Set;
 import java.util.SplittableRandom;
 
 /**
- * The nodes of a repair simulation, and what is done to them. Each is given a few live nodes to
- * join by, which it goes on to ask for the way when it looks for parts of the ring that it lost.
+ * Manages the nodes of a repair simulation. Each node gets a few live seeds, which it also uses
+ * later to find lost parts of the ring.
  */
 final class RepairRing {
-  /** On larger rings only every so many messages go through their bytes. */
+  /** Larger rings serialize only a sample of the messages. */
   private static final int SMALL = 200;
 
   private static final int SAMPLED = 64;
@@ -45,7 +45,7 @@ final class RepairRing {
   private int gone;
   private long sent;
 
-  /** When what is measured began. */
+  /** The start of the measurement. */
   private long begun;
 
   RepairRing(long seed, Latencies latencies, WorldFilter filter) {
@@ -65,9 +65,6 @@ final class RepairRing {
     return simulation;
   }
 
-  // ---- coming
-
-  /** Another node starts, and joins if it is not the first. */
   void start() {
     Id id = Id.random(random);
     Peer peer = new Peer(id, new Endpoint("node-" + started++, 7400), 1);
@@ -96,7 +93,7 @@ final class RepairRing {
     }
   }
 
-  /** A node in the world that the filter leaves it. */
+  /** Creates a node in a filtered world. */
   private final class Assembly {
     private final OverlayNode node;
 
@@ -115,9 +112,7 @@ final class RepairRing {
     }
   }
 
-  // ---- what happens to them
-
-  /** From now on joins and lookups are measured. */
+  /** Starts measuring joins and lookups. */
   void faultBegins() {
     begun = simulation.now();
     joinMillis.clear();
@@ -128,7 +123,7 @@ final class RepairRing {
     return simulation.now() - begun;
   }
 
-  /** Random ones, half of those that have joined. */
+  /** Returns a random half of the members. */
   List<OverlayNode> half() {
     List<OverlayNode> all = new ArrayList<>(population.all());
     int count = all.size() / 2;
@@ -139,7 +134,6 @@ final class RepairRing {
     return half;
   }
 
-  /** They are gone at once, and no other node is told. */
   void vanish(List<OverlayNode> victims) {
     gone += victims.size();
     for (OverlayNode victim : victims) {
@@ -148,14 +142,12 @@ final class RepairRing {
     }
   }
 
-  /** All that do not belong to {@code half}. */
   List<OverlayNode> othersThan(Collection<OverlayNode> half) {
     List<OverlayNode> others = new ArrayList<>(population.all());
     others.removeAll(Set.copyOf(half));
     return others;
   }
 
-  /** No message passes between the two parts until the network is healed. */
   void cut(List<OverlayNode> one, List<OverlayNode> other) {
     simulation.network().partition(ids(one), ids(other));
   }
@@ -164,21 +156,17 @@ final class RepairRing {
     return nodes.stream().map(OverlayNode::id).toList();
   }
 
-  /** A random node looks up a random key. */
   void startLookup() {
     OverlayNode by = population.any();
     Id key = Id.random(random);
     by.startLookup(key, lookups.begin(key, by.ring().self(), sinceTheFault()));
   }
 
-  // ---- what is seen of them
-
-  /** How many have joined and live. */
   int size() {
     return population.size();
   }
 
-  /** Why those that live are not one ring; empty if they are. */
+  /** Describes why the live nodes are not one ring, or returns empty. */
   Optional<String> disagreement() {
     int waiting = started - gone - population.size();
     return waiting > 0
@@ -186,7 +174,7 @@ final class RepairRing {
         : disagreement(population.all());
   }
 
-  /** Why these are not a ring of their own; empty if they are. */
+  /** Describes why these nodes are not a ring of their own, or returns empty. */
   static Optional<String> disagreement(Collection<OverlayNode> nodes) {
     return RingAgreement.disagreement(nodes.stream().map(OverlayNode::ring).toList());
   }
@@ -195,12 +183,12 @@ final class RepairRing {
     return lookups;
   }
 
-  /** How long those took to join that did since the fault. */
+  /** Returns the join times since the fault. */
   Distribution joinMillis() {
     return Distribution.of(joinMillis);
   }
 
-  /** The nodes that the ring did not let in since the fault, and why, in words. */
+  /** Describes the joins that were refused since the fault. */
   List<String> refusals() {
     return List.copyOf(refusals);
   }

@@ -13,19 +13,16 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /**
- * How long a ring takes to be whole again after one big fault, on its ring and routing layers
- * alone, in one thread and in virtual time: nodes join one after the other and get to know each
- * other, and then it happens. What is to hold is the mark: {@link #TARGET} after a crash every
- * lookup arrives where it should; as long after a cut is healed there is one ring; and no node of a
- * crowd is refused. In any case there is one ring within {@link #MAX_DURATION}.
+ * Measures how long the ring and routing layers take to recover from one large fault. The targets:
+ * every lookup succeeds {@link #TARGET} after a crash, the nodes are one ring {@link #TARGET} after
+ * a split heals, and no node of a crowd is refused. In every case the nodes must be one ring within
+ * {@link #MAX_DURATION}.
  *
- * <p>To be called in the order {@link #form}, {@link #repair}.
+ * <p>Call {@link #form}, and then {@link #repair}.
  */
 public final class RepairSimulation {
-  /** How long a repair may take. */
   static final Duration TARGET = Duration.ofSeconds(60);
 
-  /** How long a repair is waited for. */
   static final Duration MAX_DURATION = Duration.ofMinutes(10);
 
   private static final Duration JOIN_INTERVAL = Duration.ofMillis(20);
@@ -40,9 +37,9 @@ public final class RepairSimulation {
   private final Simulation simulation;
 
   /**
-   * A simulation in which nothing has happened yet.
+   * Creates a simulation.
    *
-   * @throws IOException if the latencies cannot be read, naming the file and the line
+   * @throws IOException if the latencies cannot be read
    */
   public RepairSimulation(RepairPlan plan) throws IOException {
     this(plan, WorldFilter.NONE);
@@ -59,10 +56,9 @@ public final class RepairSimulation {
   }
 
   /**
-   * Lets the nodes join, and get to know each other.
+   * Forms the ring, and reports the number of active nodes to {@code progress}.
    *
-   * @param progress is told how many are active
-   * @throws IllegalStateException if one does not get in
+   * @throws IllegalStateException if a node fails to join
    */
   public void form(LongConsumer progress) {
     for (int i = 0; i < plan.nodes(); i++) {
@@ -71,17 +67,16 @@ public final class RepairSimulation {
       progress.accept(ring.size());
     }
     if (!simulation.runUntil(() -> ring.size() == plan.nodes(), MAX_FORMING)) {
-      throw new IllegalStateException(
-          plan.nodes() - ring.size() + " nodes did not get into the ring");
+      throw new IllegalStateException(plan.nodes() - ring.size() + " nodes failed to join");
     }
     simulation.run(SETTLING);
     progress.accept(ring.size());
   }
 
   /**
-   * Has the fault happen and waits until the ring is whole again, or for ten minutes.
+   * Injects the fault, and waits up to ten minutes for the ring to recover.
    *
-   * @param progress is told how many virtual seconds have passed since it began, or was undone
+   * @param progress receives the virtual seconds since the fault started or healed
    */
   public RepairReport repair(LongConsumer progress) {
     ring.faultBegins();
@@ -125,7 +120,7 @@ public final class RepairSimulation {
         together
             .agreedAfter()
             .filter(RepairSimulation::isTooLate)
-            .map(after -> "not yet one ring shortly before: " + together.lastDisagreement());
+            .map(after -> "the last disagreement was: " + together.lastDisagreement());
     return report(new RepairFigures.Split(apart.agreedAfter()), together, late);
   }
 
@@ -156,7 +151,7 @@ public final class RepairSimulation {
         watch.agreedAfter().isPresent()
             ? Optional.empty()
             : Optional.of(
-                "no one ring within "
+                "no agreement within "
                     + MAX_DURATION.toSeconds()
                     + " s: "
                     + watch.lastDisagreement());

@@ -1,4 +1,4 @@
-/** {@code kringle sim repair}: how long a large ring takes to recover from one big fault. */
+/** Measures the recovery of a large ring from one fault, for {@code kringle sim repair}. */
 @NullMarked
 package io.kringle.sim.repair;
 

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.SplittableRandom;
 
-/** What may happen to the disks of an explored ring, apart from their loss. */
+/** Injects disk faults: slow disks, full disks and flipped bits. */
 final class DiskFaults {
   private static final Duration FASTEST = Duration.ofMillis(5);
   private static final Duration SLOWEST = Duration.ofSeconds(1);
@@ -55,47 +55,46 @@ final class DiskFaults {
     for (SimulatedProcess<StackNode> victim : some(count)) {
       Duration time = context.random().between(FASTEST, SLOWEST);
       Duration duration = duration();
-      tell(victim, "takes " + time.toMillis() + " ms", duration);
+      log(victim, "takes " + time.toMillis() + " ms", duration);
       victim.disk().delay(time);
       context.simulation().at(duration, () -> victim.disk().delay(SimulatedDisk.QUICK));
     }
   }
 
-  /** There is little room or none, and the node can see it. */
+  /** Makes disks report low or no free space. */
   private void fill(int count) {
     for (SimulatedProcess<StackNode> victim : some(count)) {
-      SpaceLevel room = context.random().chance(0.5) ? SpaceLevel.LOW : SpaceLevel.FULL;
+      SpaceLevel level = context.random().chance(0.5) ? SpaceLevel.LOW : SpaceLevel.FULL;
       Duration duration = duration();
-      tell(victim, "has " + room.name().toLowerCase(Locale.ROOT) + " room", duration);
-      victim.disk().room(room);
+      log(victim, "is " + level.name().toLowerCase(Locale.ROOT), duration);
+      victim.disk().room(level);
       context.simulation().at(duration, () -> victim.disk().room(SpaceLevel.OK));
     }
   }
 
-  /** Whatever is written fails. */
+  /** Makes all writes fail. */
   private void refuse(int count) {
     for (SimulatedProcess<StackNode> victim : some(count)) {
       Duration duration = duration();
-      tell(victim, "takes nothing", duration);
+      log(victim, "fails all writes", duration);
       victim.disk().full(true);
       context.simulation().at(duration, () -> relieve(victim));
     }
   }
 
-  /**
-   * The operator makes room on the disk, and starts the process anew if its replicas have stopped
-   * for want of it.
-   */
+  /** Frees space as an operator would, and restarts the process if its replicas have stopped. */
   private void relieve(SimulatedProcess<StackNode> victim) {
     victim.disk().full(false);
     if (victim.isUp() && victim.disk().isFaulty()) {
-      context.log().add(victim + " has room again, and is killed to be started anew");
+      context.log().add(victim + " has free space again, and is restarted");
       victim.kill();
       victim.startIfDown();
     }
   }
 
-  /** Not while others leave: the victim may be all that an arc will have when they have gone. */
+  /**
+   * Skips the fault while nodes leave, because the victim may soon be the last replica of an arc.
+   */
   private void rot() {
     boolean isLeft = ring.processes().stream().anyMatch(SimulatedProcess::isLeaving);
     for (SimulatedProcess<StackNode> victim : some(1)) {
@@ -109,13 +108,13 @@ final class DiskFaults {
     }
   }
 
-  private void tell(SimulatedProcess<StackNode> victim, String what, Duration duration) {
+  private void log(SimulatedProcess<StackNode> victim, String what, Duration duration) {
     context
         .log()
         .add("%s has a disk that %s, for %d ms".formatted(victim, what, duration.toMillis()));
   }
 
-  /** Every disk is quick again and has room; what has rotted is left to the nodes. */
+  /** Makes all disks fast and empty again. The nodes must repair flipped bits themselves. */
   void restore() {
     for (SimulatedProcess<StackNode> process : ring.processes()) {
       process.disk().delay(SimulatedDisk.QUICK);

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.SplittableRandom;
 
 /**
- * Disks on which something is missing that was there: an earlier copy is put back, the last batches
- * are lost as in a power cut without {@code fsync}, or the log cannot be read from some place on.
- * What {@link StackNodeFactory} promises to the store holds all the while.
+ * Injects faults that lose committed data: an earlier copy is restored, the last batches are lost
+ * as without {@code fsync}, or the log is unreadable from some position on. The limits of {@link
+ * StackNodeFactory} always hold.
  */
 final class DiskRollbackFaults {
   private static final Duration YOUNGEST_COPY = Duration.ofSeconds(1);
@@ -36,7 +36,7 @@ final class DiskRollbackFaults {
     this.stack = stack;
   }
 
-  /** What may happen; what is listed twice is as likely as that. */
+  /** Returns the faults. Repeated entries are more likely. */
   List<Fault> kinds() {
     return List.of(
         new Fault(FaultKind.DISK_ROLLBACK, this::copy),
@@ -47,7 +47,7 @@ final class DiskRollbackFaults {
         new Fault(FaultKind.LOG_ROT, this::rotLog));
   }
 
-  /** Nothing that was begun goes on. */
+  /** Cancels the pending steps of all faults. */
   void end() {
     over = true;
   }
@@ -71,8 +71,8 @@ final class DiskRollbackFaults {
   }
 
   /**
-   * The worst moment for an old copy: of its fellow members one was down while something was
-   * acknowledged, and the others go down when that one comes back.
+   * Restores an old copy at the worst moment: one other member missed an acknowledged write, and
+   * the remaining members crash when that member returns.
    */
   private void copyBesideALaggard() {
     for (SimulatedProcess<StackNode> victim : one()) {
@@ -85,7 +85,7 @@ final class DiskRollbackFaults {
     }
   }
 
-  /** The other members of an arc that has records. */
+  /** Returns the other members of an arc that has records. */
   private List<SimulatedProcess<StackNode>> fellows(SimulatedProcess<StackNode> victim) {
     return victim.node().orElseThrow().arcs().stream()
         .filter(arc -> arc.records() > 0)
@@ -106,7 +106,7 @@ final class DiskRollbackFaults {
       return;
     }
     SimulatedProcess<StackNode> laggard = fellows.get(0);
-    context.log().add(laggard + " is killed, and is to lag behind");
+    context.log().add(laggard + " is killed so that it lags behind");
     laggard.kill();
     Duration lag = context.random().between(MIN_LAG, MAX_LAG);
     context
@@ -135,7 +135,7 @@ final class DiskRollbackFaults {
     return process.copyWithout(batches, process.node().orElseThrow().arcs());
   }
 
-  /** Whether it was safe, and is done. */
+  /** Restores the copy if that is safe, and returns whether it did. */
   private boolean putBack(SimulatedProcess<StackNode> victim, DirectoryCopy copy) {
     if (over || !mayForget(victim) || !stack.mayPutBack(victim, copy, ring.processes())) {
       return false;
@@ -143,7 +143,7 @@ final class DiskRollbackFaults {
     context
         .log()
         .add(
-            "%s is stopped, and its disk put back to change %d"
+            "%s is stopped, and its disk is rolled back to change %d"
                 .formatted(victim, copy.records().sequence()));
     victim.kill();
     victim.putBack(copy);
@@ -151,7 +151,7 @@ final class DiskRollbackFaults {
     return true;
   }
 
-  /** Not while others leave: the victim may be all that an arc will have when they have gone. */
+  /** Returns false while nodes leave, because the victim may soon be the last replica of an arc. */
   private boolean mayForget(SimulatedProcess<StackNode> victim) {
     boolean isLeft = ring.processes().stream().anyMatch(SimulatedProcess::isLeaving);
     return !isLeft && ring.mayLoseDisk(victim);

@@ -15,12 +15,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** The replicas of all nodes, seen from above. */
+/** Checks the availability and the consistency of the replicas of all nodes. */
 final class ReplicaChecker {
   private final SimulatedCluster<StackNode> ring;
   private final SimulatedNetwork network;
 
-  /** One node's replica of an arc. */
   private record Replica(Peer at, StackNode node, ArcStatus status) {
     boolean isLeading() {
       return status.leader().filter(at.id()::equals).isPresent();
@@ -44,13 +43,10 @@ final class ReplicaChecker {
     return replicas;
   }
 
-  // ---- while there are faults
-
   /**
-   * Whether, as things are now, of every arc a majority is awake and has a disk that takes values,
-   * all of them connected in both directions with each other and with the node that asks: then that
-   * should be answered soon, whatever it is. Reading and deleting need no room; but a question is
-   * not asked what it is, so that where a majority has none, those do not count either.
+   * Returns a test for whether a node can expect prompt responses now. That requires, for every
+   * arc, a majority that is awake, has disk space, and is connected in both directions among itself
+   * and to the node. Reads and deletes need no space, but the test does not distinguish them.
    */
   Predicate<SimulatedProcess<StackNode>> areWithinReach() {
     Map<Peer, SimulatedProcess<StackNode>> awake = new HashMap<>();
@@ -81,7 +77,10 @@ final class ReplicaChecker {
     return one.equals(other) || network.passes(one, other) && network.passes(other, one);
   }
 
-  /** Of replicas that overlap, the one of the highest term, and of those the one farthest on. */
+  /**
+   * Selects, among overlapping replicas, the one with the highest term and then the highest applied
+   * index.
+   */
   private static List<ArcStatus> newest(List<Replica> replicas) {
     List<ArcStatus> newest = new ArrayList<>();
     replicas.stream()
@@ -95,16 +94,13 @@ final class ReplicaChecker {
     return newest;
   }
 
-  // ---- when all is well again
-
-  /** Every replica of those that are up, a line each. */
   List<String> describe() {
     return of(ring.up()).stream()
         .map(replica -> replica.at() + " keeps " + replica.status())
         .toList();
   }
 
-  /** Why the replicas are not as they should be yet, in words; empty if they are. */
+  /** Describes why the replicas have not converged, or returns empty if they have. */
   Optional<String> disagreement() {
     List<Replica> all = of(ring.up());
     List<Replica> leading =
@@ -149,7 +145,8 @@ final class ReplicaChecker {
       }
       if (replica.get().status().applied() != status.applied()) {
         return Optional.of(
-            "%s and %s are not equally far with %s".formatted(leader.at(), member, status.arc()));
+            "%s and %s have different applied indexes for %s"
+                .formatted(leader.at(), member, status.arc()));
       }
       Optional<String> different =
           difference(
@@ -163,10 +160,10 @@ final class ReplicaChecker {
     }
     return status.learners().isEmpty()
         ? Optional.empty()
-        : Optional.of(status.learners() + " are still being filled with " + status.arc());
+        : Optional.of(status.learners() + " are still catching up on " + status.arc());
   }
 
-  /** A key under which not both have the same; empty if there is none. */
+  /** Returns a key whose records differ, if there is one. */
   private static Optional<String> difference(
       List<ArcStorage.StoredRecord> some, List<ArcStorage.StoredRecord> others) {
     List<ArcStorage.StoredRecord> only = new ArrayList<>(some);
@@ -187,6 +184,10 @@ final class ReplicaChecker {
                             leader.status().arc().equals(replica.status().arc())
                                 && leader.status().members().contains(replica.at())))
         .findFirst()
-        .map(stray -> stray.at() + " keeps a replica that it is no member for: " + stray.status());
+        .map(
+            stray ->
+                stray.at()
+                    + " keeps a replica of an arc of which it is not a member: "
+                    + stray.status());
   }
 }

@@ -9,8 +9,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A process is killed, and its supervisor starts it again at once: before the others have done
- * anything about it, and while what it has promised them still counts.
+ * Kills processes and restarts them immediately, before the other nodes react and while their votes
+ * and leases are still valid.
  */
 final class RestartFaults {
   private static final Duration SOONEST = Duration.ofMillis(5);
@@ -25,7 +25,6 @@ final class RestartFaults {
     this.ring = ring;
   }
 
-  /** What may happen. */
   List<Fault> kinds() {
     return List.of(new Fault(FaultKind.CRASH, this::restart));
   }

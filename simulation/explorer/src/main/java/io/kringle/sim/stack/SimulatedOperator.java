@@ -11,8 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Runs {@code arc recover} where a node's health asks for it, once the faults are over. Any other
- * arc without a leader is left alone, and fails the run. The checks for lost writes still apply.
+ * Simulates an operator who runs {@code arc recover} after the faults, wherever a node's health
+ * asks for it. Any other arc without a leader fails the run. The checks for lost writes still
+ * apply.
  */
 final class SimulatedOperator {
   /** Longer than a member needs to return after the faults, and shorter than the time to heal. */

@@ -13,13 +13,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * One ring of nodes with all their layers that grows, is disturbed, and has to heal: what the
- * explorations of the store and of topics have in common.
+ * Drives a ring of complete nodes through the phases that most workloads share: growth, faults and
+ * healing.
  */
 public final class StackHarness {
   private static final Duration MAX_GROWTH = Duration.ofSeconds(60);
 
-  /** As long as it may take to find out that a node is away, and more. */
+  /** Longer than failure detection takes. */
   private static final Duration STABLE_PERIOD = Duration.ofSeconds(10);
 
   private final RunContext context;
@@ -30,10 +30,10 @@ public final class StackHarness {
   private final Duration pollInterval;
 
   /**
-   * A ring that has not begun.
+   * Creates a ring without nodes.
    *
-   * @param nodes how many there are in the beginning; in the end at most twice as many
-   * @param pollInterval after which time it is looked again whether something has healed
+   * @param nodes the initial size; joins can double it
+   * @param pollInterval the time between two checks of a condition
    */
   public StackHarness(
       RunContext context, StackNodeFactory stack, int nodes, Duration pollInterval) {
@@ -45,15 +45,12 @@ public final class StackHarness {
     replicas = new ReplicaChecker(ring, simulation.network());
   }
 
-  /** The processes. */
+  /** Returns the processes. */
   public SimulatedCluster<StackNode> ring() {
     return ring;
   }
 
-  /**
-   * Whether a node, as things are now, can reach a majority of every arc: then what it is asked
-   * should be answered soon.
-   */
+  /** Returns a test for whether a node can currently reach a majority of every arc. */
   public Predicate<SimulatedProcess<StackNode>> areWithinReach() {
     return replicas.areWithinReach();
   }
@@ -69,7 +66,7 @@ public final class StackHarness {
     return violation;
   }
 
-  /** The nodes become a ring, without faults. */
+  /** Forms the ring without faults, and returns a violation if that fails. */
   public Optional<String> grow(int nodes) {
     ring.createRing();
     for (int i = 1; i < nodes; i++) {
@@ -79,7 +76,7 @@ public final class StackHarness {
     return all ? within(MAX_GROWTH, this::unhealed) : Optional.of("the ring did not form");
   }
 
-  /** Faults happen, until all of them have stopped. An operator watches the ring from then on. */
+  /** Injects faults for the given time, and then starts a {@link SimulatedOperator}. */
   public void injectFaults(Set<FaultKind> faults, Duration duration) {
     RandomFaults<StackNode> all = new RandomFaults<>(context, ring, faults);
     DiskFaults disks = new DiskFaults(context, ring);
@@ -94,14 +91,14 @@ public final class StackHarness {
     new SimulatedOperator(context, ring).begin();
   }
 
-  /** Why the nodes are not one ring with equal replicas; empty if they are. */
+  /** Describes why the nodes are not one ring with equal replicas, or returns empty if they are. */
   public Optional<String> unhealed() {
     return ring.disagreement().or(replicas::disagreement);
   }
 
   /**
-   * Why the nodes are not one ring that lasts, with all processes awake; empty once they are. For a
-   * while they may agree although one of them is away, as the others are yet to find out.
+   * Waits until all nodes are awake and agree on one ring for a stable period, and returns a
+   * violation if they do not. A brief agreement may only mean that a failure is not detected yet.
    */
   public Optional<String> unsettled(Duration limit) {
     long begun = simulation.now();
@@ -116,17 +113,20 @@ public final class StackHarness {
       }
     }
     return violation.map(
-        reason -> "not one ring after %d s: %s".formatted(limit.toSeconds(), reason));
+        reason -> "no stable ring after %d s: %s".formatted(limit.toSeconds(), reason));
   }
 
   private Optional<String> asleep() {
     return ring.up().stream()
         .filter(process -> !process.isAwake())
         .findFirst()
-        .map(process -> process + " is asleep");
+        .map(process -> process + " is paused");
   }
 
-  /** What is still wrong after this time; empty once it is not. */
+  /**
+   * Waits until the check reports no violation, and returns the violation that remains at the
+   * limit.
+   */
   public Optional<String> within(Duration limit, Supplier<Optional<String>> violation) {
     long end = simulation.now() + limit.toNanos();
     Optional<String> still = violation.get();

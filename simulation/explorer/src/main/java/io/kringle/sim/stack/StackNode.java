@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** A node with all of its layers, as far as an exploration looks into it. */
+/** Adapts a complete {@link NodeStack} to the simulator, and exposes its layers to workloads. */
 public final class StackNode implements NodeUnderTest {
   private static final Duration DRAINING = Duration.ofSeconds(30);
 
@@ -36,11 +36,7 @@ public final class StackNode implements NodeUnderTest {
   private final ArcStorage storage;
   private final World world;
 
-  /**
-   * A node outside any ring.
-   *
-   * @param filter what stands between its services and their item collections
-   */
+  /** Creates a node that is in no ring. The filter wraps its item collections. */
   public StackNode(
       World world,
       Codec codec,
@@ -67,22 +63,22 @@ public final class StackNode implements NodeUnderTest {
     return stack.layer(type);
   }
 
-  /** The replicated records below the store and the topics. */
+  /** Returns the replicated records. */
   public Records records() {
     return stack.records();
   }
 
-  /** Has a step of this node do something after a while. */
+  /** Schedules a task as a step of this node. */
   public void after(Duration delay, Runnable task) {
     world.after(delay, task);
   }
 
-  /** The arcs that it keeps, as it knows them. */
+  /** Returns the status of the local replicas. */
   public List<ArcStatus> arcs() {
     return stack.records().arcs();
   }
 
-  /** The arcs that it keeps, and that no leader serves. */
+  /** Returns the local arcs that have no serving leader. */
   List<UnavailableArc> unserved() {
     return stack.unserved();
   }
@@ -92,7 +88,6 @@ public final class StackNode implements NodeUnderTest {
     after(Duration.ZERO, () -> stack.recover(arc, RecoveryConsent.LOSE_WRITES, done));
   }
 
-  /** Everything that it keeps of an arc. */
   List<ArcStorage.StoredRecord> recordsOf(Arc arc) {
     return storage.scan(arc, Optional.empty(), Integer.MAX_VALUE);
   }
@@ -132,7 +127,7 @@ public final class StackNode implements NodeUnderTest {
     stack.onOutdated(listener);
   }
 
-  /** How far it will know the storage of another to have been, also if it ends now. */
+  /** Returns the highest storage sequence of a peer that this node has recorded durably. */
   long durablyHeardOf(Peer other) {
     return stack.durablyHeardOf(other);
   }

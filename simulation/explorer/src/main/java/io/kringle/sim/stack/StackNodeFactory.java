@@ -23,15 +23,13 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * All layers, and durable records.
+ * Creates complete nodes with durable records, and limits the disk faults.
  *
- * <p>What is promised to the store: of the members of each arc, in every configuration that any
- * node has ever known last, a majority keeps its disk, and has it as it was written: where a bit
- * has rotted and is not mended yet, or something is forgotten, the whole disk counts as lost. What
- * a node knew that has lost its disk counts too, until its arc has a later leader: it may have
- * proposed a member, and the two of them may be half of the group. A disk may be lost while what
- * its node has said is still under way. Everything may be down at once, but comes back when the
- * faults stop.
+ * <p>In the latest configuration of each arc that any node knows, a majority keeps its disk intact.
+ * A disk with an unrepaired flipped bit, or with forgotten data, counts as lost. The configuration
+ * of a node that lost its disk counts until its arc has a later leader, because that node may have
+ * proposed a member, and the two may be half of the group. A disk may be lost while messages of its
+ * node are in flight. All nodes may be down at the same time, but they return when the faults stop.
  */
 public final class StackNodeFactory implements NodeFactory<StackNode> {
   private final Codec codec;
@@ -40,14 +38,12 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
   private final Consumer<StackNode> observer;
   private final Map<Endpoint, StackNode> latest = new HashMap<>();
 
-  /** What nodes knew that have lost their disks since. */
+  /** The configurations known to nodes that have since lost their disks. */
   private final List<ArcStatus> outlived = new ArrayList<>();
 
   /**
-   * Nodes that are not there yet.
-   *
-   * @param filter what stands between them and their storage
-   * @param observer is shown each of them before it begins
+   * Creates a factory. The filter wraps each storage, and the observer sees each node before it
+   * starts.
    */
   public StackNodeFactory(
       Codec codec, StackConfig config, WorldFilter filter, Consumer<StackNode> observer) {
@@ -86,9 +82,9 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
   }
 
   /**
-   * Whether it is safe to put an earlier copy of a member's disk back: the disk could as well be
-   * lost, and of any voters by which the copy might decide something at least one has it on its own
-   * disk that the copy is old.
+   * Returns whether restoring an earlier copy is safe. The loss of the disk must be tolerable, and
+   * every majority that the copy could form must include a voter that durably knows that the copy
+   * is old.
    */
   boolean mayPutBack(
       SimulatedProcess<StackNode> process,
@@ -117,7 +113,7 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
         .isPresent();
   }
 
-  /** The processes that would still have a whole disk if this one had lost its own. */
+  /** Returns the other processes that have an intact disk. */
   private static List<Peer> left(
       SimulatedProcess<StackNode> without, List<SimulatedProcess<StackNode>> all) {
     return all.stream()
@@ -126,7 +122,7 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
         .toList();
   }
 
-  /** The arcs of which a process is a member, as each node has known them last. */
+  /** Returns the arcs of which a process is a member, as last known to each node. */
   private Stream<ArcStatus> arcsOf(
       SimulatedProcess<StackNode> process, List<SimulatedProcess<StackNode>> all) {
     all.forEach(each -> outlive(each.self()));
@@ -140,7 +136,7 @@ public final class StackNodeFactory implements NodeFactory<StackNode> {
     return arc.number() == old.number() && arc.term() > old.term() && arc.leader().isPresent();
   }
 
-  /** If the disk is another than the last life had, what that knew is remembered. */
+  /** Remembers the configurations of the previous instance if the process has a new disk. */
   private void outlive(Peer self) {
     Optional.ofNullable(latest.get(self.endpoint()))
         .filter(last -> !last.ring().self().equals(self))

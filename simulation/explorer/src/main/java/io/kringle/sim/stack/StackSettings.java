@@ -7,13 +7,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * How the nodes of one exploration are set up, and how busy the clients are. Drawn from its seed,
- * so that what is rare with the default settings happens often: members that the log no longer
- * reaches, tombstones that go while a client or replica still remembers the key, audits in the
- * middle of everything.
+ * Random node settings for one run. They make rare events frequent: members that fall behind the
+ * log, tombstones that expire while a client or replica still knows the key, and audits during
+ * other activity.
  *
- * @param stack of every node
- * @param longestRest of a client between two questions
+ * @param stack the settings of every node
+ * @param longestRest the maximum pause of a client between two requests
  */
 public record StackSettings(StackConfig stack, Duration longestRest) {
   private static final List<Integer> LOG_ENTRIES = List.of(2, 16, 128, 4_096);
@@ -30,10 +29,10 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
   private static final List<Duration> RESTS =
       List.of(Duration.ofMillis(100), Duration.ofSeconds(1), Duration.ofSeconds(1));
 
-  /** So many times as long as the place of a dead one. */
+  /** How long a stopped member is kept, as a multiple of the time for a dead member. */
   private static final int MEMBERSHIP_RETENTION_FACTOR = 6;
 
-  /** Draws the settings of one exploration. */
+  /** Draws the settings. */
   public static StackSettings draw(SeededRandom random) {
     ReplicationConfig replication =
         ReplicationConfig.DEFAULT
@@ -49,8 +48,8 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
   }
 
   /**
-   * A node that has stopped in order may be expected in vain: its disk may be lost, and its id with
-   * it. So the place of one is not kept for longer than a run waits for its ring to be whole.
+   * Keeps a stopped member for less time than a run waits for healing, because the member may have
+   * lost its disk and its id.
    */
   private static ReplicationConfig.Stop stopConfig(Duration replaceAfter) {
     return new ReplicationConfig.Stop(
@@ -61,7 +60,7 @@ public record StackSettings(StackConfig stack, Duration longestRest) {
   @Override
   public String toString() {
     ReplicationConfig replication = stack.replication();
-    return "the log keeps %d entries, tombstones live for %d ms, audits come every %d ms, the dead are replaced after %d ms, leaders read for %d ms without asking, arcs are merged after %d ms, clients rest for up to %d ms"
+    return "log entries %d, tombstone age %d ms, audit interval %d ms, replace after %d ms, read lease %d ms, merge after %d ms, maximum client pause %d ms"
         .formatted(
             replication.log().entries(),
             replication.tombstoneAge().toMillis(),

@@ -14,10 +14,9 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A node's machine is suspended, and goes on in the middle of a step with a network that comes back
- * only a little later: until it asks another node, it believes what it believed before. Of a pause
- * alone a node hears by the messages that have waited for it. Leaders of arcs with records are
- * suspended rather than others, since others have nothing to be wrong about.
+ * Suspends a machine, and restores its network only after it resumes. The node then acts on stale
+ * state, whereas after a plain pause its queued messages would correct it. Prefers leaders of arcs
+ * with records, because only they can serve stale data.
  */
 final class SuspensionFaults {
   private static final Duration MIN_DURATION = Duration.ofSeconds(1);
@@ -33,7 +32,7 @@ final class SuspensionFaults {
     this.ring = ring;
   }
 
-  /** What may happen; what is listed twice is as likely as that. */
+  /** Returns the faults. Repeated entries are more likely. */
   List<Fault> kinds() {
     return List.of(
         new Fault(FaultKind.SUSPENSION, this::suspend),

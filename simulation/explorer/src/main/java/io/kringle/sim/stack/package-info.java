@@ -1,7 +1,4 @@
-/**
- * Rings of nodes with all their layers, the faults that only these suffer from, and whether they
- * heal: what the runs of the store and of topics are made of.
- */
+/** Runs rings of complete nodes, injects storage faults, and checks that the replicas converge. */
 @NullMarked
 package io.kringle.sim.stack;
 

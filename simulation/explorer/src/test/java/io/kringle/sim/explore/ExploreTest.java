@@ -74,7 +74,7 @@ class ExploreTest {
   @Test
   void aProbeThatIsNeverGivenUpIsFound() {
     Duration timeout = RingConfig.DEFAULT.probe().timeout();
-    assertFound(Faulty.withoutTimers(timeout::equals), 5, "no one ring");
+    assertFound(Faulty.withoutTimers(timeout::equals), 5, "no agreement");
   }
 
   @Test

@@ -45,9 +45,9 @@ class ChurnFileTest {
         "NaN join a     ; was NaN",
         "60.1 join a    ; was 60.1",
         "1e300 join a   ; was 1e300",
-        "1 dance a      ; line 1: nodes join or leave, they do not dance",
-        "1 join 2       ; line 1: 2 joins, and is there already",
-        "1 leave 3      ; line 1: 3 leaves, and is not there",
+        "1 dance a      ; line 1: expected join or leave, was dance",
+        "1 join 2       ; line 1: 2 joins, but is already present",
+        "1 leave 3      ; line 1: 3 leaves, but is not present",
       },
       quoteCharacter = '"')
   void whatCannotBeIsNamedWithItsLine(String line, String text) {

@@ -92,7 +92,7 @@ class RepairTest {
         .hasValueSatisfying(
             wrong ->
                 assertThat(wrong)
-                    .startsWith("no one ring within 600 s: ")
+                    .startsWith("no agreement within 600 s: ")
                     .contains(" has the leaves "));
   }
 

@@ -26,10 +26,7 @@ import io.kringle.testkit.history.Operation.Written;
 import java.util.Locale;
 import java.util.Optional;
 
-/**
- * An operation as a line of JSON, as {@code docs/internals/history-format.md} tells it to other
- * checkers.
- */
+/** Converts operations to and from the JSON of {@code docs/internals/history-format.md}. */
 final class HistoryJson {
   private static final JsonMapper JSON =
       JsonMapper.builder()
@@ -39,8 +36,6 @@ final class HistoryJson {
           .build();
 
   private HistoryJson() {}
-
-  // ---- writing
 
   static String write(HistoryLine line) {
     Operation operation = line.operation();
@@ -56,7 +51,7 @@ final class HistoryJson {
     try {
       return JSON.writeValueAsString(json);
     } catch (JsonProcessingException impossible) {
-      throw new IllegalStateException("a tree of JSON is JSON", impossible);
+      throw new IllegalStateException("a JSON tree is always writable", impossible);
     }
   }
 
@@ -96,13 +91,7 @@ final class HistoryJson {
     return json;
   }
 
-  // ---- reading
-
-  /**
-   * The line that this text is.
-   *
-   * @throws IllegalArgumentException if it is none, with the reason on one line
-   */
+  /** Parses a line, or throws an {@link IllegalArgumentException} with a one-line reason. */
   static HistoryLine read(String text) {
     JsonFields line = JsonFields.of("the line", parse(text));
     Optional<Long> seed = line.has("seed") ? Optional.of(line.number("seed")) : Optional.empty();
@@ -129,7 +118,7 @@ final class HistoryJson {
 
   private static int client(long number) {
     if (number != (int) number) {
-      throw new IllegalArgumentException("'client' is not a number of 32 bits");
+      throw new IllegalArgumentException("'client' is not a 32-bit integer");
     }
     return (int) number;
   }
@@ -142,7 +131,7 @@ final class HistoryJson {
           case "expire" -> new Expire(arguments.text("value"));
           case "put" -> new Write(Optional.of(arguments.text("value")), condition(arguments));
           case "delete" -> new Write(Optional.empty(), condition(arguments));
-          default -> throw new IllegalArgumentException("no operation is '" + operation + "'");
+          default -> throw new IllegalArgumentException("unknown operation '" + operation + "'");
         };
     arguments.end();
     return call;
@@ -169,7 +158,7 @@ final class HistoryJson {
           case "conflict" -> new Conflict();
           case "failed" -> new Failed();
           case "unknown" -> new Unknown();
-          default -> throw new IllegalArgumentException("no result is '" + kind + "'");
+          default -> throw new IllegalArgumentException("unknown result '" + kind + "'");
         };
     result.end();
     return outcome;

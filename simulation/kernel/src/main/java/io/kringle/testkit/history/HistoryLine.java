@@ -3,14 +3,13 @@ package io.kringle.testkit.history;
 import java.util.Optional;
 
 /**
- * A line of a history file: an operation, and the run that it is of.
+ * A line of a history file.
  *
- * @param seed of the run; empty in a file of one run. Operations of different runs have nothing to
- *     do with each other
- * @param operation what was asked and told
+ * @param seed identifies the run; empty in a file with one run. Runs are independent of each other
+ * @param operation the request and its outcome
  */
 public record HistoryLine(Optional<Long> seed, Operation operation) {
-  /** The line as JSON in ASCII, without the end of the line. */
+  /** Returns the line as ASCII JSON, without a line break. */
   public String toJson() {
     return HistoryJson.write(this);
   }

@@ -16,14 +16,14 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Reads history files: JSON Lines in UTF-8, as {@code docs/internals/history-format.md} says. Empty
- * lines are ignored.
+ * Reads history files, which are JSON Lines in UTF-8; see {@code docs/internals/history-format.md}.
+ * Ignores empty lines.
  */
 public final class HistoryReader {
-  /** The most operations of one file; more would not fit in memory. */
+  /** The maximum number of operations in a file. More would not fit in memory. */
   public static final int MAX_OPERATIONS = 2_000_000;
 
-  /** The most characters of a line: the largest value of a store, with every byte escaped. */
+  /** The maximum line length: the largest value of a store, with every byte escaped. */
   static final int MAX_LINE = 8 << 20;
 
   private static final Pattern UNPRINTABLE = Pattern.compile("[\\v\\p{Cntrl}]");
@@ -45,12 +45,9 @@ public final class HistoryReader {
   }
 
   /**
-   * Reads a file to its end.
+   * Reads a whole file, and returns the operations of each seed in file order.
    *
-   * @return the operations of each run, by its seed, in the order of the file
-   * @throws MalformedHistoryException if it is no history, or one of more than {@link
-   *     #MAX_OPERATIONS}
-   * @throws IOException if it cannot be read
+   * @throws MalformedHistoryException if the file is invalid, or exceeds {@link #MAX_OPERATIONS}
    */
   public static Map<Optional<Long>, List<Operation>> read(InputStream in) throws IOException {
     HistoryReader reader = new HistoryReader(in);
@@ -74,7 +71,7 @@ public final class HistoryReader {
     }
   }
 
-  /** The next line; empty after the last. One without an end grows no further than the longest. */
+  /** Returns the next line, or empty at the end. Reads at most {@link #MAX_LINE} characters. */
   private Optional<String> next() throws IOException {
     line++;
     StringBuilder text = new StringBuilder();
@@ -84,7 +81,7 @@ public final class HistoryReader {
     }
     for (; one >= 0 && one != '\n'; one = character()) {
       if (text.length() == MAX_LINE) {
-        throw malformed("it has more than " + MAX_LINE + " characters");
+        throw malformed("the line has more than " + MAX_LINE + " characters");
       }
       text.append((char) one);
     }
@@ -95,11 +92,11 @@ public final class HistoryReader {
     try {
       return in.read();
     } catch (CharacterCodingException notText) {
-      throw malformed("it, or the text soon after it, is not UTF-8");
+      throw malformed("invalid UTF-8 in or shortly after this line");
     }
   }
 
-  /** Says it on one line, whatever was quoted from the file. */
+  /** Creates an exception with a one-line message, whatever the file contained. */
   private MalformedHistoryException malformed(String reason) {
     return new MalformedHistoryException(line, UNPRINTABLE.matcher(reason).replaceAll("?"));
   }

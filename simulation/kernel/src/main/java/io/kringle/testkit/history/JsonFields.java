@@ -5,9 +5,8 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.Optional;
 
 /**
- * The members of a JSON object, each taken once. What is missing or of another type, and what is
- * left over in the end, is an {@link IllegalArgumentException} that names it: a misspelt condition
- * must not turn into none.
+ * Reads the members of a JSON object strictly. A missing, mistyped or unused member causes an
+ * {@link IllegalArgumentException}, so that a misspelt condition is not silently ignored.
  */
 final class JsonFields {
   private final String place;
@@ -18,11 +17,7 @@ final class JsonFields {
     this.left = left;
   }
 
-  /**
-   * The members of an object.
-   *
-   * @param place what the object is called where something is wrong
-   */
+  /** Wraps an object. {@code place} names it in error messages. */
   static JsonFields of(String place, JsonNode json) {
     if (json instanceof ObjectNode object) {
       return new JsonFields(place, object.deepCopy());
@@ -37,7 +32,7 @@ final class JsonFields {
   long number(String name) {
     JsonNode node = take(name);
     if (!node.isIntegralNumber() || !node.canConvertToLong()) {
-      throw malformed(name, "is not a whole number of 64 bits");
+      throw malformed(name, "is not a 64-bit integer");
     }
     return node.longValue();
   }
@@ -50,7 +45,7 @@ final class JsonFields {
     return node.textValue();
   }
 
-  /** A string, or null for none; one of them has to be there. */
+  /** Reads a required member that is a string or null. */
   Optional<String> textOrNull(String name) {
     JsonNode node = take(name);
     if (!node.isTextual() && !node.isNull()) {
@@ -59,7 +54,7 @@ final class JsonFields {
     return Optional.ofNullable(node.textValue());
   }
 
-  /** A member that says something by being there, and is always true. */
+  /** Reads an optional flag, which must be true if it is present. */
   void isTrue(String name) {
     if (!take(name).booleanValue()) {
       throw malformed(name, "is not true");
@@ -78,10 +73,10 @@ final class JsonFields {
     return node;
   }
 
-  /** Nothing else may be there. */
+  /** Rejects all members that were not read. */
   void end() {
     if (!left.isEmpty()) {
-      throw malformed(left.fieldNames().next(), "means nothing here");
+      throw malformed(left.fieldNames().next(), "is not allowed here");
     }
   }
 

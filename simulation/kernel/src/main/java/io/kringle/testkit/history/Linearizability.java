@@ -22,46 +22,38 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * Whether a history is linearizable: each operation can be thought to happen at one instant between
- * its question and its answer, so that a single register would have given all the answers.
+ * Checks whether a history is linearizable: each operation takes effect at one instant between its
+ * request and its response, so that a single register could have given all responses.
  *
- * <p>The search is that of Wing and Gong (1993) with the memory of Lowe ("Testing for
- * linearizability", 2017): operations are put into an order one by one, and what was tried with the
- * same set of operations and the same register is not tried again; and what changes nothing is put
- * as early as it can be. Those with an outcome are tried first, for many a one without has never
- * happened; and since versions ascend, none is put that would leave another one's version behind.
- * Linearizability is local (Herlihy and Wing 1990), so each key is checked by itself.
+ * <p>The search is that of Wing and Gong (1993), with the memoization of Lowe ("Testing for
+ * linearizability", 2017). It orders operations one by one, never revisits a set of operations with
+ * the same register, and places operations without effect as early as possible. It tries operations
+ * with a known outcome first, because many others never happened. Versions ascend, so it skips an
+ * operation that would overtake the version of another. Linearizability is local (Herlihy and Wing
+ * 1990), so each key is checked separately.
  */
 public final class Linearizability {
   private final int maxSteps;
   private final Counting counting;
 
-  /** How a register gives versions. */
+  /** The rules by which a register assigns versions. */
   public enum Counting {
-    /** A write has any higher version than the one before. */
+    /** A write gets any higher version. */
     ASCENDING,
 
     /**
-     * By one, which a reader can rely on. A deleted register may forget that it ever was: then it
-     * reads as if never written, and whatever is written next has any higher version than before.
+     * A write increments the version by one. A deleted register may be forgotten; it then reads as
+     * never written, and the next write gets any higher version.
      */
     STEP_BY_STEP
   }
 
-  /**
-   * A checker for registers of which nothing is known but that their versions ascend.
-   *
-   * @param maxSteps after so many for one key it is given up
-   */
+  /** Creates a checker for ascending versions that gives up after {@code maxSteps} per key. */
   public Linearizability(int maxSteps) {
     this(maxSteps, Counting.ASCENDING);
   }
 
-  /**
-   * A checker.
-   *
-   * @param maxSteps after so many for one key it is given up
-   */
+  /** Creates a checker that gives up after {@code maxSteps} per key. */
   public Linearizability(int maxSteps, Counting counting) {
     this.maxSteps = maxSteps;
     this.counting = counting;
@@ -70,29 +62,25 @@ public final class Linearizability {
   /** The verdict on a history. */
   public sealed interface Verdict {}
 
-  /** It is linearizable. */
+  /** The history is linearizable. */
   public record Holds() implements Verdict {}
 
   /**
-   * It is not.
+   * The history of a key is not linearizable.
    *
-   * @param key where
-   * @param operations of this key in the order of their questions
-   * @param reached the most of them that could be put into an order, in that order
+   * @param key the key
+   * @param operations its operations in the order of their requests
+   * @param reached the longest valid order that was found
    */
   public record Broken(String key, List<Operation> operations, List<Operation> reached)
       implements Verdict {}
 
-  /**
-   * The search was given up.
-   *
-   * @param key where
-   */
+  /** The search for a key exceeded the step limit. */
   public record Undecided(String key) implements Verdict {}
 
   /**
-   * Checks a history of any number of keys; the first that is not in order decides. Stale reads are
-   * left out, see {@link ObservedValues}.
+   * Checks a history, and reports the first key that fails. Ignores stale reads; see {@link
+   * ObservedValues}.
    */
   public Verdict check(List<Operation> history) {
     Map<String, List<Operation>> byKey = new LinkedHashMap<>();
@@ -110,24 +98,19 @@ public final class Linearizability {
     return new Holds();
   }
 
-  /** What was tried: the same operations done, and the same register after them. */
+  /** A visited search state. */
   private record Tried(BitSet done, Register register) {}
 
-  /**
-   * An operation that was put next.
-   *
-   * @param before the register before it
-   * @param isForced whether nothing else needs to be tried in its place
-   */
+  /** A placed operation, with the register before it. A forced step has no alternatives to try. */
   private record Step(int operation, Register before, boolean isForced) {}
 
   /**
    * The search for one key.
    *
-   * <p>Invariants: {@code order} has the operations in {@code done}; {@code register} is what they
-   * leave in that order; {@code open} counts those with a known outcome that are not done; {@code
-   * dated} has those that tell a version, the oldest first, and {@code datedDone} which of them are
-   * done.
+   * <p>Invariants: {@code order} holds the operations in {@code done}, and {@code register} is
+   * their result. {@code open} counts the remaining operations with a known outcome. {@code dated}
+   * holds the operations that report a version, oldest first, and {@code datedDone} marks those
+   * that are done.
    */
   private final class Search {
     private final String key;
@@ -167,7 +150,7 @@ public final class Linearizability {
       return operation.outcome().kind() != Kind.UNKNOWN;
     }
 
-    /** The version that the register may have at the most before an operation. */
+    /** Returns the highest version that the register may have before an operation. */
     private long latestBefore(int operation) {
       Outcome outcome = operations.get(operation).outcome();
       if (outcome instanceof Written written) {
@@ -176,7 +159,7 @@ public final class Linearizability {
       return outcome instanceof Read read && read.version() > 0 ? read.version() : Long.MAX_VALUE;
     }
 
-    /** Whether the version that a register has then is not too late for anything that is left. */
+    /** Returns whether the register's version is still possible for all remaining operations. */
     private boolean leavesNothingBehind(Register after, int next) {
       int oldest = datedDone.nextClearBit(0);
       if (oldest == places[next]) {
@@ -205,18 +188,14 @@ public final class Linearizability {
       return new Holds();
     }
 
-    /**
-     * The first operation that can be next, and was not tried here.
-     *
-     * @param from where to begin: those with an outcome come first, then the others
-     */
+    /** Returns the next untried candidate. Operations with a known outcome come first. */
     private Optional<Integer> next(int from) {
       return first(from, this::isPossible);
     }
 
     /**
-     * An operation that can be next and changes nothing. Wherever else it might stand, it can as
-     * well stand here: so if there is no order with it here, there is none at all.
+     * Returns a candidate without effect. It is valid here if it is valid anywhere, so no
+     * alternative needs to be tried.
      */
     private Optional<Integer> idle() {
       return first(0, this::isIdle);
@@ -246,12 +225,15 @@ public final class Linearizability {
       return Optional.empty();
     }
 
-    /** What comes after an operation in the order in which they are tried. */
+    /** Returns the next position in the order of candidates. */
     private int after(int operation) {
       return 1 + operation + (isKnown(operations.get(operation)) ? 0 : operations.size());
     }
 
-    /** Whatever was asked after this answer came later. */
+    /**
+     * Returns the earliest remaining response. Operations that were requested after it cannot be
+     * next.
+     */
     private long firstReturn() {
       long first = Long.MAX_VALUE;
       for (int i = done.nextClearBit(0);
@@ -298,7 +280,7 @@ public final class Linearizability {
       open -= isKnown(operation) ? 1 : 0;
     }
 
-    /** Remembers the order with this one at its end if none was longer. */
+    /** Records the order that ends with this operation, if it is the longest so far. */
     private void reach(int next) {
       if (order.size() >= reached.size()) {
         reached =
@@ -308,7 +290,7 @@ public final class Linearizability {
       }
     }
 
-    /** From where on there may be something else to put in the place of the last one. */
+    /** Undoes the last step, and returns the position of the next alternative. */
     private int takeBack() {
       Step last = order.removeLast();
       register = last.before;

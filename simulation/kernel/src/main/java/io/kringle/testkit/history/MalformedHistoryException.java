@@ -2,7 +2,7 @@ package io.kringle.testkit.history;
 
 import java.io.IOException;
 
-/** A history file is not one; the message names the first line that is wrong, and why. */
+/** Signals an invalid history file. The message names the first invalid line and the reason. */
 public final class MalformedHistoryException extends IOException {
   private static final long serialVersionUID = 1L;
 

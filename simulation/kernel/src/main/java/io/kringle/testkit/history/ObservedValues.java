@@ -13,9 +13,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Checks that hold for stale reads as well, which may return old versions: each version of a key
- * has one value for ever, and a stale read returns only values of writes that were requested before
- * its answer.
+ * Checks the rules that hold for stale reads too. Each version of a key has one value, and a stale
+ * read returns only values whose write was requested before the read returned.
  */
 public final class ObservedValues {
   private final Map<Sighted, Optional<String>> values = new HashMap<>();
@@ -27,7 +26,7 @@ public final class ObservedValues {
 
   private ObservedValues() {}
 
-  /** What is wrong with a history, in words; empty if nothing is. */
+  /** Describes a violation in the history, or returns empty. */
   public static Optional<String> contradiction(List<Operation> history) {
     ObservedValues sightings = new ObservedValues();
     return history.stream()
@@ -78,7 +77,7 @@ public final class ObservedValues {
             operation ->
                 "a stale read gives a value that was never written: "
                     + operation
-                    + (isAmong(operation, refused) ? ", and the write of which was refused" : ""));
+                    + (isAmong(operation, refused) ? ", and whose write was refused" : ""));
   }
 
   private static boolean isRefused(Kind outcome) {

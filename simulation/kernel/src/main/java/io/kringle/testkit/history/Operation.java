@@ -3,21 +3,20 @@ package io.kringle.testkit.history;
 import java.util.Optional;
 
 /**
- * One request of one client for one key, and its outcome. All times are of one clock; which one
- * does not matter.
+ * One request of one client for one key, with its outcome. All times come from the same clock.
  *
  * @param client the number of the client, which makes one request at a time
- * @param key which register
+ * @param key the register
  * @param call the request
- * @param outcome the answer
- * @param invoked when the client sent the request
- * @param returned when the client had the answer, not before {@code invoked}; ignored if the
- *     outcome is {@link Unknown}
+ * @param outcome the response
+ * @param invoked the time of the request
+ * @param returned the time of the response, not before {@code invoked}; ignored if the outcome is
+ *     {@link Unknown}
  */
 public record Operation(
     int client, String key, Call call, Outcome outcome, long invoked, long returned) {
 
-  /** Checks that the answer fits the request, and did not come before it. */
+  /** Checks that the response fits the request, and does not precede it. */
   public Operation {
     if (returned < invoked) {
       throw new IllegalArgumentException("returned at " + returned + ", before " + invoked);
@@ -31,7 +30,7 @@ public record Operation(
           case UNKNOWN -> true;
         };
     if (!fits) {
-      throw new IllegalArgumentException(outcome + " is no answer to " + call);
+      throw new IllegalArgumentException(outcome + " is not a valid response to " + call);
     }
   }
 
@@ -41,44 +40,35 @@ public record Operation(
   /** Reads the version and value. */
   public record Get() implements Call {}
 
-  /** Reads the version and value of some moment; see {@link ObservedValues}. */
+  /** Reads a possibly outdated version and value; see {@link ObservedValues}. */
   public record GetStale() implements Call {}
 
   /**
-   * No client's request: the time to live of a value is over from {@link Operation#invoked} on, so
-   * that the store may delete it. The outcome is always {@link Unknown}.
+   * The expiry of a value, which the store may delete from {@link Operation#invoked} on. No client
+   * requests it, and its outcome is always {@link Unknown}.
    *
    * @param value a value that no other write of this key has
    */
   public record Expire(String value) implements Call {}
 
-  /**
-   * Writes a value under a condition.
-   *
-   * @param value to be written; empty deletes
-   * @param condition when
-   */
+  /** Writes a value if a condition holds. An empty value deletes the key. */
   public record Write(Optional<String> value, Condition condition) implements Call {}
 
-  /** When a write is to take effect. */
+  /** The condition of a write. */
   public sealed interface Condition {}
 
-  /** In any case. */
+  /** Always holds. */
   public record Always() implements Condition {}
 
-  /** Where there is no value. */
+  /** Holds if the key has no value. */
   public record IfAbsent() implements Condition {}
 
-  /**
-   * Where the register has this version.
-   *
-   * @param version 0 for one that was never written
-   */
+  /** Holds if the register has this version. A key that was never written has version 0. */
   public record IfVersion(long version) implements Condition {}
 
-  /** The answer to a request. */
+  /** The response to a request. */
   public sealed interface Outcome {
-    /** Which of them it is. */
+    /** Returns the kind of this outcome. */
     Kind kind();
   }
 
@@ -98,12 +88,7 @@ public record Operation(
     UNKNOWN
   }
 
-  /**
-   * What is there.
-   *
-   * @param version 0 if it was never written
-   * @param value empty if there is none
-   */
+  /** The current version and value. The version is 0 if the key was never written. */
   public record Read(long version, Optional<String> value) implements Outcome {
     @Override
     public Kind kind() {
@@ -111,7 +96,7 @@ public record Operation(
     }
   }
 
-  /** There is no value; nothing was said of the version. */
+  /** The key has no value, and its version was not reported. */
   public record Nothing() implements Outcome {
     @Override
     public Kind kind() {
@@ -119,11 +104,7 @@ public record Operation(
     }
   }
 
-  /**
-   * It took effect.
-   *
-   * @param version the new one
-   */
+  /** The write took effect, and created this version. */
   public record Written(long version) implements Outcome {
     @Override
     public Kind kind() {
@@ -139,7 +120,7 @@ public record Operation(
     }
   }
 
-  /** It had no effect and never will. */
+  /** The request had no effect, and never will. */
   public record Failed() implements Outcome {
     @Override
     public Kind kind() {
@@ -147,7 +128,7 @@ public record Operation(
     }
   }
 
-  /** It may have taken effect, or may still, at any time after it was asked, or never. */
+  /** The request may take effect at any time after it was sent, or never. */
   public record Unknown() implements Outcome {
     @Override
     public Kind kind() {

@@ -16,24 +16,22 @@ import io.kringle.testkit.history.Operation.Written;
 import java.util.Optional;
 
 /**
- * A versioned register between two operations.
+ * The model of a versioned register between two operations.
  *
- * @param counting how it gives versions
- * @param version of the value; where no client was told it, a lower bound that it is above; once
- *     forgotten, what the next one is above
+ * @param version the version; a strict lower bound if no client saw it; once forgotten, a strict
+ *     lower bound of the next version
  * @param isExact whether the version is known
- * @param isForgotten whether it has a past and shows none
- * @param value empty if there is none
+ * @param isForgotten whether the register was deleted and reads as never written
  */
 record Register(
     Counting counting, long version, boolean isExact, boolean isForgotten, Optional<String> value) {
 
-  /** One that was never written. */
+  /** Returns a register that was never written. */
   static Register ofNothing(Counting counting) {
     return new Register(counting, 0, true, false, Optional.empty());
   }
 
-  /** The register after an operation; empty if it could not have had this outcome here. */
+  /** Returns the register after an operation, or empty if the outcome is impossible here. */
   Optional<Register> after(Call call, Outcome outcome) {
     if (outcome instanceof Read read) {
       return value.equals(read.value()) ? at(read.version()) : Optional.empty();
@@ -67,9 +65,6 @@ record Register(
     return new Register(counting, known, true, false, written);
   }
 
-  // ---- versions
-
-  /** The version is this or a higher one. */
   long leastVersion() {
     return isExact ? version : version + 1;
   }
@@ -78,7 +73,10 @@ record Register(
     return counting == Counting.STEP_BY_STEP;
   }
 
-  /** Whether the next version is one higher than this one; it is not if this may be forgotten. */
+  /**
+   * Returns whether the next version is exactly one higher, which requires that the register cannot
+   * be forgotten.
+   */
   private boolean stepsOn() {
     return isStepByStep() && isExact && value.isPresent();
   }
@@ -91,13 +89,13 @@ record Register(
     return isStepByStep() && !isExact ? version + 2 : version + 1;
   }
 
-  /** After a change with a version that no client was told. */
+  /** Returns the register after a change whose version no client saw. */
   private Register next(Optional<String> written) {
     return new Register(
         counting, stepsOn() ? version + 1 : leastNext() - 1, stepsOn(), false, written);
   }
 
-  /** This register if its version may be that one, which is known from then on. */
+  /** Returns the register with an exact version, if that version is possible. */
   private Optional<Register> at(long wanted) {
     if (isForgotten) {
       return wanted == 0 ? Optional.of(this) : Optional.empty();
@@ -117,9 +115,7 @@ record Register(
     return new Register(counting, version, isExact, true, value);
   }
 
-  // ---- conditions
-
-  /** This register if a condition may hold. */
+  /** Returns the register if the condition can hold. */
   private Optional<Register> where(Condition condition) {
     if (condition instanceof IfVersion wanted) {
       return at(wanted.version());
@@ -127,7 +123,7 @@ record Register(
     return condition instanceof Always || value.isEmpty() ? Optional.of(this) : Optional.empty();
   }
 
-  /** This register if a condition may not hold. */
+  /** Returns the register if the condition can fail. */
   private Optional<Register> unlike(Condition condition) {
     if (!(condition instanceof IfVersion wanted)) {
       return where(condition).isPresent() ? Optional.empty() : Optional.of(this);

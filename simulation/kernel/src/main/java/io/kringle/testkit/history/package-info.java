@@ -1,7 +1,4 @@
-/**
- * Histories of operations on versioned registers, as clients have seen them, and checks whether a
- * correct store could have given them.
- */
+/** Records histories of operations on versioned registers, and checks them for linearizability. */
 @NullMarked
 package io.kringle.testkit.history;
 

@@ -210,14 +210,14 @@ class HistoryFileTest {
         "}|} 1|is not JSON",
         "\"client\":0|\"client\":0,\"client\":0|is not JSON",
         "\"client\":0,| |'client' of the line is missing",
-        "\"client\":0|\"client\":0.5|'client' of the line is not a whole number",
-        "\"client\":0|\"client\":4294967296|'client' is not a number of 32 bits",
-        "\"start_ns\":1|\"start_ns\":9223372036854775808|'start_ns' of the line is not a whole",
+        "\"client\":0|\"client\":0.5|'client' of the line is not a 64-bit integer",
+        "\"client\":0|\"client\":4294967296|'client' is not a 32-bit integer",
+        "\"start_ns\":1|\"start_ns\":9223372036854775808|'start_ns' of the line is not a 64-bit",
         "\"start_ns\":1|\"start_ns\":3|returned at 2, before 3",
-        "\"client\":0|\"client\":0,\"node\":1|'node' of the line means nothing here",
+        "\"client\":0|\"client\":0,\"node\":1|'node' of the line is not allowed here",
         "\"key\":\"k\"|\"key\":null|'key' of the line is not a string",
-        "\"operation\":\"put\"|\"operation\":\"cas\"|no operation is 'cas'",
-        "\"operation\":\"put\"|\"operation\":\"get\"|'value' of arguments means nothing here",
+        "\"operation\":\"put\"|\"operation\":\"cas\"|unknown operation 'cas'",
+        "\"operation\":\"put\"|\"operation\":\"get\"|'value' of arguments is not allowed here",
         "{\"value\":\"v\"}|[]|arguments is not an object",
         "{\"value\":\"v\"}|{}|'value' of arguments is missing",
         "{\"value\":\"v\"}|{\"value\":\"v\",\"if_verison\":1}|'if_verison' of arguments means"
@@ -226,13 +226,13 @@ class HistoryFileTest {
             + " true",
         "{\"value\":\"v\"}|{\"value\":\"v\",\"if_absent\":true,\"if_version\":1}|means nothing"
             + " here",
-        "\"version\":1|\"version\":\"1\"|'version' of result is not a whole number",
-        "\"version\":1|\"version\":1,\"value\":null|'value' of result means nothing here",
-        "\"kind\":\"written\"|\"kind\":\"read\",\"value\":null|is no answer to Write",
+        "\"version\":1|\"version\":\"1\"|'version' of result is not a 64-bit integer",
+        "\"version\":1|\"version\":1,\"value\":null|'value' of result is not allowed here",
+        "\"kind\":\"written\"|\"kind\":\"read\",\"value\":null|is not a valid response to Write",
         "\"kind\":\"written\"|\"kind\":\"read\"|'value' of result is missing",
-        "\"kind\":\"written\"|\"kind\":\"ok\"|no result is 'ok'",
-        "\"kind\":\"written\"|\"kind\":\"\\nok\"|no result is '?ok'",
-        "\"kind\":\"written\"|\"kind\":\"conflict\"|'version' of result means nothing here",
+        "\"kind\":\"written\"|\"kind\":\"ok\"|unknown result 'ok'",
+        "\"kind\":\"written\"|\"kind\":\"\\nok\"|unknown result '?ok'",
+        "\"kind\":\"written\"|\"kind\":\"conflict\"|'version' of result is not allowed here",
       })
   void whatIsNoOperationIsRefusedWithTheNumberOfItsLine(
       String part, String instead, String reason) {
@@ -262,7 +262,7 @@ class HistoryFileTest {
     Endless endless = new Endless();
     assertThatThrownBy(() -> HistoryReader.read(endless))
         .isInstanceOf(MalformedHistoryException.class)
-        .hasMessage("line 1: it has more than 8388608 characters");
+        .hasMessage("line 1: the line has more than 8388608 characters");
     assertThat(endless.read).isLessThan(9 << 20);
   }
 
